@@ -925,6 +925,23 @@ tests:
           - labels: '{alertname="VarveOldHold",severity="warning"}'
             value: 1
 
+  - name: VarveHistoryShortened fires for the kind of rule that lost history
+    interval: 1m
+    input_series:
+      - series: 'varve_history_shortened{instance="a",rule="default"}'
+        values: '1x30'
+      - series: 'varve_history_shortened{instance="a",rule="prefix"}'
+        values: '0x30'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveHistoryShortened",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveHistoryShortened",alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - labels: '{alertname="VarveHistoryShortened",severity="warning"}'
+            value: 1
+
   - name: VarveQuotaNearlyFull fires above 95 %
     interval: 1m
     input_series:

@@ -380,6 +380,16 @@ groups:
           description: The oldest hold is {{ $value | humanizeDuration }} old, and keeps old versions from being pruned.
           runbook_url: docs/monitoring/runbooks.md#varveoldhold
 
+      - alert: VarveHistoryShortened
+        expr: max by (namespace, instance, rule) (varve_history_shortened) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: History on {{ $labels.instance }} is shorter than configured.
+          description: Versions under a {{ $labels.rule }} rule were removed before their keep-age, for lack of space.
+          runbook_url: docs/monitoring/runbooks.md#varvehistoryshortened
+
   - name: varve-capacity
     rules:
       - alert: VarveQuotaNearlyFull

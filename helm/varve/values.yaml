@@ -132,10 +132,14 @@ flush:
 prune:
   # -- Time between two prunes.
   interval: ""
-  # -- How long a version stays after it was superseded: how far back every read is exact.
+  # -- How long a version stays after it was superseded. Empty keeps the store's value, at first 7 days.
   keepAge: ""
-  # -- Newest versions of a key that stay in any case; 0 for the service's own default.
+  # -- Newest versions of a key that stay at any age. 0 keeps the store's value, at first 10.
   keepVersions: 0
+  # -- Bound on history, such as `50GB`. Empty keeps the store's value, at first 10 GB or a quarter of the volume or quota.
+  maxHistoryBytes: ""
+  # -- Retention by prefix, such as `[{prefix: config/, keepAge: 365d}]`. `null` keeps the store's rules, and `[]` removes them.
+  rules: null
 disk:
   # -- What must stay free on the volume, but never more than an eighth of it; below it writes get 507.
   reserve: ""

@@ -19,11 +19,19 @@
 
 # --- History ---
 
-# How long a version stays after it was overwritten or deleted. Always give a unit: 90s, 5m, 12h, 30d.
-#varve.prune.keep-age: 5m
+# The store remembers these settings: one that is empty or removed keeps its last value.
 
-# Number of the newest versions of an existing key that stay regardless of their age.
-#varve.prune.keep-versions: 10
+# How long a version stays after it was overwritten or deleted; 7d if never set. Always give a unit: 90s, 5m, 12h, 30d.
+#varve.prune.keep-age: ""
+
+# Number of the newest versions of a key that stay regardless of their age; 10 if never set.
+#varve.prune.keep-versions: ""
+
+# Bound on history, which overrides both. If never set: 10GB or a quarter of the disk, unless keep-age is set.
+#varve.prune.max-history-bytes: ""
+
+# Retention by prefix, such as [{prefix: "config/", keep-age: 365d}]. An empty list removes all rules.
+#varve.prune.rules: []
 
 # --- Backup ---
 

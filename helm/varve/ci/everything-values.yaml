@@ -49,6 +49,10 @@ prune:
   interval: 2m
   keepAge: 15m
   keepVersions: 3
+  maxHistoryBytes: 5GB
+  rules:
+    - {prefix: config/, keepAge: 365d}
+    - {prefix: sessions/, keepAge: 1m, keepVersions: 1}
 disk:
   reserve: 2GB
   maxStoreBytes: 40GB

@@ -3,6 +3,7 @@ security:
   existingSecret: varve-tokens
 prune:
   keepAge: 30d
+  rules: []
 evm:
   enabled: true
   chain: ledger

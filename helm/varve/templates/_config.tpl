@@ -115,6 +115,10 @@ prune:
   {{- include "varve.setting" (dict "name" "interval" "value" .Values.prune.interval) | indent 2 }}
   {{- include "varve.setting" (dict "name" "keep-age" "value" .Values.prune.keepAge) | indent 2 }}
   {{- include "varve.setting" (dict "name" "keep-versions" "value" (int64 .Values.prune.keepVersions)) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "max-history-bytes" "value" .Values.prune.maxHistoryBytes) | indent 2 }}
+  {{- if kindIs "slice" .Values.prune.rules }}
+  rules: {{ toJson .Values.prune.rules }}
+  {{- end }}
 disk:
   {{- include "varve.setting" (dict "name" "reserve" "value" .Values.disk.reserve) | indent 2 }}
   {{- include "varve.setting" (dict "name" "max-store-bytes" "value" (include "varve.config.maxStoreBytes" .)) | indent 2 }}

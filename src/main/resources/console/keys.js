@@ -73,7 +73,7 @@ function readRange() {
   attempt(async () => {
     const newest = await readNewestRevision();
     // A caller who may not read the status learns only from a read that a revision was pruned.
-    const oldest = await call('GET', '/v1/status').then(status => status.prunedToRevision, () => 0);
+    const oldest = await call('GET', '/v1/status').then(status => Math.min(...status.retention.rules.map(rule => rule.oldestRevision)), () => 0);
     range = {oldest: Math.max(1, oldest), newest};
   });
 }

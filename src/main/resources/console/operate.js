@@ -165,11 +165,27 @@ function cluster() {
   ])) : nothing;
 }
 
+/** Shows a duration such as PT168H in days, hours, minutes and seconds. */
+function age(iso) {
+  const [hours, minutes, seconds] = ['H', 'M', 'S'].map(unit => Number(iso.match(`([0-9.]+)${unit}`)?.[1] ?? 0));
+  const parts = [[Math.floor(hours / 24), 'd'], [hours % 24, 'h'], [minutes, 'min'], [seconds, 's']];
+  return parts.filter(([amount]) => amount).map(part => part.join(' ')).join(' ') || '0 s';
+}
+
+function retention() {
+  return table('Retention', ['Prefix', 'Keep age', 'Keep versions', 'History since', 'Size (estimated)'], status.retention.rules.map(each => [
+    each.prefix?.base64 ? `${each.prefix.base64} (base64)` : each.prefix ?? '(default)', age(each.keepAge), each.keepVersions,
+    `${each.oldestTime ? localTime(each.oldestTime) : 'the first commit'}${each.shortened ? ' (shortened for lack of space)' : ''}`,
+    size(each.historyBytes),
+  ]));
+}
+
 function numbers() {
   const {state, stateReason, version, revision, durableRevision, keys, sstBytes, logBytes, activeTransactions} = status;
   return facts({
     'State': stateReason ? `${state}: ${stateReason}` : state, 'Version': version, 'Revision': whole(revision),
     'Durability lag (revisions)': whole(revision - durableRevision), 'Keys (estimated)': whole(keys), 'Size on disk': size(sstBytes + logBytes),
+    'History (estimated)': `${size(status.retention.historyBytes)} of ${size(status.retention.maxHistoryBytes)}`,
     'Open transactions': activeTransactions,
   });
 }
@@ -186,6 +202,7 @@ export function template() {
       ${action('Prune', 'POST', '/v1/admin/prune', {json: {}, done: ({versions}) => `${whole(versions)} versions were pruned.`})}
       ${action('Compact', 'POST', '/v1/admin/compact', {done: 'The compaction has started.'})}
     </div>
+    ${status ? retention() : nothing}
     ${lists.checkpoints ? checkpoints() : nothing}
     ${lists.holds ? holds() : nothing}
     ${lists.mirrors?.length ? mirrors() : nothing}

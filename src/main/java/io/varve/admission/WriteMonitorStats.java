@@ -10,10 +10,11 @@ import io.varve.admission.WriteRules.Verdict;
  * @param reading the readings on which the verdict is based
  * @param reserveBytes the space of the disk that must stay free
  * @param maxStoreBytes the size that the store may reach; 0 for no limit
+ * @param excessBytes see {@link WriteRules#excessBytes}
  */
 public record WriteMonitorStats(
-    Verdict verdict, Reading reading, long reserveBytes, long maxStoreBytes) {
+    Verdict verdict, Reading reading, long reserveBytes, long maxStoreBytes, long excessBytes) {
   /** The findings before the first run. */
   public static final WriteMonitorStats NONE =
-      new WriteMonitorStats(Verdict.OK, new Reading(0, 0, 0, 0, 0, 0, 0), 0, 0);
+      new WriteMonitorStats(Verdict.OK, new Reading(0, 0, 0, 0, 0, 0, 0), 0, 0, 0);
 }

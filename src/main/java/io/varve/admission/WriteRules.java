@@ -2,6 +2,7 @@ package io.varve.admission;
 
 import io.varve.admission.WriteAdmission.Admitted;
 import io.varve.model.LimitErrors;
+import io.varve.model.history.RetentionPolicy;
 import java.time.Duration;
 
 /**
@@ -35,6 +36,9 @@ public record WriteRules(
    * The limit on the size of the store never refuses deletes, since there is still free disk space.
    * Its alarm ends at 85 % of the limit.
    *
+   * History is given up before either alarm: from 90 % of the limit down to 80 %, and from two
+   * reserves of free space up to three.
+   *
    * The engine. A read looks into each file at level 0, and compaction that is too far behind never
    * catches up. So writers are delayed, the longer the more there is to do, and refused in the end.
    * The limits of RocksDB's own stalls lie far above: these would hold up the log, and all at once.
@@ -42,6 +46,13 @@ public record WriteRules(
   private static final int CLEAR_NUMERATOR = 5;
   private static final int CLEAR_DENOMINATOR = 4;
   private static final double QUOTA_CLEARED = 0.85;
+  private static final double QUOTA_TIGHT = 0.9;
+  private static final double QUOTA_RELIEVED = 0.8;
+  private static final int RESERVES_TIGHT = 2;
+  private static final int RESERVES_RELIEVED = 3;
+
+  /** By default, history may take one part in this many of the disk and of the limit. */
+  private static final int SHARE_OF_HISTORY = 4;
 
   /** The reserve is at most one part in this many of the disk. */
   private static final int MAX_SHARE_OF_DISK = 8;
@@ -63,7 +74,12 @@ public record WriteRules(
     /** The store is as large as it may be. */
     QUOTA,
     /** The engine is behind. */
-    STALL
+    STALL;
+
+    /** Whether writes are refused for lack of space. */
+    public boolean isFull() {
+      return this == DISK || this == QUOTA;
+    }
   }
 
   /**
@@ -80,7 +96,19 @@ public record WriteRules(
       long storeBytes,
       long level0Files,
       long level0CompactionBytes,
-      long compactionBytes) {}
+      long compactionBytes) {
+    /** Returns these readings with the space of another disk. */
+    public Reading onDisk(long otherFreeBytes, long otherDiskBytes) {
+      return new Reading(
+          otherFreeBytes,
+          otherDiskBytes,
+          pendingBytes,
+          storeBytes,
+          level0Files,
+          level0CompactionBytes,
+          compactionBytes);
+    }
+  }
 
   /**
    * A decision on writes.
@@ -105,6 +133,23 @@ public record WriteRules(
     long compaction = reading.level0CompactionBytes() + reading.pendingBytes();
     long left = reading.freeBytes() - reading.pendingBytes() - compaction;
     return Math.max(0, left / COPIES);
+  }
+
+  /** Returns the bound on history that applies unless one is set, on a disk of this size. */
+  public long defaultMaxHistoryBytes(long diskBytes) {
+    long space = maxStoreBytes > 0 ? Math.min(maxStoreBytes, diskBytes) : diskBytes;
+    return Math.clamp(space / SHARE_OF_HISTORY, 1, RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES);
+  }
+
+  /** Returns by how many bytes the store should shrink because an alarm is on or near, or 0. */
+  public long excessBytes(Alarm alarm, Reading reading) {
+    long reserve = reserveBytes(reading.diskBytes());
+    long left = reading.freeBytes() - claimedBytes(reading, reserve);
+    long byDisk = left < RESERVES_TIGHT * reserve ? RESERVES_RELIEVED * reserve - left : 0;
+    long used = reading.storeBytes() + reading.pendingBytes();
+    boolean isTight =
+        maxStoreBytes > 0 && (alarm == Alarm.QUOTA || used >= maxStoreBytes * QUOTA_TIGHT);
+    return Math.max(byDisk, isTight ? used - (long) (maxStoreBytes * QUOTA_RELIEVED) : 0);
   }
 
   /** Returns the verdict that follows {@code before}. */

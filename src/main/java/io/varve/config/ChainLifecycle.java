@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.varve.config.properties.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainException;
+import io.varve.model.OwnedRange;
+import io.varve.mvcc.MvccSettings;
+import io.varve.session.StoreManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
@@ -19,11 +22,22 @@ final class ChainLifecycle implements SmartLifecycle {
 
   private final Chain chain;
   private final EvmProperties evm;
+  private final OwnedRange range;
+  private final MvccSettings settings;
+  private final StoreManager stores;
   private volatile boolean isRunning;
 
-  ChainLifecycle(Chain chain, EvmProperties evm) {
+  ChainLifecycle(
+      Chain chain,
+      EvmProperties evm,
+      OwnedRange range,
+      MvccSettings settings,
+      StoreManager stores) {
     this.chain = chain;
     this.evm = evm;
+    this.range = range;
+    this.settings = settings;
+    this.stores = stores;
   }
 
   @Override
@@ -39,6 +53,8 @@ final class ChainLifecycle implements SmartLifecycle {
 
   @Override
   public void start() {
+    RetentionCheck.requireUnsplit(
+        range, settings.retention().over(stores.latest().store().retentionPolicy()));
     try {
       chain.start();
     } catch (ChainException e) {

@@ -60,17 +60,24 @@ final class EvmConfiguration {
     return new EvmPools(callThreads, limits, admission, shared);
   }
 
+  /** The keys that retention must treat alike. */
+  @Bean
+  OwnedRange chainRange(ChainSettings settings) {
+    return OwnedRange.ofChain(settings.prefix());
+  }
+
   /** Reserves the keys of the chain, before the web server or a mirror can write. */
   @Bean
   Chain chain(
       EvmProperties evm,
       ChainSettings settings,
+      OwnedRange range,
       StoreManager storeManager,
       WriteAdmission admission,
       InstantSource clock,
       ChainListener listener) {
     if (!evm.directWrites()) {
-      admission.reserve(OwnedRange.ofChain(settings.prefix()));
+      admission.reserve(range);
     }
     return new Chain(settings, storeManager::transactions, clock, listener);
   }

@@ -59,7 +59,9 @@ final class JobsConfiguration {
 
   @Bean
   PruneJob pruneJob(StoreManager storeManager, StoreProperties store) {
-    return new PruneJob(storeManager::store, store.prune().budget());
+    PruneJob job = new PruneJob(storeManager::store, store.prune().budget());
+    job.logRetention(storeManager.latest().store().retentionPolicy());
+    return job;
   }
 
   @Bean

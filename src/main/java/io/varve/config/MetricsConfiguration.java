@@ -56,6 +56,7 @@ final class MetricsConfiguration {
   private static final Duration RATES_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECKPOINTS_INTERVAL = Duration.ofSeconds(10);
   private static final Duration CERTIFICATES_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(10);
   private static final Duration KEYS_INTERVAL = Duration.ofMinutes(1);
 
   @Bean
@@ -149,6 +150,7 @@ final class MetricsConfiguration {
       var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshCheckpoints, CHECKPOINTS_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshKeys, KEYS_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(readings::refreshRetention, RETENTION_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
     };
   }

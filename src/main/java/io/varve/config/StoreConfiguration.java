@@ -16,6 +16,7 @@ import io.varve.jobs.FlushSignal;
 import io.varve.log.LogReplication;
 import io.varve.metrics.CommitLogMeters;
 import io.varve.metrics.TransactionMeters;
+import io.varve.model.OwnedRange;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -37,6 +38,7 @@ import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -112,9 +114,11 @@ final class StoreConfiguration {
       WriteAdmission admission,
       MemoryBudget memory,
       AccessRules access,
-      StorePreparation preparation) {
+      StorePreparation preparation,
+      ObjectProvider<OwnedRange> owned) {
     access.check();
     memory.check();
+    owned.forEach(range -> RetentionCheck.requireUnsplit(range, settings.retention()));
     DataDirectory.prepare(settings.directory());
     StoreOpener opener = new StoreOpener(engine, settings, clock);
     preparation.run(replication -> opener.with(replication).open(MvccListener.NONE, null));

@@ -4,7 +4,6 @@ import io.varve.config.properties.LimitsProperties;
 import io.varve.config.properties.StoreProperties;
 import io.varve.config.properties.TransactionProperties;
 import io.varve.config.properties.WatchProperties;
-import io.varve.model.Retention;
 import io.varve.model.history.HoldLimits;
 import io.varve.mvcc.MvccSettings;
 import io.varve.security.AccessRules;
@@ -83,11 +82,6 @@ final class WebConfiguration {
   @Bean
   PageTokenCodec pageTokens(StoreManager storeManager) {
     return new PageTokenCodec(() -> storeManager.latest().pageSecret());
-  }
-
-  @Bean
-  Retention retention(MvccSettings settings) {
-    return settings.retention().defaultRetention();
   }
 
   @Bean

@@ -48,6 +48,10 @@ public final class JobRunner<R> {
     }
   }
 
+  boolean isRunning() {
+    return running.availablePermits() == 0;
+  }
+
   /** Waits for a run in progress to end, then runs the job. A failure is only logged. */
   public void runNext() {
     runNext(job::runOnce);

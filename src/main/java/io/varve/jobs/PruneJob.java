@@ -1,15 +1,28 @@
 package io.varve.jobs;
 
+import io.varve.model.Key;
 import io.varve.model.Retention;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.format.annotation.DurationFormat;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /** Removes versions that are no longer needed, and old log records, within a time budget. */
 public final class PruneJob implements Job<PruneResult> {
+  private static final Logger log = LoggerFactory.getLogger(PruneJob.class);
+
+  private final AtomicReference<@Nullable RetentionPolicy> announced = new AtomicReference<>();
   private final Supplier<MvccStore> store;
   private final Duration budget;
 
@@ -33,24 +46,63 @@ public final class PruneJob implements Job<PruneResult> {
   }
 
   /**
-   * Prunes on request. Also removes all files of the log that flush and prune are done with,
-   * whatever their age.
+   * Prunes on request. Also trims the flushed log, whatever its settings say.
    *
-   * @param retention the rule, or null for that of the settings
+   * @param retention the rule, or null for the retention in force
+   * @param prefix the keys that {@code retention} applies to, or null for those without a rule
    * @param dryRun whether to only count what would be removed
    */
-  public PruneResult runOnce(@Nullable Retention retention, boolean dryRun) {
-    return run(new PruneRequest(retention, dryRun, budget));
+  public PruneResult runOnce(@Nullable Retention retention, @Nullable Key prefix, boolean dryRun) {
+    PruneRequest request = new PruneRequest(retention, dryRun, budget);
+    return run(prefix == null ? request : request.withPrefix(prefix));
   }
 
-  /** Prunes when disk space has run out, and trims all of the log that can be trimmed. */
-  PruneResult reclaimSpace() {
-    return run(PruneRequest.reclaimingSpace(budget));
+  /**
+   * Prunes when disk space is short.
+   *
+   * @param historyBytes how much history under the default rule to give up
+   * @param trimsLog whether to trim all of the log that can be trimmed
+   */
+  PruneResult reclaimSpace(long historyBytes, boolean trimsLog) {
+    if (historyBytes > 0) {
+      store.get().giveUpHistory(historyBytes);
+    }
+    return run(trimsLog ? PruneRequest.reclaimingSpace(budget) : PruneRequest.scheduled(budget));
+  }
+
+  /**
+   * Logs the retention in force, unless it has been logged. In a cluster it changes at run time.
+   */
+  public void logRetention(RetentionPolicy policy) {
+    if (!policy.equals(announced.getAndSet(policy))) {
+      log.info("Retention in force: {}", describe(policy));
+    }
+  }
+
+  private static String describe(RetentionPolicy policy) {
+    Long maxBytes = policy.maxHistoryBytes();
+    Stream<String> rules =
+        policy.byKey().parts().stream()
+            .map(RangeMap.Part::value)
+            .distinct()
+            .map(
+                rule ->
+                    "%s keep-age %s, keep-versions %s"
+                        .formatted(
+                            rule.prefix() == null ? "by default" : "for " + rule.prefix(),
+                            DurationFormatterUtils.print(
+                                rule.retention().keepAge(), DurationFormat.Style.COMPOSITE),
+                            rule.retention().keepVersions()));
+    return rules.collect(Collectors.joining("; "))
+        + "; max-history-bytes "
+        + (maxBytes == null ? "not set" : maxBytes + "B");
   }
 
   private PruneResult run(PruneRequest request) {
     try {
-      PruneResult run = store.get().prune(request);
+      MvccStore now = store.get();
+      logRetention(now.retentionPolicy());
+      PruneResult run = now.prune(request);
       if (!request.dryRun()) {
         stats = stats.succeeded(stats.work().plus(run));
       }

@@ -1,6 +1,5 @@
 package io.varve.jobs;
 
-import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneResult;
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the scheduled prune, and compacts if it has removed much, so that the space of deleted data
- * comes back. While nothing is committed, a prune that has run out of time continues at once.
+ * comes back. A prune that has run out of time continues at once, if it has made progress.
  *
  * @param store the latest store, open or not
  * @param freeBytes the free space of its disk
@@ -34,14 +33,14 @@ public record PruneThenCompactTask(
   @Override
   public void run() {
     MvccStore now = store.get();
-    Revision visible = now.visible();
-    long removed = pruneJob.stats().work().versions();
+    long examined = pruneJob.stats().work().keys();
     prune.runIfDue();
     PruneResult after = pruneJob.stats().work();
     try {
-      if (!after.complete() && after.versions() > removed && now.visible().equals(visible)) {
+      if (!after.complete() && after.keys() > examined) {
         prunes.execute(this);
-      } else if (now.isWorthCompacting(freeBytes.getAsLong())) {
+      }
+      if (now.isWorthCompacting(freeBytes.getAsLong())) {
         compact.start(compactions, () -> now.compactGarbage(freeBytes.getAsLong()));
       }
     } catch (StoreException | RejectedExecutionException e) {

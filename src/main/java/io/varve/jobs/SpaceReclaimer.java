@@ -7,14 +7,15 @@ import io.varve.mvcc.gc.PruneResult;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims disk space when the disk or the store is full: flushes, prunes, trims the log down to
- * its newest file, and compacts if much was pruned. Only one such run is in progress at a time.
- * Thread-safe.
+ * Reclaims disk space when the disk or the store is nearly full: gives up the oldest history under
+ * the default rule, prunes, and compacts if much was pruned. During an alarm it also flushes, and
+ * trims the log down to its newest file. Only one such run is in progress at a time. Thread-safe.
  */
 public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
@@ -34,6 +35,9 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
 
   /** Bytes that had been removed when the last compaction was started here. */
   private long compactedAtBytes;
+
+  /** Bytes of history that were given up in this shortage, and that SST files may still hold. */
+  private final AtomicLong unfreedBytes = new AtomicLong();
 
   /**
    * Creates a reclaimer that uses these jobs.
@@ -59,20 +63,43 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   /** Starts to reclaim space, unless that is in progress, and returns at once. */
   @Override
   public void accept(WriteMonitorStats seen) {
+    if (seen.excessBytes() == 0 && !seen.verdict().alarm().isFull()) {
+      unfreedBytes.set(0);
+      return;
+    }
     if (!isRunning.compareAndSet(false, true)) {
       return;
     }
+    long wantedBytes = historyToGiveUp(seen);
     try {
-      thread.execute(() -> reclaim(seen));
+      thread.execute(() -> reclaim(seen, wantedBytes));
     } catch (RejectedExecutionException _) {
       isRunning.set(false); // the service is stopping
     }
   }
 
-  private void reclaim(WriteMonitorStats seen) {
+  /** Space returns only with a compaction, and the same shortage must not cost history twice. */
+  private long historyToGiveUp(WriteMonitorStats seen) {
+    if (compact.isRunning()) {
+      return 0;
+    }
+    boolean isFull = seen.verdict().alarm().isFull();
+    return Math.max(0, seen.excessBytes() - (isFull ? 0 : unfreedBytes.get()));
+  }
+
+  private void reclaim(WriteMonitorStats seen, long wantedBytes) {
     try {
-      flush.runNext();
-      prune.runNext(pruneJob::reclaimSpace);
+      boolean isFull = seen.verdict().alarm().isFull();
+      if (isFull) {
+        flush.runNext();
+      }
+      prune.runNext(
+          () -> {
+            PruneResult run = pruneJob.reclaimSpace(wantedBytes, isFull);
+            unfreedBytes.addAndGet(
+                run.complete() ? run.bytes() : Math.max(run.bytes(), wantedBytes));
+            return run;
+          });
       compactIfWorthwhile(seen);
     } finally {
       isRunning.set(false);
@@ -89,10 +116,11 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
       if (isWorthwhile && seen.reading().freeBytes() > storeBytes) {
         compact.start(compactions);
         compactedAtBytes = removed;
+        unfreedBytes.set(0);
       }
     } catch (StoreException e) {
       log.info(
-          "Cannot start a compaction to reclaim disk space; retrying while the alarm lasts. {}",
+          "Cannot start a compaction to reclaim disk space; retrying while space is short. {}",
           e.getMessage());
     }
   }

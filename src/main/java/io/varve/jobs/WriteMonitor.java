@@ -1,5 +1,7 @@
 package io.varve.jobs;
 
+import static java.util.Comparator.comparingLong;
+
 import io.varve.admission.WriteAdmission;
 import io.varve.admission.WriteMonitorStats;
 import io.varve.admission.WriteRules;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -47,9 +50,9 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   /**
    * Creates the monitor.
    *
-   * @param directories of the store and of its log, which may be on two disks
-   * @param reclaimSpace is called when a disk or quota alarm starts or changes, and again from time
-   *     to time while it lasts; must return at once
+   * @param directories of the store and then of its log, which may be on two disks
+   * @param reclaimSpace is called when space becomes short, when an alarm for it starts or changes,
+   *     from time to time while either lasts, and once afterward; must return at once
    */
   public WriteMonitor(
       StoreManager sessions,
@@ -73,35 +76,55 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
 
   @Override
   public WriteMonitorStats runOnce() {
-    WriteRules.Reading reading = read();
-    WriteRules.Verdict before = stats.verdict();
-    WriteRules.Verdict now = rules.evaluate(before, reading);
+    List<Space> disks = directories.stream().map(Space::of).toList();
+    Space ofStore = disks.getFirst();
+    WriteRules.Reading reading = read(Collections.min(disks, comparingLong(Space::freeBytes)));
+    WriteMonitorStats before = stats;
+    WriteRules.Verdict now = rules.evaluate(before.verdict(), reading);
     admission.setPolicy(now.policy(), rules.capacityBytes(reading));
+    MvccStore store = sessions.latest().store();
+    store.setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(ofStore.totalBytes()));
+    // Giving up history frees nothing on a separate disk of the log.
+    long excessBytes =
+        rules.excessBytes(now.alarm(), reading.onDisk(ofStore.freeBytes(), ofStore.totalBytes()));
     stats =
         new WriteMonitorStats(
-            now, reading, rules.reserveBytes(reading.diskBytes()), rules.maxStoreBytes());
-    boolean isNew = logChange(before, now, reading);
-    if (now.alarm() == WriteRules.Alarm.DISK || now.alarm() == WriteRules.Alarm.QUOTA) {
-      reclaimSpace(isNew);
+            now,
+            reading,
+            rules.reserveBytes(reading.diskBytes()),
+            rules.maxStoreBytes(),
+            excessBytes);
+    if (excessBytes == 0) {
+      store.giveUpHistory(0); // a follower keeps the request until it leads
+    }
+    boolean isNew = logChange(before.verdict(), now, reading);
+    if (now.alarm().isFull()) {
+      StoreStatus status = lastStatus;
+      reclaimSpace(isNew, status == null ? Revision.ZERO : status.revisions().visible());
+    } else if (excessBytes > 0 || before.excessBytes() > 0) {
+      // No writer waits for this, so commits do not shorten the pauses.
+      reclaimSpace(excessBytes == 0 || before.excessBytes() == 0, Revision.ZERO);
     }
     return stats;
   }
 
-  private WriteRules.Reading read() {
-    StoreSession session = sessions.latest();
-    long free = Long.MAX_VALUE;
-    long total = Long.MAX_VALUE;
-    try {
-      for (Path directory : directories) {
+  /** The space of a disk. */
+  private record Space(long freeBytes, long totalBytes) {
+    static Space of(Path directory) {
+      try {
         FileStore disk = Files.getFileStore(directory);
-        if (disk.getUsableSpace() < free) { // the disk that is full first
-          free = disk.getUsableSpace();
-          total = disk.getTotalSpace();
-        }
+        return new Space(disk.getUsableSpace(), disk.getTotalSpace());
+      } catch (IOException e) {
+        throw StoreErrors.io("read the free disk space", e.toString(), e);
       }
-    } catch (IOException e) {
-      throw StoreErrors.io("read the free disk space", e.toString(), e);
     }
+  }
+
+  /** Reads the state of the engine; {@code disk} is the one that is full first. */
+  private WriteRules.Reading read(Space disk) {
+    StoreSession session = sessions.latest();
+    long free = disk.freeBytes();
+    long total = disk.totalBytes();
     long pending = session.store().memTableBytes();
     try {
       MvccStore store = sessions.store();
@@ -128,9 +151,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     }
   }
 
-  private void reclaimSpace(boolean isNew) {
-    StoreStatus status = lastStatus;
-    Revision visible = status == null ? Revision.ZERO : status.revisions().visible();
+  private void reclaimSpace(boolean isNew, Revision visible) {
     if (isNew) {
       backoff.reset(visible, nanoTime.getAsLong());
     }

@@ -1,6 +1,7 @@
 package io.varve.metrics;
 
 import io.varve.model.StoreException;
+import io.varve.model.history.RetentionStatus;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
 import io.varve.session.checkpoint.Checkpoint;
@@ -19,6 +20,7 @@ public final class CachedStoreStats {
   private final CheckpointService checkpoints;
 
   private volatile double keys = Double.NaN;
+  private volatile @Nullable RetentionStatus retention;
   private volatile int checkpointCount;
   private volatile @Nullable CheckpointManifest newest;
 
@@ -36,6 +38,20 @@ public final class CachedStoreStats {
     } catch (StoreException _) {
       // The store is not open; the last number stands.
     }
+  }
+
+  /** Reads how far history reaches. Costs a few seeks for each retention rule. */
+  public void refreshRetention() {
+    try {
+      retention = sessions.store().retention();
+    } catch (StoreException _) {
+      // The store is not open; the last reading stands.
+    }
+  }
+
+  /** Returns the last reading of the retention, or null before the first. */
+  @Nullable RetentionStatus retention() {
+    return retention;
   }
 
   public void refreshCheckpoints() {

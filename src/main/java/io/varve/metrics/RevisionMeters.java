@@ -7,12 +7,16 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.clock.StoreClock;
 import io.varve.model.StoreException;
 import io.varve.model.history.Hold;
+import io.varve.model.history.RetentionStatus;
 import io.varve.model.status.StoreStatus;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Meters of revisions, of work that is pending, and of what retains old versions. */
@@ -42,6 +46,7 @@ public final class RevisionMeters implements MeterBinder {
     bindRevisions(registry);
     bindVersions(registry);
     bindAges(registry);
+    bindHistory(registry);
     Gauge.builder("varve.clock.offset", () -> clock.offsetMs() / MS_PER_SECOND)
         .baseUnit("seconds")
         .description("How far the system clock is ahead of the store's clock; negative if behind")
@@ -79,7 +84,8 @@ public final class RevisionMeters implements MeterBinder {
     statusGauge(
             "varve.revision.compacted",
             s -> s.revisions().prunedTo().value(),
-            "The safe point: the oldest revision that is readable without a hold")
+            "The highest safe point: the oldest revision at which all keys are readable without a"
+                + " hold")
         .register(registry);
     FunctionCounter.builder("varve.clock.steps.back", this, self -> self.stepsBack())
         .description("How often the clock went back by more than a second")
@@ -122,6 +128,53 @@ public final class RevisionMeters implements MeterBinder {
         .register(registry);
     statusGauge("varve.snapshots", s -> s.snapshots().open(), "Open snapshots, including holds")
         .register(registry);
+  }
+
+  private void bindHistory(MeterRegistry registry) {
+    history("varve.history", RetentionStatus::historyBytes)
+        .baseUnit("bytes")
+        .description("Flushed superseded versions, estimated before compression")
+        .register(registry);
+    history("varve.history.max", RetentionStatus::maxHistoryBytes)
+        .baseUnit("bytes")
+        .description("The bound on history: varve.prune.max-history-bytes, or its default")
+        .register(registry);
+    history("varve.history.oldest.timestamp", RevisionMeters::oldestSeconds)
+        .baseUnit("seconds")
+        .description("Oldest time at which keys under the default rule are readable; 0 if any")
+        .register(registry);
+    for (boolean isDefault : new boolean[] {true, false}) {
+      history(
+              "varve.history.shortened",
+              s -> ranges(s, isDefault).anyMatch(RetentionStatus.Range::isShortened) ? 1 : 0)
+          .tag("rule", isDefault ? "default" : "prefix")
+          .description("1 if history is shorter than its keep-age for lack of space, else 0")
+          .register(registry);
+    }
+  }
+
+  private static Stream<RetentionStatus.Range> ranges(RetentionStatus seen, boolean isDefault) {
+    return seen.ranges().stream().filter(range -> (range.rule().prefix() == null) == isDefault);
+  }
+
+  private static double oldestSeconds(RetentionStatus seen) {
+    return ranges(seen, true)
+        .map(RetentionStatus.Range::oldestTime)
+        .filter(Objects::nonNull)
+        .mapToLong(Instant::getEpochSecond)
+        .max()
+        .orElse(0);
+  }
+
+  /** Creates a gauge of the last reading of the retention; not a number before there is one. */
+  private Gauge.Builder<?> history(String name, ToDoubleFunction<RetentionStatus> value) {
+    return Gauge.builder(
+        name,
+        readings,
+        source -> {
+          RetentionStatus seen = source.retention();
+          return seen == null ? Double.NaN : value.applyAsDouble(seen);
+        });
   }
 
   private double flushLag(StoreStatus seen) {

@@ -27,4 +27,9 @@ public record OwnedRange(String owner, Key prefix, Supplier<StoreException> refu
   public static String mirrorOwner(String mirror) {
     return "mirror " + mirror;
   }
+
+  /** Whether some keys of this range begin with {@code other}, and some do not. */
+  public boolean isSplitBy(Key other) {
+    return other.length() > prefix.length() && other.startsWith(prefix);
+  }
 }

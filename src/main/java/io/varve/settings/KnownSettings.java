@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
  * that are not in use, and it prints the value that it refuses.
  */
 public final class KnownSettings {
-  /** Stands for the key of a map. */
+  /** Stands for the key of a map, or the index of a record in a list. */
   private static final String ANY = "*";
 
   private final List<Setting> settings = new ArrayList<>();
@@ -36,6 +36,9 @@ public final class KnownSettings {
         add(name + "." + ANY, generic.getActualTypeArguments()[1]);
       } else {
         settings.add(new Setting(name, List.class));
+        if (generic.getActualTypeArguments()[0] instanceof Class<?> item && item.isRecord()) {
+          add(name + "." + ANY, item);
+        }
       }
     } else if (type instanceof Class<?> plain && plain.isRecord()) {
       for (RecordComponent part : plain.getRecordComponents()) {

@@ -8,6 +8,8 @@ import io.varve.admission.WriteRules.Reading;
 import io.varve.admission.WriteRules.Verdict;
 import io.varve.model.ErrorCode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests for {@link WriteRules}. */
 final class WriteRulesTest {
@@ -23,6 +25,29 @@ final class WriteRulesTest {
 
   private Admitted free(long bytes) {
     return judge(new Reading(bytes, DISK, 0, 0, 0, 0, 0)).policy().admitted();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NONE,  2000, 44999,    0",
+    "NONE,  1999,     0, 1001",
+    "DISK,   500,     0, 2500",
+    "NONE,  9000, 45000, 5000",
+    "QUOTA, 9000, 43000, 3000",
+    "NONE,  1000, 45000, 5000"
+  })
+  void excess_beginsBeforeEitherAlarm(Alarm alarm, long freeBytes, long storeBytes, long excess) {
+    assertThat(rules.excessBytes(alarm, new Reading(freeBytes, DISK, 0, storeBytes, 0, 0, 0)))
+        .isEqualTo(excess);
+  }
+
+  @Test
+  void defaultMaxHistoryBytes_followsDiskAndQuota() {
+    WriteRules unlimited = new WriteRules(1_000, 0, 10, 20, 100, 200);
+    assertThat(rules.defaultMaxHistoryBytes(DISK)).isEqualTo(12_500);
+    assertThat(rules.defaultMaxHistoryBytes(8_000)).isEqualTo(2_000);
+    assertThat(unlimited.defaultMaxHistoryBytes(DISK)).isEqualTo(25_000);
+    assertThat(unlimited.defaultMaxHistoryBytes(1L << 40)).isEqualTo(10L << 30);
   }
 
   @Test

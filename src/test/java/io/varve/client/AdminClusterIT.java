@@ -1,16 +1,21 @@
 package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.web.Api;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +34,14 @@ final class AdminClusterIT {
 
   @Test
   void member_isAddedLeadsAndRemovesTheOther() throws IOException {
-    try (ServerProcess first = launch(n1, List.of(n1));
-        ServerProcess second = launch(n2, List.of(n1, n2, n3));
+    try (ServerProcess first = launch(n1, List.of(n1), "--varve.prune.rules[0].prefix=config/");
+        ServerProcess second =
+            launch(
+                n2,
+                List.of(n1, n2, n3),
+                "--varve.prune.keep-age=0s",
+                "--varve.prune.keep-versions=1",
+                "--varve.prune.interval=100ms");
         VarveClient client = VarveClient.connect(URI.create("http://" + n2.http()))) {
       first.awaitStarted().awaitLeader();
       second.awaitStarted();
@@ -40,11 +51,20 @@ final class AdminClusterIT {
         ComparisonReport comparison = ofFirst.admin().compareNodes();
         assertThat(comparison.verdicts()).isEqualTo(Map.of("n1", "AGREES", "n2", "AGREES"));
         assertThat(comparison.ok()).isTrue();
+        assertFollowerPrunesOnlyByOrder(client, ofFirst, second.api());
         ofFirst.admin().transferLeadership("n2");
       }
       VarveAdmin admin = client.admin();
       second.awaitLeader();
       assertThat(admin.cluster().leader()).isEqualTo("n2");
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(rules(client))
+                      .as("the settings of the new leader, over the logged rules")
+                      .extracting(RetentionInfo.Rule::prefix, RetentionInfo.Rule::keepVersions)
+                      .containsExactly(tuple(null, 1), tuple(VarveKey.of("config/"), 1)));
       admin.removeMember("n1");
       await()
           .atMost(ServerProcess.PATIENCE)
@@ -52,22 +72,59 @@ final class AdminClusterIT {
     }
   }
 
+  private static List<RetentionInfo.Rule> rules(VarveClient node) {
+    return Objects.requireNonNull(node.admin().status().retention()).rules();
+  }
+
+  /** The settings of the follower would keep no history at all. */
+  private static void assertFollowerPrunesOnlyByOrder(
+      VarveClient follower, VarveClient leader, Api ofFollower) {
+    String flag = "/v1/kv/config/flag?revision=" + leader.put("config/flag", "off").revision();
+    String other = "/v1/kv/other?revision=" + leader.put("other", "1").revision();
+    leader.put("config/flag", "on");
+    leader.put("other", "2");
+    assertThat(ofFollower.get("/v1/kv/other").body()).isEqualTo("2");
+    leader.admin().flush();
+    follower.admin().flush();
+    long runs = pruneRuns(ofFollower);
+    await().atMost(ServerProcess.PATIENCE).until(() -> pruneRuns(ofFollower) > runs + 1);
+    assertThat(ofFollower.get(flag).body()).isEqualTo("off");
+    assertThat(rules(follower))
+        .extracting(RetentionInfo.Rule::keepAge)
+        .containsExactly(Duration.ofDays(7), Duration.ofDays(7));
+
+    follower
+        .admin()
+        .prune(PruneOptions.DEFAULT.withPrefix(VarveKey.of("config/")).keeping(1, Duration.ZERO));
+
+    await().atMost(ServerProcess.PATIENCE).until(() -> ofFollower.get(flag).status() == 410);
+    assertThat(ofFollower.get(other).body()).isEqualTo("1");
+  }
+
+  private static long pruneRuns(Api node) {
+    return node.get("/v1/status").json().at("/prune/runs").asLong();
+  }
+
   private static ClusterInfo.Member member(String id, int port, int httpPort) {
     return new ClusterInfo.Member(id, "127.0.0.1:" + port, "127.0.0.1:" + httpPort);
   }
 
-  private ServerProcess launch(ClusterInfo.Member node, List<ClusterInfo.Member> members)
+  private ServerProcess launch(
+      ClusterInfo.Member node, List<ClusterInfo.Member> members, String... retention)
       throws IOException {
     List<String> entries =
         members.stream().map(m -> m.id() + '=' + m.address() + '/' + httpPort(m)).toList();
+    Stream<String> cluster =
+        Stream.of(
+            "--server.port=" + httpPort(node),
+            "--varve.cluster.enabled=true",
+            "--varve.cluster.node-id=" + node.id(),
+            "--varve.cluster.members=" + String.join(",", entries));
     return ServerProcess.launch(
         Files.createDirectory(directory.resolve(node.id())),
         node.id(),
         List.of("-Xmx256m"),
-        "--server.port=" + httpPort(node),
-        "--varve.cluster.enabled=true",
-        "--varve.cluster.node-id=" + node.id(),
-        "--varve.cluster.members=" + String.join(",", entries));
+        Stream.concat(cluster, Stream.of(retention)).toArray(String[]::new));
   }
 
   private static int httpPort(ClusterInfo.Member node) {

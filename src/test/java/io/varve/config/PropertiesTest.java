@@ -14,6 +14,7 @@ import io.varve.log.LogRetention;
 import io.varve.log.file.DiskLogDirectory;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
+import io.varve.model.Key;
 import io.varve.model.Retention;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.RetentionPolicy;
@@ -53,6 +54,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MutablePropertySources;
@@ -443,6 +445,60 @@ final class PropertiesTest {
                 2, 2, 2_000, 50_000, 5, 0.08, 0.15, 0.30, 6, Duration.ofSeconds(3)));
   }
 
+  private RetentionPolicy retentionOf(Map<String, Object> variables) {
+    MutablePropertySources sources = new MutablePropertySources();
+    sources.addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables));
+    var store =
+        new Binder(ConfigurationPropertySources.from(sources))
+            .bindOrCreate("varve", Bindable.of(StoreProperties.class));
+    return beans.mvccSettings(store, bind(LogProperties.class, "varve.log"), null).retention();
+  }
+
+  @Test
+  void retention_comesFromVariables() {
+    Map<String, Object> variables =
+        Map.of(
+            "VARVE_PRUNE_MAX_HISTORY_BYTES", "2KB",
+            "VARVE_PRUNE_RULES_0_PREFIX", "config/",
+            "VARVE_PRUNE_RULES_0_KEEP_AGE", "365d",
+            "VARVE_PRUNE_RULES_1_PREFIX", "b64:_w",
+            "VARVE_PRUNE_RULES_1_KEEPVERSIONS", "1");
+    var config = new RetentionPolicy.Rule(Key.of("config/"), null, Duration.ofDays(365));
+    var binary = new RetentionPolicy.Rule(Key.wrap(new byte[] {-1}), 1, null);
+
+    assertThat(retentionOf(variables))
+        .isEqualTo(new RetentionPolicy(null, null, 2048L, List.of(config, binary)));
+  }
+
+  @Test
+  void retention_thatIsEmptyIsNotSet_exceptForRules() {
+    assertThat(
+            retentionOf(
+                Map.of(
+                    "VARVE_PRUNE_KEEP_AGE",
+                    "",
+                    "VARVE_PRUNE_KEEP_VERSIONS",
+                    "",
+                    "VARVE_PRUNE_MAX_HISTORY_BYTES",
+                    "")))
+        .isEqualTo(RetentionPolicy.DEFAULTS);
+    assertThat(retentionOf(Map.of("VARVE_PRUNE_RULES", "")).rules()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "keep-age, 1d, varve.prune.rules[1].prefix is blank",
+    "prefix, '', varve.prune.rules[1].prefix is blank",
+    "prefix, b64:!, varve.prune.rules[1].prefix is not base64url",
+    "prefix, a/, Two retention rules have the prefix"
+  })
+  void retentionRule_thatIsWrong_isRefused(String field, String value, String message) {
+    assertThatThrownBy(
+            () -> mvcc("varve.prune.rules[0].prefix", "a/", "varve.prune.rules[1]." + field, value))
+        .isInstanceOf(FailureAnalyzedException.class)
+        .hasStackTraceContaining(message);
+  }
+
   @Test
   void profiles_setWhatTheyPromise() {
     new ApplicationContextRunner()
@@ -492,6 +548,12 @@ final class PropertiesTest {
         "varve.wal.sync-interval=0s",
         "varve.testing.revision-block=0",
         "varve.rocksdb.max-background-jobs=0",
+        "varve.prune.max-history-bytes=0B",
+        "varve.prune.rules[0].keep-versions=0",
+        "varve.prune.rules[0].keep-age=-1s",
+        "varve.prune.rules[first].prefix=a",
+        "varve.prune.rules[1].prefix=a",
+        "varve.prune.rules=config/",
         "varve.flush.max-bytes=much",
         "varve.flush.max-bytes=0B",
         "varve.flush.min-bytes=-1B",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.Write;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.Retention;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
@@ -20,15 +21,18 @@ import io.varve.txn.TransactionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scheduled jobs alone, with the default retention, give back the space of a quiet store. */
+/** The scheduled jobs alone, with a short retention, give back the space of a quiet store. */
 final class PruneThenCompactTaskTest {
   private static final int VALUE_BYTES = 16 << 10;
   private static final int KEYS_PER_MIB = 64;
@@ -46,7 +50,7 @@ final class PruneThenCompactTaskTest {
     store =
         MvccStore.open(
             RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),
-            MvccSettings.defaults(directory),
+            MvccSettings.defaults(directory).with(new Retention(1, Duration.ofMinutes(5))),
             () -> now,
             StoreId.of(1),
             MvccListener.NONE);
@@ -139,6 +143,56 @@ final class PruneThenCompactTaskTest {
 
     assertThat(sstBytes()).isLessThan(100 << 10);
     assertThat(store.isWorthCompacting(freeBytes)).isFalse();
+  }
+
+  @Test
+  void pruneThatRunsOutOfTime_continuesUnderWrites_andCompactsMeanwhile() {
+    load("m/", 8, Value.NEVER);
+    load("m/", 8, Value.NEVER);
+    for (int round = 0; round < 2; round++) {
+      var _ =
+          StoreCommits.commit(
+              store,
+              IntStream.range(0, 20_000)
+                  .mapToObj(i -> new Write(Key.of("z/" + i), Value.of("v")))
+                  .toArray(Write[]::new));
+      var _ = store.flush();
+    }
+    now = now.plusSeconds(600);
+    PruneJob prune = new PruneJob(() -> store, Duration.ofMillis(2));
+    JobListener writer =
+        new JobListener() {
+          @Override
+          public void started(String job) {
+            var _ = StoreCommits.commit(store, new Write(Key.of("busy"), Value.of("v")));
+          }
+        };
+    Deque<Runnable> queued = new ArrayDeque<>();
+    List<Boolean> completeAtCompaction = new ArrayList<>();
+    Runnable task =
+        new PruneThenCompactTask(
+            () -> store,
+            () -> freeBytes,
+            prune,
+            new JobRunner<>(prune, System::nanoTime, writer),
+            runner(new CompactJob(() -> store)),
+            queued::add,
+            compaction -> {
+              completeAtCompaction.add(prune.stats().work().complete());
+              compaction.run();
+            });
+
+    int continued = 0;
+    do {
+      Runnable next = queued.poll();
+      continued += next == null ? 0 : 1;
+      (next == null ? task : next).run();
+    } while (!prune.stats().work().complete());
+
+    assertThat(continued).isPositive();
+    assertThat(queued).isEmpty();
+    assertThat(prune.stats().work().versions()).isEqualTo(8 * KEYS_PER_MIB + 20_000);
+    assertThat(completeAtCompaction).startsWith(false);
   }
 
   @Test

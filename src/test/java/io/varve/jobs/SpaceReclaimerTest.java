@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for {@link PruneThenCompactTask}. */
+/** Tests for {@link SpaceReclaimer}. */
 final class SpaceReclaimerTest {
   private static final Retention NEWEST_ALONE = new Retention(1, Duration.ZERO);
   private static final int SEGMENT_BYTES = 16 << 10;
@@ -107,7 +107,8 @@ final class SpaceReclaimerTest {
         new Verdict(Alarm.QUOTA, Policy.OPEN),
         new Reading(diskFreeBytes, 1_000_000, 0, storeBytes, 0, 0, 0),
         1_000,
-        storeBytes);
+        storeBytes,
+        0);
   }
 
   private void runBegun() {
@@ -144,7 +145,7 @@ final class SpaceReclaimerTest {
     put("x".repeat(1_000));
     put("2");
     store.flush();
-    assertThat(pruneJob.runOnce(NEWEST_ALONE, false).bytes()).isBetween(1_000L, 1_100L);
+    assertThat(pruneJob.runOnce(NEWEST_ALONE, null, false).bytes()).isBetween(1_000L, 1_100L);
 
     maker.accept(seen(1_000, 10_000));
     runBegun();

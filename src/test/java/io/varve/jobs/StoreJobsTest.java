@@ -140,11 +140,11 @@ final class StoreJobsTest {
     put("2");
     store.flush();
     Retention strict = new Retention(1, Duration.ZERO);
-    assertThat(job.runOnce(strict, true).versions()).isEqualTo(1);
+    assertThat(job.runOnce(strict, null, true).versions()).isEqualTo(1);
     assertThat(transactions.history(KEY, 10)).hasSize(2);
     assertThat(job.stats()).isEqualTo(new JobTotals<>(0, 0, PruneResult.NONE, null));
 
-    assertThat(job.runOnce(strict, false).versions()).isEqualTo(1);
+    assertThat(job.runOnce(strict, null, false).versions()).isEqualTo(1);
     assertThat(transactions.history(KEY, 10)).hasSize(1);
     assertThat(job.stats().work().versions()).isEqualTo(1);
     assertThat(job.runOnce().versions()).isZero();

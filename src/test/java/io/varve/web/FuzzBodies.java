@@ -67,6 +67,7 @@ final class FuzzBodies {
   static final List<String> PRUNE =
       List.of(
           "",
+          "{\"prefix\":\"a/\",\"keepVersions\":2}",
           "{\"keepVersions\":1000,\"keepAge\":\"PT1H\",\"dryRun\":true}",
           "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
 

@@ -5,11 +5,12 @@ import io.varve.bootstrap.DataDirectory;
 import io.varve.log.LogRetention;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
-import io.varve.model.Retention;
+import io.varve.model.Key;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.schema.IdempotencyLimits;
+import io.varve.security.access.KeyPrefixParser;
 import io.varve.session.StoreManager.ReopenSettings;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import jakarta.validation.Valid;
@@ -18,12 +19,16 @@ import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotNull;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.util.unit.DataSize;
 import org.springframework.validation.annotation.Validated;
 
@@ -139,18 +144,75 @@ public record StoreProperties(
       @NotNull @MinDataSize("0B") @DefaultValue("4MB") DataSize minBytes) {}
 
   /**
-   * Which superseded versions are retained, and when the others are removed.
+   * Which superseded versions are retained, and when the others are removed. The store remembers
+   * its retention, so a setting that is left out keeps the value that it had.
    *
    * @param interval time between two scheduled prunes
-   * @param keepVersions newest versions of each existing key that are retained at any age
-   * @param keepAge how long a version is retained after it was superseded
+   * @param keepVersions newest versions of each key that are retained at any age; 10 if never set
+   * @param keepAge how long a version is retained after it was superseded; 7d if never set
+   * @param maxHistoryBytes bound on superseded versions; if never set, 10GB or a quarter of the
+   *     quota or the disk, and only for keys whose keep-age was never set
+   * @param rules list of prefix, keep-age and keep-versions, of which the longest matching prefix
+   *     decides; an empty list removes all rules
    * @param budget maximum duration of one prune; the next one resumes its work
    */
   public record Prune(
       @NotNull @DurationMin(millis = 10) @DefaultValue("60s") Duration interval,
-      @Min(1) @DefaultValue("10") int keepVersions,
-      @NotNull @DurationMin @DefaultValue("5m") Duration keepAge,
-      @NotNull @DurationMin(millis = 1) @DefaultValue("5s") Duration budget) {}
+      @Min(1) @Nullable Integer keepVersions,
+      @DurationMin @Nullable Duration keepAge,
+      @MinDataSize("1B") @Nullable DataSize maxHistoryBytes,
+      @Nullable List<@Valid Rule> rules,
+      @NotNull @DurationMin(millis = 1) @DefaultValue("5s") Duration budget) {
+    private static final String RULES = "varve.prune.rules";
+
+    RetentionPolicy toPolicy() {
+      Long maxBytes = maxHistoryBytes == null ? null : maxHistoryBytes.toBytes();
+      List<RetentionPolicy.Rule> parsed = rules == null ? null : parse(rules);
+      try {
+        return new RetentionPolicy(keepVersions, keepAge, maxBytes, parsed);
+      } catch (IllegalArgumentException e) {
+        throw new FailureAnalyzedException(
+            "The setting " + RULES + " is not valid.", String.valueOf(e.getMessage()), e);
+      }
+    }
+
+    private static List<RetentionPolicy.Rule> parse(List<Rule> rules) {
+      return IntStream.range(0, rules.size())
+          .mapToObj(i -> rules.get(i).toRule(RULES + "[" + i + "].prefix"))
+          .toList();
+    }
+  }
+
+  /**
+   * The retention of the keys with a prefix.
+   *
+   * @param prefix the prefix, as text or as "b64:" and base64url
+   * @param keepVersions replaces varve.prune.keep-versions for these keys
+   * @param keepAge replaces varve.prune.keep-age for these keys
+   */
+  public record Rule(
+      @Nullable String prefix,
+      @Min(1) @Nullable Integer keepVersions,
+      @DurationMin @Nullable Duration keepAge) {
+    private static final int MAX_PREFIX_BYTES = 1024;
+
+    private RetentionPolicy.Rule toRule(String setting) {
+      try {
+        Key parsed = KeyPrefixParser.parse(Objects.requireNonNullElse(prefix, ""));
+        if (parsed.length() > MAX_PREFIX_BYTES) {
+          throw new IllegalArgumentException("is too long");
+        }
+        return new RetentionPolicy.Rule(parsed, keepVersions, keepAge);
+      } catch (IllegalArgumentException e) {
+        throw new FailureAnalyzedException(
+            "The setting %s %s.".formatted(setting, e.getMessage()),
+            ("Give each rule a prefix of 1 to %s bytes. For all other keys, set"
+                    + " varve.prune.keep-age and varve.prune.keep-versions.")
+                .formatted(MAX_PREFIX_BYTES),
+            e);
+      }
+    }
+  }
 
   /**
    * Limits on idempotency records, which let clients retry requests and commits safely. At the
@@ -297,7 +359,7 @@ public record StoreProperties(
             new MemTableLimits(
                 flush.maxBytes().toBytes(), flush.maxCommits(), memtable.maxBytes().toBytes()),
             cache.maxBytes().toBytes(),
-            RetentionPolicy.of(new Retention(prune.keepVersions(), prune.keepAge())),
+            prune.toPolicy(),
             log,
             recovery.acceptDataLoss(),
             testing.revisionBlock())

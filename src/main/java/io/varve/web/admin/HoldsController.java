@@ -7,6 +7,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Hold;
@@ -14,6 +15,7 @@ import io.varve.mvcc.RevisionHolds;
 import io.varve.session.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.json.BoundsJson;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
@@ -141,10 +143,22 @@ final class HoldsController {
       @Schema(description = "The time when the hold was created.", example = "2026-11-24T06:00:00Z")
           Instant createdAt,
       @Schema(description = "The time when the hold expires.", example = "2026-11-24T12:00:00Z")
-          Instant expiresAt) {
+          Instant expiresAt,
+      @Schema(
+              description =
+                  "The keys that the hold keeps readable, if others were already pruned at its"
+                      + " revision; otherwise omitted.")
+          @Nullable List<BoundsJson> ranges) {
     static HoldJson of(Hold hold) {
       return new HoldJson(
-          hold.id(), hold.revision().value(), hold.label(), hold.createdAt(), hold.expiresAt());
+          hold.id(),
+          hold.revision().value(),
+          hold.label(),
+          hold.createdAt(),
+          hold.expiresAt(),
+          hold.exactKeys().equals(KeyRanges.ALL)
+              ? null
+              : hold.exactKeys().ranges().stream().map(BoundsJson::of).toList());
     }
 
     @Schema(name = "Holds", description = "The holds in force.")

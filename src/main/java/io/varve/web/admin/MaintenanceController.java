@@ -9,16 +9,24 @@ import io.varve.jobs.JobRunner;
 import io.varve.jobs.JobTotals;
 import io.varve.jobs.PruneJob;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.OwnedRange;
 import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
+import io.varve.session.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.json.Bytes;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.request.ApiRequest;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -35,7 +43,8 @@ final class MaintenanceController {
   private final JobRunner<PruneResult> prune;
   private final JobRunner<Long> compact;
   private final PruneJob pruneJob;
-  private final Retention retention;
+  private final StoreManager stores;
+  private final List<OwnedRange> owned;
   private final WorkPools pools;
 
   MaintenanceController(
@@ -43,13 +52,15 @@ final class MaintenanceController {
       JobRunner<PruneResult> prune,
       JobRunner<Long> compact,
       PruneJob pruneJob,
-      Retention retention,
+      StoreManager stores,
+      ObjectProvider<OwnedRange> owned,
       WorkPools pools) {
     this.flush = flush;
     this.prune = prune;
     this.compact = compact;
     this.pruneJob = pruneJob;
-    this.retention = retention;
+    this.stores = stores;
+    this.owned = owned.stream().toList();
     this.pools = pools;
   }
 
@@ -65,8 +76,11 @@ final class MaintenanceController {
       summary = "Remove old versions",
       description =
           "Removes versions that are neither retained nor held. The body and all of its fields are"
-              + " optional; the settings supply the defaults. Other values require the role"
-              + " `admin`, except in a dry run.")
+              + " optional. Without `prefix`, `keepVersions` and `keepAge`, the retention in force"
+              + " applies. With any of them, the call needs the role `admin`, except in a dry run,"
+              + " and touches keys under a retention rule only if `prefix` names them. A `prefix`"
+              + " that is not that of a rule also needs the right to read its keys. In a cluster,"
+              + " the leader runs the call, and every node follows.")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "200", description = "The result of this prune.")
   @PostMapping(
@@ -75,13 +89,36 @@ final class MaintenanceController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   JobJson.Prune prune(
       ApiRequest request, @RequestBody(required = false) @Nullable PruneRequest body) {
-    Retention rule = body == null ? null : body.rule(retention);
-    boolean dryRun = body != null && Boolean.TRUE.equals(body.dryRun());
+    PruneRequest asked = body == null ? new PruneRequest(null, null, null, null) : body;
+    boolean dryRun = Boolean.TRUE.equals(asked.dryRun());
+    Key prefix = asked.prefix() == null ? null : asked.prefix().toKey("prefix");
+    RetentionPolicy policy = stores.store().retentionPolicy();
+    RetentionPolicy.Applied applied = prefix == null ? null : policy.byKey().get(prefix);
+    Retention rule = asked.rule(applied == null ? policy.defaultRetention() : applied.retention());
     if (rule != null && !dryRun) {
       request.caller().requireAdmin(); // it may remove history that the settings retain
     }
+    if (prefix != null && applied != null && !prefix.equals(applied.prefix())) {
+      request.caller().requireReader(KeyRange.prefix(prefix)); // the counts tell which keys exist
+      requireUsable(prefix);
+    }
     return JobJson.Prune.of(
-        JobTotals.of(pools.job(() -> prune.runNow(() -> pruneJob.runOnce(rule, dryRun)))));
+        JobTotals.of(pools.job(() -> prune.runNow(() -> pruneJob.runOnce(rule, prefix, dryRun)))));
+  }
+
+  private void requireUsable(Key prefix) {
+    int maxBytes = stores.transactions().limits().maxKeyBytes();
+    if (prefix.length() > maxBytes) {
+      throw StoreErrors.malformed("prefix", "This must have at most %s bytes.".formatted(maxBytes));
+    }
+    for (OwnedRange range : owned) {
+      if (range.isSplitBy(prefix)) {
+        throw StoreErrors.malformed(
+            "prefix",
+            "This covers only a part of the keys of the %s. Prune all of %s."
+                .formatted(range.owner(), range.prefix()));
+      }
+    }
   }
 
   /**
@@ -102,8 +139,17 @@ final class MaintenanceController {
     return JobJson.Started.RUNNING;
   }
 
-  @Schema(description = "Which versions a prune removes. The settings supply the defaults.")
+  @Schema(
+      description =
+          "Which versions a prune removes. The retention rule for the prefix supplies the"
+              + " defaults.")
   record PruneRequest(
+      @Schema(
+              description =
+                  "Only keys with this prefix, except those under a rule for a longer one. The"
+                      + " default is all keys that no rule matches.",
+              example = "sessions/")
+          @Nullable Bytes prefix,
       @Schema(
               description = "The number of newest versions of each key that are always retained.",
               example = "3",
@@ -117,9 +163,9 @@ final class MaintenanceController {
           @Nullable String keepAge,
       @Schema(description = "Counts the versions without removing them.", example = "true")
           @Nullable Boolean dryRun) {
-    /** The rule to prune by, or null for that of the settings. */
+    /** The rule to prune by, or null for the retention in force. */
     @Nullable Retention rule(Retention settings) {
-      if (keepVersions == null && keepAge == null) {
+      if (prefix == null && keepVersions == null && keepAge == null) {
         return null;
       }
       if (keepVersions != null && keepVersions < 1) {

@@ -17,6 +17,7 @@ import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.WebLimits;
+import io.varve.web.request.ApiRequest;
 import io.varve.web.watch.WatchSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,7 +91,7 @@ final class StatusController {
   @Operation(summary = "Read the statistics of the service")
   @ApiResponse(responseCode = "200", description = "The current statistics.")
   @GetMapping(path = "/v1/status", produces = MediaType.APPLICATION_JSON_VALUE)
-  StatusResponse getStatus() {
+  StatusResponse getStatus(ApiRequest request) {
     StoreStatus store = stores.store().status();
     Instant now = clock.instant();
     long oldestMs = store.unflushed().oldestMs();
@@ -105,6 +106,7 @@ final class StatusController {
         store.revisions().durable().value(),
         store.revisions().flushed().value(),
         store.revisions().prunedTo().value(),
+        RetentionJson.of(stores.store().retention(), request.caller()),
         store.revisions().lost().stream().map(LostRangeJson::of).toList(),
         stores.store().estimateFlushedKeys() + store.unflushed().keys(),
         store.engine().estimatedVersions() + store.unflushed().versions(),
@@ -180,8 +182,14 @@ final class StatusController {
           long durableRevision,
       @Schema(description = "The newest revision in the SST files.", example = "900")
           long flushedRevision,
-      @Schema(description = "The oldest revision at which every read is exact.", example = "400")
+      @Schema(
+              description =
+                  "The oldest revision at which every read is exact. Some keys may reach further"
+                      + " back: see `retention`.",
+              example = "400")
           long prunedToRevision,
+      @Schema(description = "The retention in force, and how far history reaches.")
+          RetentionJson retention,
       @Schema(description = "The ranges of revisions that crashes or restores took back.")
           List<LostRangeJson> lostRanges,
       @Schema(

@@ -85,6 +85,17 @@ public final class Caller {
     require(Action.ADMINISTER);
   }
 
+  /** Throws FORBIDDEN unless the caller may read every key of the range. */
+  public void requireReader(KeyRange range) {
+    require(Action.READ, range);
+  }
+
+  /** Whether the caller may learn that the settings name this range. */
+  public boolean mayKnowOf(KeyRange range) {
+    return principal.allows(Action.OPERATE, KeyRange.ALL)
+        || principal.allowsSome(Action.READ, range);
+  }
+
   /** Throws FORBIDDEN unless there are keys with which the caller may do this. */
   public void requireSome(Action action) {
     isAuthorizationChecked = true;

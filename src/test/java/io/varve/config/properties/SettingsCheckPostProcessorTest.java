@@ -39,6 +39,7 @@ final class SettingsCheckPostProcessorTest {
     "varve.cluster.nodid, varve.cluster.node-id",
     "varve.cluster.member[0], varve.cluster.members",
     "varve.flush.interval[0], varve.flush.interval",
+    "varve.prune.rules[1].keepag, varve.prune.rules.1.keep-age",
     "varve.mirrors.west.prefx, varve.mirrors.west.prefix",
     "varve.security.tokens.app.role, varve.security.tokens.app.roles",
     "VARVE_CHECKPOINT_INTERVALL, VARVE_CHECKPOINT_INTERVAL",
@@ -57,6 +58,9 @@ final class SettingsCheckPostProcessorTest {
         "varve.prune.keepAge=30s",
         "varve.prune.keep_age=PT30S",
         "varve.checkpoint.interval=0",
+        "varve.prune.rules=",
+        "varve.prune.rules[0].keepAge=1d",
+        "VARVE_PRUNE_RULES_0_KEEP_VERSIONS=1",
         "varve.flush=",
         "varve.mirrors=",
         "varve.reopen.first-pause=1s",
@@ -85,6 +89,8 @@ final class SettingsCheckPostProcessorTest {
   @ValueSource(
       strings = {
         "varve.prune.keep-age",
+        "varve.prune.rules[0].keep-age",
+        "varve.prune.max-history-bytes",
         "varve.flush.max-bytes",
         "varve.security.issuers.a.clock-skew",
         "VARVE_LIMITS_CONCURRENCY_MAX_WAIT"

@@ -186,6 +186,7 @@ final class StatusIT {
   @CsvSource(
       delimiter = '|',
       value = {
+        "{'prefix':''} | prefix | A key must have at least one byte.",
         "{'keepVersions':0} | keepVersions | This must be 1 or more.",
         "{'keepVersions':'3'} | keepVersions | This must be an integer of at most 64 bits.",
         "{'keepVersions':3000000000} | keepVersions | This must be an integer of at most 64 bits.",

@@ -4,6 +4,7 @@ import io.varve.bench.compare.CompareCommand;
 import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
 import io.varve.bench.mixed.MixedCommand;
+import io.varve.bench.retention.RetentionCommand;
 import io.varve.bench.servers.ServersCommand;
 import io.varve.bench.soak.SoakCommand;
 import io.varve.bench.stores.ContenderKind;
@@ -34,6 +35,7 @@ import picocli.CommandLine;
       OpenCommand.class,
       PowerCutsCommand.class,
       RangesCommand.class,
+      RetentionCommand.class,
       ScaleCommand.class,
       ServersCommand.class,
       SustainedCommand.class,

@@ -8,7 +8,9 @@ import io.varve.client.CheckpointInfo;
 import io.varve.client.ForbiddenException;
 import io.varve.client.HoldInfo;
 import io.varve.client.MirrorInfo;
+import io.varve.client.PruneOptions;
 import io.varve.client.VarveAdmin;
+import io.varve.client.VarveKey;
 import io.varve.client.VerificationReport;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -91,8 +93,45 @@ final class AdminCommands {
     Printer printer = context.printer();
     if (printer.isText()) {
       status.remove("limits");
+      if (status.path("retention") instanceof ObjectNode retention) {
+        retention.set("rules", lineForEach(retention.path("rules")));
+      }
     }
     printer.one(CommandOutput.of(status));
+  }
+
+  private static ObjectNode lineForEach(JsonNode elements) {
+    ObjectNode lines = CommandOutput.object();
+    elements.forEach(
+        each -> lines.put(String.valueOf(lines.size()), CommandOutput.element(each).text()));
+    return lines;
+  }
+
+  @Command(
+      name = "prune",
+      description = "Removes old versions now, by their rule or a stricter one.")
+  static void prune(
+      @Mixin CommandContext context,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "PREFIX",
+              description =
+                  "Only keys with this prefix. Required for --keep-* to reach keys under a rule.")
+          @Nullable VarveKey prefix,
+      @Option(
+              names = "--keep-age",
+              paramLabel = "DURATION",
+              description = "Keep versions that were superseded within this time.")
+          @Nullable Duration keepAge,
+      @Option(
+              names = "--keep-versions",
+              paramLabel = "N",
+              description = "Keep the N newest versions of each key.")
+          @Nullable Integer keepVersions,
+      @Option(names = "--dry-run", description = "Only count the versions.") boolean dryRun) {
+    print(
+        context,
+        context.admin().prune(new PruneOptions(prefix, keepVersions, keepAge, dryRun)).json());
   }
 
   @Command(name = "top", description = "Shows rates, lags and hot keys, refreshed at an interval.")

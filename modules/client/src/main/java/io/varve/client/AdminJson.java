@@ -6,6 +6,7 @@ import static io.varve.client.ResponseJson.numberOrNull;
 import static io.varve.client.ResponseJson.text;
 import static io.varve.client.ResponseJson.textOrNull;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,9 +25,29 @@ final class AdminJson {
         number(json, "durableRevision"),
         number(json, "flushedRevision"),
         number(json, "prunedToRevision"),
+        json.hasNonNull("retention") ? retention(json.required("retention")) : null,
         number(json, "keys"),
         number(json, "diskFreeBytes"),
         json.toString());
+  }
+
+  private static RetentionInfo retention(JsonNode json) {
+    return new RetentionInfo(
+        number(json, "historyBytes"),
+        number(json, "maxHistoryBytes"),
+        json.required("shortened").booleanValue(),
+        list(json.required("rules"), AdminJson::retentionRule));
+  }
+
+  private static RetentionInfo.Rule retentionRule(JsonNode json) {
+    String oldestTime = textOrNull(json, "oldestTime");
+    return new RetentionInfo.Rule(
+        ResponseJson.keyOrNull(json, "prefix"),
+        Duration.parse(text(json, "keepAge")),
+        json.required("keepVersions").intValue(),
+        number(json, "oldestRevision"),
+        oldestTime == null ? null : Instant.parse(oldestTime),
+        json.required("shortened").booleanValue());
   }
 
   static NodeLimits limits(JsonNode json) {

@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of one node and its store.
  *
@@ -11,6 +13,7 @@ package io.varve.client;
  * @param durableRevision the newest revision that survives a power failure
  * @param flushedRevision the newest revision in the SST files
  * @param prunedToRevision the oldest revision at which every read is exact
+ * @param retention the retention in force; null from a server that does not report it
  * @param keys the estimated number of keys
  * @param diskFreeBytes the free space on the file system of the store
  * @param json the server's whole response, with the members that have no component here
@@ -23,6 +26,7 @@ public record NodeStatus(
     long durableRevision,
     long flushedRevision,
     long prunedToRevision,
+    @Nullable RetentionInfo retention,
     long keys,
     long diskFreeBytes,
     String json) {}

@@ -4,25 +4,34 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a prune. A retention other than that of the settings needs the role {@code admin},
- * except in a dry run.
+ * The options of a prune. One with a prefix or a retention of its own needs the role {@code admin},
+ * except in a dry run. It touches keys under a retention rule only if its prefix names them.
  *
- * @param keepVersions how many of the newest versions of each key to keep; null for the setting
- * @param keepAge how long to keep a superseded version; null for the setting
+ * @param prefix the keys to prune, except those under a rule for a longer prefix; or null
+ * @param keepVersions how many of the newest versions of each key to keep; null for their rule's
+ * @param keepAge how long to keep a superseded version; null for their rule's
  * @param dryRun whether to count the versions without removing them
  */
 public record PruneOptions(
-    @Nullable Integer keepVersions, @Nullable Duration keepAge, boolean dryRun) {
-  /** Prunes as the settings of the server say. */
-  public static final PruneOptions DEFAULT = new PruneOptions(null, null, false);
+    @Nullable VarveKey prefix,
+    @Nullable Integer keepVersions,
+    @Nullable Duration keepAge,
+    boolean dryRun) {
+  /** Prunes by the retention in force. */
+  public static final PruneOptions DEFAULT = new PruneOptions(null, null, null, false);
 
   /** Returns these options with another retention. */
   public PruneOptions keeping(int versions, Duration age) {
-    return new PruneOptions(versions, age, dryRun);
+    return new PruneOptions(prefix, versions, age, dryRun);
+  }
+
+  /** Returns these options for the keys with a prefix. */
+  public PruneOptions withPrefix(VarveKey changed) {
+    return new PruneOptions(changed, keepVersions, keepAge, dryRun);
   }
 
   /** Returns these options for a dry run. */
   public PruneOptions asDryRun() {
-    return new PruneOptions(keepVersions, keepAge, true);
+    return new PruneOptions(prefix, keepVersions, keepAge, true);
   }
 }

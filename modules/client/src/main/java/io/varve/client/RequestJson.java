@@ -62,7 +62,8 @@ final class RequestJson {
   }
 
   static byte[] of(PruneOptions options) {
-    ObjectNode body = withText(object(), "keepAge", options.keepAge());
+    ObjectNode body =
+        withText(withKey(object(), "prefix", options.prefix()), "keepAge", options.keepAge());
     if (options.keepVersions() != null) {
       body.put("keepVersions", options.keepVersions());
     }

@@ -99,7 +99,7 @@ final class ResponseJson {
     return VarveKey.of(bytes(object.required("key")));
   }
 
-  private static @Nullable VarveKey keyOrNull(JsonNode object, String name) {
+  static @Nullable VarveKey keyOrNull(JsonNode object, String name) {
     JsonNode key = optional(object, name);
     return key == null ? null : VarveKey.of(bytes(key));
   }

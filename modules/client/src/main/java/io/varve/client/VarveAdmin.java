@@ -10,9 +10,10 @@ import tools.jackson.databind.JsonNode;
  * The calls that operate a server; see {@link VarveClient#admin}. Thread-safe. Most of them need
  * the role {@code operator}, and those that can lose data need {@code admin}.
  *
- * <p><b>Nodes.</b> Status, limits, flush, prune, compaction and checkpoints concern one node and
- * its files. They always go to the first URI that the client was built with. Holds, mirrors and
- * members concern the cluster, and go to another node if one fails.
+ * <p><b>Nodes.</b> Status, limits, flush, compaction and checkpoints concern one node and its
+ * files. They always go to the first URI that the client was built with. So does a prune, which
+ * that node passes to its leader. Holds, mirrors and members concern the cluster, and go to another
+ * node if one fails.
  *
  * <p><b>Failures.</b> Every method throws a {@link VarveException} if it fails. Reads are retried
  * according to the {@link RetryPolicy}. Other calls have no idempotency key, so they are repeated

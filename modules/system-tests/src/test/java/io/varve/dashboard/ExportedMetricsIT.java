@@ -36,7 +36,7 @@ final class ExportedMetricsIT {
   private static final Set<String> LABELS =
       Set.of(
           "class", "dir", "holder", "java", "job", "kind", "outcome", "part", "phase", "pool",
-          "reason", "result", "rocksdb", "state", "type", "version");
+          "reason", "result", "rocksdb", "rule", "state", "type", "version");
 
   /** Their values are those of a build. */
   private static final Set<String> VERSIONS = Set.of("java", "rocksdb", "version");

@@ -8,6 +8,7 @@ import static io.varve.dashboard.Panel.number;
 final class TransactionPanels {
   private static final String OPS = "ops";
   private static final String SECONDS = "s";
+  private static final String BYTES = "bytes";
   private static final String BYTES_PER_SECOND = "Bps";
   private static final String RATIO = "percentunit";
   private static final String COUNT = "short";
@@ -201,6 +202,18 @@ final class TransactionPanels {
           .query("versions", "sum(varve_versions_estimate{$here})")
           .query("keys", "sum(varve_keys_estimate{$here})")
           .whenBad("Versions that grow without keys: see Oldest readers, then `varve.prune.*`."),
+      lines("History size", BYTES)
+          .shows("Superseded versions before compression, and their bound.")
+          .query("history", "max(varve_history_bytes{$here})")
+          .query("bound", "min(varve_history_max_bytes{$here})")
+          .whenBad("Near the bound, the oldest history goes early: see VarveHistoryShortened."),
+      lines("History reach", SECONDS)
+          .shows("How far back keys under the default rule are readable; 0 until they are pruned.")
+          .query(
+              "default rule",
+              "min(sgn(varve_history_oldest_timestamp_seconds{$here}) * (time() -"
+                  + " varve_history_oldest_timestamp_seconds{$here}))")
+          .whenBad("Below `varve.prune.keep-age`: see `retention` in `GET /v1/status`."),
       lines("Oldest readers", SECONDS)
           .shows("Age of the oldest transaction and snapshot, and of what retains versions.")
           .query("transaction", "max(varve_txn_oldest_age_seconds{$here})")

@@ -46,6 +46,7 @@ final class ChartRefusalsTest {
           durability.syncInterval                 | soon                 | /durability/syncInterval
           flush.interval                          | 10 seconds           | /flush/interval
           flush.maxBytes                          | 64M                  | /flush/maxBytes
+          prune.rules[0].keepAge                  | 1d                   | /prune/rules/0
           prune.keepVersions                      | -1                   | /prune/keepVersions
           disk.reserve                            | 10%                  | /disk/reserve
           evm.chain                               | a/b                  | /evm/chain

@@ -3,8 +3,10 @@ package io.varve.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.varve.config.properties.StoreProperties;
 import java.io.IOException;
 import java.net.URL;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -122,6 +124,7 @@ final class ChartSettingsTest {
     "prune.interval, 7m, varve.prune.interval",
     "prune.keepAge, 7h, varve.prune.keep-age",
     "prune.keepVersions, 7, varve.prune.keep-versions",
+    "prune.maxHistoryBytes, 7GB, varve.prune.max-history-bytes",
     "disk.reserve, 7GB, varve.disk.reserve",
     "disk.maxStoreBytes, 70GB, varve.disk.max-store-bytes",
     "perCaller.requestsPerSecond, 7, varve.limits.per-caller.requests-per-second",
@@ -141,6 +144,29 @@ final class ChartSettingsTest {
     Map<String, String> settings = settings(Chart.render(MINIMAL, Map.of(value, given)));
     assertThat(settings).containsEntry(setting, given);
     assertThat(settings(Chart.render(MINIMAL)).get(setting)).isNotEqualTo(given);
+  }
+
+  @Test
+  void retentionRules_bindInTheService() {
+    Node rules = Chart.render("ci/everything-values.yaml").settings().at("varve", "prune", "rules");
+    Map<String, String> settings = new TreeMap<>();
+    for (int i = 0; i < rules.items().size(); i++) {
+      flatten("rules[" + i + "]", rules.items().get(i), settings);
+    }
+
+    assertThat(
+            new Binder(new MapConfigurationPropertySource(settings))
+                .bind("rules", Bindable.listOf(StoreProperties.Rule.class))
+                .get())
+        .containsExactly(
+            new StoreProperties.Rule("config/", null, Duration.ofDays(365)),
+            new StoreProperties.Rule("sessions/", 1, Duration.ofMinutes(1)));
+  }
+
+  @Test
+  void emptyRetentionRules_reachTheService() {
+    assertThat(settings(Chart.render("ci/evm-values.yaml")))
+        .containsEntry("varve.prune.rules", "[]");
   }
 
   /** The defaults of the service follow its memory, so the chart must not write them down. */

@@ -194,7 +194,7 @@ final class ShellDocument {
             "(\"(?:opsPerSecond|averageOpsPerSecond|bestOpsPerSecond|rsd|lastDurationMs"
                 + "|uptimeSeconds|sstBytes|diskFreeBytes|bytesInFlight|memtableBytes|overlayBytes|bytes|seconds"
                 + "|expectedBytes|durationMs|ceiling|files|windowSeconds|perSecond|committedPerSecond"
-                + "|p50Ms|p90Ms|p99Ms|lastBytes|watchers|openTransactionBytes)\":)[0-9.Ee+-]+",
+                + "|p50Ms|p90Ms|p99Ms|lastBytes|watchers|openTransactionBytes|maxHistoryBytes)\":)[0-9.Ee+-]+",
             "$1<n>");
   }
 }

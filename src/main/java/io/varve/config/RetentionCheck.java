@@ -1,0 +1,26 @@
+package io.varve.config;
+
+import io.varve.model.OwnedRange;
+import io.varve.model.history.RetentionPolicy;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+
+/** Stops the start for a retention rule that would prune a part of a chain's state. */
+final class RetentionCheck {
+  private RetentionCheck() {}
+
+  /** Throws {@link FailureAnalyzedException} if a rule of {@code policy} splits {@code range}. */
+  static void requireUnsplit(OwnedRange range, RetentionPolicy policy) {
+    for (var rule : Objects.requireNonNullElse(policy.rules(), List.<RetentionPolicy.Rule>of())) {
+      if (range.isSplitBy(rule.prefix())) {
+        throw new FailureAnalyzedException(
+            "The retention rule for %s covers only a part of %s, the keys of the %s."
+                .formatted(rule.prefix(), range.prefix(), range.owner()),
+            ("Set varve.prune.rules with the prefix %s in its place, or without that rule. The"
+                    + " store remembers its rules; --varve.prune.rules= removes all of them.")
+                .formatted(range.prefix()));
+      }
+    }
+  }
+}

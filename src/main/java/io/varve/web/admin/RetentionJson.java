@@ -1,0 +1,112 @@
+package io.varve.web.admin;
+
+import static java.util.Comparator.comparing;
+import static java.util.Comparator.naturalOrder;
+import static java.util.Comparator.nullsFirst;
+import static java.util.stream.Collectors.groupingBy;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionStatus;
+import io.varve.web.json.Bytes;
+import io.varve.web.request.Caller;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Schema(name = "Retention", description = "The retention in force, and how far history reaches.")
+record RetentionJson(
+    @Schema(
+            description =
+                "The estimated size of the flushed superseded versions before compression, in"
+                    + " bytes.",
+            example = "1048576")
+        long historyBytes,
+    @Schema(
+            description =
+                "The bound on history, in bytes. Unless it was set, it applies only to keys whose"
+                    + " `keepAge` was not set either.",
+            example = "10737418240")
+        long maxHistoryBytes,
+    @Schema(
+            description = "Whether any history is shorter than its `keepAge` for lack of space.",
+            example = "false")
+        boolean shortened,
+    @Schema(
+            description =
+                "The default rule, and then the rules for prefixes. These are shown to operators,"
+                    + " and to callers that may read keys with the prefix.")
+        List<Rule> rules) {
+  static RetentionJson of(RetentionStatus status, Caller caller) {
+    List<Rule> rules =
+        status.ranges().stream()
+            .collect(groupingBy(RetentionStatus.Range::rule))
+            .entrySet()
+            .stream()
+            .filter(rule -> isShown(rule.getKey().prefix(), caller))
+            .sorted(
+                Map.Entry.comparingByKey(
+                    comparing(RetentionPolicy.Applied::prefix, nullsFirst(naturalOrder()))))
+            .map(rule -> Rule.of(rule.getKey(), rule.getValue()))
+            .toList();
+    return new RetentionJson(
+        status.historyBytes(),
+        status.maxHistoryBytes(),
+        status.ranges().stream().anyMatch(RetentionStatus.Range::isShortened),
+        rules);
+  }
+
+  private static boolean isShown(@Nullable Key prefix, Caller caller) {
+    return prefix == null || caller.mayKnowOf(KeyRange.prefix(prefix));
+  }
+
+  @Schema(
+      name = "RetentionRule",
+      description =
+          "A retention rule, and the history of the keys for which it is the longest match.")
+  record Rule(
+      @Schema(description = "The prefix; omitted for the default rule.", example = "config/")
+          @Nullable Bytes prefix,
+      @Schema(
+              description =
+                  "How long a version is retained after it was superseded, as an ISO 8601"
+                      + " duration.",
+              example = "PT168H")
+          String keepAge,
+      @Schema(
+              description =
+                  "The number of newest versions of each key that are retained at any age.",
+              example = "10")
+          int keepVersions,
+      @Schema(
+              description = "The oldest revision at which all of these keys can be read; 0 if any.",
+              example = "400")
+          long oldestRevision,
+      @Schema(
+              description = "The time of that revision; omitted for revision 0.",
+              example = "2026-11-24T06:00:00Z")
+          @Nullable Instant oldestTime,
+      @Schema(description = "Their share of `historyBytes`.", example = "65536") long historyBytes,
+      @Schema(
+              description = "Whether their history is shorter than `keepAge` for lack of space.",
+              example = "false")
+          boolean shortened) {
+    static Rule of(RetentionPolicy.Applied rule, List<RetentionStatus.Range> ranges) {
+      Key prefix = rule.prefix();
+      RetentionStatus.Range shortest =
+          Collections.max(ranges, comparing(RetentionStatus.Range::oldestRevision));
+      return new Rule(
+          prefix == null ? null : Bytes.of(prefix),
+          rule.retention().keepAge().toString(),
+          rule.retention().keepVersions(),
+          shortest.oldestRevision().value(),
+          shortest.oldestTime(),
+          ranges.stream().mapToLong(RetentionStatus.Range::historyBytes).sum(),
+          ranges.stream().anyMatch(RetentionStatus.Range::isShortened));
+    }
+  }
+}
