@@ -62,8 +62,9 @@ export function parseExactly(text) {
     typeof value === 'number' && String(value) !== source ? JSON.rawJSON(source) : value));
 }
 
-export async function readNewestRevision() {
-  return Number((await send('GET', '/v1/limits')).headers.get('Varve-Revision'));
+/** The commits of the keys with a prefix, in many short periods of time. */
+export function readTimeline(prefix) {
+  return call('GET', '/v1/timeline', {query: {prefix: prefix && toBase64Url(prefix), encoding: 'base64url', buckets: 1000}});
 }
 
 const entryPath = key => `/v1/entries-b64/${toBase64Url(key)}`;

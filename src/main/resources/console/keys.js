@@ -1,7 +1,7 @@
 /* All keys as a tree, and one of them with its value; now, or as they were. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
-import {call, readNewestRevision, writeEntry} from './api.js';
+import {call, readTimeline, writeEntry} from './api.js';
 import {ofParameter, ofText, toParameter} from './bytes.js';
 import {EntryPane, fields} from './entry.js';
 import {attempt, go, localTime, submit, notify, update} from './shell.js';
@@ -12,13 +12,14 @@ let tree = null;
 let pane = null;
 let isNew = false;
 
-/** The revisions that can be read: from `oldest` to `newest`. */
-let range = null;
+/** The stops of the slider, oldest first: each a `time`, and the `revision` that the prefix had then. */
+let stops = null;
 let time = null;
 
 export function open({prefix, key, revision, travel}) {
   const isOther = !tree || prefix !== at.prefix || revision !== at.revision;
   const isOtherKey = isOther || key !== at.key;
+  const isOtherTravel = !tree || prefix !== at.prefix || travel !== at.travel;
   at = {prefix, key, revision, travel};
   if (isOther) {
     readTree();
@@ -27,10 +28,8 @@ export function open({prefix, key, revision, travel}) {
   if (isOtherKey) {
     showKey();
   }
-  if (!travel) {
-    range = null; // there are more revisions the next time
-  } else if (!range) {
-    readRange();
+  if (travel && isOtherTravel) {
+    readStops();
   }
 }
 
@@ -69,13 +68,36 @@ function move(to) {
   go('keys', {...at, ...to});
 }
 
-function readRange() {
+function readStops() {
+  const {prefix} = at;
+  stops = null;
   attempt(async () => {
-    const newest = await readNewestRevision();
-    // A caller who may not read the status learns only from a read that a revision was pruned.
-    const oldest = await call('GET', '/v1/status').then(status => Math.min(...status.retention.rules.map(rule => rule.oldestRevision)), () => 0);
-    range = {oldest: Math.max(1, oldest), newest};
+    const found = await readTimeline(ofParameter(prefix)).then(stopsOf, problem => {
+      if (problem.status !== 403) {
+        throw problem;
+      }
+      return []; // the caller may read only some of these keys
+    });
+    if (prefix === at.prefix) {
+      stops = found;
+    }
   });
+}
+
+function stopsOf({oldestRevision, buckets}) {
+  const changed = buckets.filter(bucket => bucket.commits).map(bucket => ({time: bucket.to, revision: bucket.lastRevision}));
+  return oldestRevision ? [{time: buckets[0].from, revision: oldestRevision}, ...changed] : changed;
+}
+
+function slider() {
+  if (!stops.length) {
+    return html`<p>For a slider, enter a prefix that has a history, and whose keys you may all read.</p>`;
+  }
+  const position = Math.max(0, stops.findLastIndex(stop => stop.revision <= Number(at.revision ?? Infinity)));
+  return html`
+    <label>Changes since ${localTime(stops[0].time)}
+      <input type="range" min="0" max=${stops.length - 1} .value=${String(position)} aria-valuetext=${localTime(stops[position].time)}
+             @change=${event => move({revision: stops[event.target.value].revision})}></label>`;
 }
 
 function readTime() {
@@ -108,13 +130,9 @@ function travelBar() {
   if (!at.travel) {
     return nothing;
   }
-  const revision = at.revision ?? range?.newest;
   return html`
     <section class="travel" aria-label="Time travel">
-      ${range ? html`
-        <label>Revision ${revision}
-          <input type="range" min=${range.oldest} max=${range.newest} .value=${String(revision)}
-                 @change=${event => move({revision: event.target.value})}></label>` : nothing}
+      ${stops ? slider() : nothing}
       <form class="bar" @submit=${submit(({moment}) => travelTo(moment))}>
         <label>Time <input type="datetime-local" name="moment" step="1" required></label>
         <button>Go to time</button>

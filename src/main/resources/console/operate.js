@@ -12,9 +12,9 @@ const whole = value => Math.round(value).toLocaleString();
 const rounded = value => value < 10 ? value.toFixed(1) : whole(value);
 const milliseconds = value => `${rounded(value)} ms`;
 
-/** Each with what it takes from a status, and from the one before. */
+/** Each with what it takes from a status. */
 const CHARTS = [
-  ['Commits per second', ['commits'], rounded, (now, before) => [perSecond(now, before, status => status.revision)]],
+  ['Committed transactions per second', ['transactions'], rounded, now => [now.transactions.committedPerSecond]],
   ['Latency', ['p50', 'p99'], milliseconds, now => [now.transactions.p50Ms, now.transactions.p99Ms]],
   ['Failed transactions', ['share'], value => `${(value * 100).toFixed(1)} %`, now => [1 - (now.transactions.successRatio ?? 1)]],
   ['Memtable size', ['bytes'], size, now => [now.memtableBytes]],
@@ -29,10 +29,6 @@ let lists = {};
 
 /** The checkpoint that is to be restored, until a person has typed the id of the store. */
 let toRestore = null;
-
-function perSecond(now, before, value) {
-  return before && (value(now) - value(before)) / ((now.readMs - before.readMs) / 1000);
-}
 
 export function open() {
   attempt(readLists);
@@ -49,9 +45,8 @@ export function close() {
 function poll() {
   timer = setTimeout(poll, POLL_INTERVAL_MS);
   attempt(async () => {
-    const before = status;
     status = {...await call('GET', '/v1/status'), readMs: Date.now()};
-    samples = [...samples, CHARTS.map(([, , , take]) => take(status, before))].slice(-MAX_SAMPLES);
+    samples = [...samples, CHARTS.map(([, , , take]) => take(status))].slice(-MAX_SAMPLES);
     times = [...times, status.readMs / 1000].slice(-MAX_SAMPLES);
     await draw();
   });
@@ -184,7 +179,7 @@ function numbers() {
   const {state, stateReason, version, revision, durableRevision, keys, sstBytes, logBytes, activeTransactions} = status;
   return facts({
     'State': stateReason ? `${state}: ${stateReason}` : state, 'Version': version, 'Revision': whole(revision),
-    'Durability lag (revisions)': whole(revision - durableRevision), 'Keys (estimated)': whole(keys), 'Size on disk': size(sstBytes + logBytes),
+    'Durable revision': whole(durableRevision), 'Keys (estimated)': whole(keys), 'Size on disk': size(sstBytes + logBytes),
     'History (estimated)': `${size(status.retention.historyBytes)} of ${size(status.retention.maxHistoryBytes)}`,
     'Open transactions': activeTransactions,
   });

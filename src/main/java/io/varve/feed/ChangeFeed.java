@@ -215,23 +215,16 @@ public final class ChangeFeed {
   /** Returns the current statistics. Visits every watcher. */
   public FeedStats stats() {
     int behind = 0;
-    long lowest = Long.MAX_VALUE;
     long oldestMs = Long.MAX_VALUE;
     for (Watcher watcher : watchers) {
       long sinceMs = watcher.oldestPendingMs();
       if (sinceMs != 0) {
         oldestMs = Math.min(oldestMs, sinceMs);
-        lowest = Math.min(lowest, watcher.position());
       }
       behind += watcher.needsCatchUp() ? 1 : 0;
     }
     boolean isAnyLate = oldestMs != Long.MAX_VALUE;
-    return new FeedStats(
-        watchers.size(),
-        behind,
-        isAnyLate ? Math.max(0, commits.newest() - lowest) : 0,
-        isAnyLate ? oldestMs : 0,
-        waitingBytes.get());
+    return new FeedStats(watchers.size(), behind, isAnyLate ? oldestMs : 0, waitingBytes.get());
   }
 
   /** Ends the watchers that are open now, but not future ones. Returns how many it has ended. */

@@ -94,10 +94,6 @@ public final class Watcher implements AutoCloseable {
     return range;
   }
 
-  long position() {
-    return position;
-  }
-
   /** Whether it reads the log, or will do so once its client has received the current batch. */
   synchronized boolean needsCatchUp() {
     return isOverflowed || isBehind();

@@ -258,6 +258,12 @@ public final class MemTable {
     return true;
   }
 
+  /** The number of records above revision {@code after} and up to {@code upTo}. */
+  int countRecords(long after, long upTo) {
+    int before = lastAtOrBelow(after, LogRecord::revision);
+    return Math.max(0, lastAtOrBelow(upTo, LogRecord::revision) - before);
+  }
+
   /** The index of the last record whose {@code number} is at or below a limit, or -1. */
   private int lastAtOrBelow(long limit, ToLongFunction<LogRecord> number) {
     int low = 0;

@@ -143,6 +143,11 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
     return 0;
   }
 
+  /** The number of unflushed records above revision {@code after} and up to {@code upTo}. */
+  public long countRecords(long after, long upTo) {
+    return unflushed.stream().mapToLong(memTable -> memTable.countRecords(after, upTo)).sum();
+  }
+
   public long bytes() {
     long bytes = 0;
     for (MemTable memTable : unflushed) {

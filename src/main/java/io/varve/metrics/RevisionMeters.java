@@ -73,7 +73,7 @@ public final class RevisionMeters implements MeterBinder {
         .register(registry);
     gauge(
             "varve.revision.durability.lag",
-            s -> Math.max(0, s.store().visible().value() - s.store().durable().value()),
+            s -> s.store().countUnflushedAbove(s.store().durable()),
             "Revisions that can be read and would not survive a power failure")
         .register(registry);
     statusGauge(

@@ -480,6 +480,14 @@ public final class MvccStore implements AutoCloseable {
     return new Revision(watermarks.durable());
   }
 
+  /**
+   * Counts the visible revisions above {@code revision} that are not flushed. Their difference
+   * would be too large, since revisions have gaps.
+   */
+  public long countUnflushedAbove(Revision revision) {
+    return memTables.view().countRecords(revision.value(), watermarks.visible());
+  }
+
   /** Returns a read-only view of the engine, which is closed with this store. */
   public StorageService storage() {
     return readOnlyStorage;

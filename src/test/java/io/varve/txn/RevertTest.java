@@ -7,17 +7,22 @@ import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
+import io.varve.mvcc.ManualClock;
+import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.Timeline;
 import io.varve.storage.CountingStorage;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -83,6 +88,36 @@ final class RevertTest {
     assertThatThrownBy(() -> fixture.manager.execute(TransactionOptions.DEFAULTS, overtaken))
         .hasMessageContaining("key config/b was written");
     assertThat(fixture.get("config/a")).isEqualTo("bad");
+  }
+
+  @Test
+  void prunedTime_isRefused_althoughAnEarlierRevisionIsHeld() {
+    ManualClock clock = (ManualClock) fixture.store.clock();
+    List<Instant> times = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      fixture.put("config/a", "v" + i);
+      times.add(clock.instant());
+      clock.advance(Duration.ofSeconds(2));
+    }
+    ReadPoint pruned = new ReadPoint.AtTime(times.get(3));
+    RevertRequest request = new RevertRequest(CONFIG, pruned, null, false);
+
+    try (Snapshot _ = fixture.store.snapshotAt(times.get(1))) {
+      var _ = fixture.store.flush();
+      var _ =
+          fixture.store.prune(
+              new PruneRequest(new Retention(1, Duration.ZERO), false, Duration.ofMinutes(1)));
+
+      assertThatThrownBy(
+              () ->
+                  fixture.manager.diff(pruned, ReadPoint.STORED, diff -> diff.page(CONFIG, 9, 99)))
+          .hasMessageContaining("pruned");
+      assertThatThrownBy(
+              () ->
+                  fixture.manager.execute(
+                      TransactionOptions.DEFAULTS, view -> view.revert(request, _ -> {})))
+          .hasMessageContaining("Nothing was reverted");
+    }
   }
 
   @Test

@@ -43,6 +43,7 @@ public final class SnapshotDiff {
    * both snapshots.
    */
   public DiffPage page(KeyRange range, int limit, long maxBytes) {
+    from.requireExact(range);
     ChangePage written = to.changes(range, from(), new ScanOptions(limit, maxBytes, false, true));
     return to.read(() -> compare(written, range, maxBytes));
   }

@@ -59,6 +59,11 @@ public final class Timeline {
    */
   public record Bucket(Instant from, Instant to, int commits, @Nullable Revision last) {}
 
+  /** The safe point of the range: commits below it may be missing, since their versions are. */
+  public Revision oldestRevision() {
+    return new Revision(Math.min(snapshot, snapshots.registry().safePoints().highest(range)));
+  }
+
   /** Returns the last revision at or before {@code time}, whether it can be read or not. */
   public Revision revisionAt(Instant time) {
     return new Revision(Math.min(snapshot, snapshots.times().lastRevisionAt(time.toEpochMilli())));

@@ -111,7 +111,7 @@ final class StatusController {
         stores.store().estimateFlushedKeys() + store.unflushed().keys(),
         store.engine().estimatedVersions() + store.unflushed().versions(),
         new Lag(
-            store.revisions().visible().value() - store.revisions().flushed().value(),
+            stores.store().countUnflushedAbove(store.revisions().flushed()),
             store.unflushed().bytes(),
             oldestMs == 0 ? 0 : Math.max(0, (now.toEpochMilli() - oldestMs) / 1000)),
         store.unflushed().bytes(),

@@ -53,11 +53,6 @@ final class WatchMeters {
         .tag("state", "behind")
         .register(registry);
     gauge(
-            "varve.watch.lag.revisions",
-            FeedStats::lagRevisions,
-            "Revisions that the last watcher is behind the newest durable one")
-        .register(registry);
-    gauge(
             "varve.watch.lag",
             this::lagSeconds,
             "Age of the oldest commit that a watcher lacks; 0 if none does")

@@ -89,6 +89,28 @@ final class RestoreIT {
   }
 
   @Test
+  void gapOfARestore_isNeverCounted_andARevertGoesBackAcrossIt() {
+    long kept = api().put("/v1/kv/gap/a", "kept").revision();
+    String id = checkpoint();
+    long lost = api().put("/v1/kv/gap/lost", "v").revision();
+    assertThat(restore(id, storeId()).status()).isEqualTo(200);
+    api().put("/v1/kv/gap/a", "bad");
+    String revert = "{\"prefix\":\"gap/\",\"revision\":%s}";
+
+    JsonNode status = api().get("/v1/status").json();
+    assertThat(status.get("revision").asLong()).isGreaterThan(lost + 1_000);
+    assertThat(status.at("/lag/revisions").asLong()).isLessThan(10);
+    assertThat(api().get("/v1/timeline?prefix=gap/&from=0").json().get("commits").asInt())
+        .isEqualTo(2);
+    assertThat(api().get("/v1/diff?prefix=gap/&from=" + kept).json().findValuesAsString("key"))
+        .containsExactly("gap/a");
+    expect(api().get("/v1/diff?prefix=gap/&from=" + lost), 410, "REVISION_LOST");
+    expect(api().post("/v1/revert", revert.formatted(lost)), 410, "REVISION_LOST");
+    assertThat(api().post("/v1/revert", revert.formatted(kept)).status()).isEqualTo(200);
+    assertThat(api().get("/v1/kv/gap/a").body()).isEqualTo("kept");
+  }
+
+  @Test
   void restore_thatNamesNoStore_isRefused() {
     String path = CHECKPOINTS + "/" + checkpoint() + "/restore";
     String open = storeId();

@@ -44,7 +44,6 @@ final class WatchMetersIT {
       await().atMost(PATIENCE).until(() -> read("varve_watchers{state=\"behind\"}") >= 1);
       double lag = read("varve_watch_lag_seconds");
       assertThat(lag).isPositive();
-      assertThat(read("varve_watch_lag_revisions")).isPositive();
       await().atMost(PATIENCE).until(() -> read("varve_watch_lag_seconds") > lag);
     }
     await().atMost(PATIENCE).until(() -> read("varve_watch_ended_total{reason=\"client\"}") > left);

@@ -258,6 +258,7 @@ final class ResponseJson {
   static Timeline timeline(JsonNode response) {
     return new Timeline(
         number(response, "commits"),
+        number(response, "oldestRevision"),
         list(response.required("buckets"), ResponseJson::bucket),
         isTrue(response, "partial"));
   }

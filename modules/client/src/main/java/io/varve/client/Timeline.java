@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
  * The commits of a range over time, as far as their versions are retained.
  *
  * @param commits the number of commits in all buckets
+ * @param oldestRevision the oldest revision at which the range is readable without a hold; commits
+ *     up to it may be missing
  * @param buckets equal periods, oldest first
  * @param partial whether the server stopped counting, since the range has too many versions
  */
-public record Timeline(long commits, List<Bucket> buckets, boolean partial) {
+public record Timeline(long commits, long oldestRevision, List<Bucket> buckets, boolean partial) {
   public Timeline {
     buckets = List.copyOf(buckets);
   }

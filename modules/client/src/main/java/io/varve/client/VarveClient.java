@@ -173,7 +173,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /**
    * Counts the commits that wrote a key of a range, in equal periods.
    *
-   * @param from the start; null for the oldest retained version of the range
+   * @param from the start; null for as far back as the range can be read
    * @param to the end; null for now
    * @param buckets the number of periods, at most 1,000
    */

@@ -220,12 +220,10 @@ final class TransactionPanels {
           .query("snapshot", "max(varve_oldest_snapshot_age_seconds{$here})")
           .query("held by {{holder}}", "max by (holder) (varve_gc_hold_age_seconds{$here})")
           .whenBad("Release it: `GET /v1/admin/holds`, or end the stream or the transaction."),
-      lines("Prunable window", COUNT)
-          .shows("Revisions between the safe point and the newest one, and open snapshots.")
-          .query(
-              "revisions", "max(varve_revision_current{$here} - varve_revision_compacted{$here})")
+      lines("Open snapshots", COUNT)
+          .shows("Snapshots of readers and holds, each of which retains versions.")
           .query("snapshots", "sum(varve_snapshots{$here})")
-          .whenBad("It grows with writes for as long as something old is read."),
+          .whenBad("If it only grows, readers or holds are not ended: see Oldest readers."),
     };
   }
 

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebElement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -192,12 +194,15 @@ final class ConsoleIT {
   @Test
   void past_canBeLookedAtAndNotChanged() throws IOException {
     long before = api.get("/v1/kv/note").revision();
-    api.delete("/v1/kv/note");
+    long deleted = api.delete("/v1/kv/note").revision();
     open("#keys?key=note&travel=1&revision=" + before);
     browser.awaitText("Viewing the past: revision " + before);
     browser.awaitText("first\nsame");
     assertThat(browser.text()).doesNotContain("Edit", "Delete", "New key");
+    WebElement slider = browser.find("input[type=range]");
     browser.depict("time-travel");
+    slider.sendKeys(Keys.END);
+    browser.awaitText("Viewing the past: revision " + deleted);
     browser.click("Back to now");
     browser.awaitText("There is no such key.");
   }

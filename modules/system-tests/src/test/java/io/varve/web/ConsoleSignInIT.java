@@ -52,9 +52,12 @@ final class ConsoleSignInIT {
       browser.awaitText("value of orders/1");
       assertThat(browser.text()).doesNotContain("salaries/", "Chain");
       browser.click("Time travel");
+      browser.awaitText("For a slider, enter a prefix");
+      browser.write("Prefix", "orders/");
+      browser.click("Show");
       assertThat(browser.find("input[type=range]").getDomAttribute("max"))
-          .as("the first block and two keys")
-          .isEqualTo("3");
+          .as("one stop, for the one commit of this prefix")
+          .isEqualTo("0");
 
       browser.click("Access");
       browser.click("Sign out");

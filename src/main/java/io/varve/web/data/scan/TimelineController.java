@@ -75,8 +75,8 @@ final class TimelineController {
   @Parameter(
       name = "from",
       description =
-          "The start: a revision, or a time (RFC 3339). By default, just before the oldest retained"
-              + " version of the range.",
+          "The start: a revision, or a time (RFC 3339). By default, `oldestRevision`, or just"
+              + " before the first commit if that is 0.",
       example = "2026-01-01T00:00:00Z")
   @Parameter(
       name = "to",
@@ -110,8 +110,8 @@ final class TimelineController {
             headers.set(response, snapshot.revision());
             Timeline timeline = snapshot.timeline(range);
             Moment now = now(snapshot, timeline);
-            Moment start = from == null ? null : resolve(from, timeline, now);
             Moment end = to == null ? now : resolve(to, timeline, now);
+            Moment start = from == null ? oldest(timeline, end) : resolve(from, timeline, now);
             return count(timeline, start, end, buckets, request.budget());
           }
         });
@@ -125,6 +125,14 @@ final class TimelineController {
     long newestMs = timeline.timeOf(snapshot.revision()).toEpochMilli();
     return new Moment(
         snapshot.revision(), Instant.ofEpochMilli(Math.max(newestMs, clock.millis())));
+  }
+
+  /** Returns the oldest moment at which the range can be read, or null if that is after the end. */
+  private static @Nullable Moment oldest(Timeline timeline, Moment end) {
+    Revision oldest = timeline.oldestRevision();
+    return oldest.value() > end.revision().value()
+        ? null
+        : new Moment(oldest, timeline.timeOf(oldest));
   }
 
   /** Returns the moment of {@code point}, whether its state can still be read or not. */
@@ -154,6 +162,7 @@ final class TimelineController {
     List<Timeline.Bucket> buckets = pools.next(() -> timeline.buckets(start, to.time(), count));
     return new TimelineResponse(
         buckets.stream().mapToLong(Timeline.Bucket::commits).sum(),
+        timeline.oldestRevision().value(),
         buckets.stream().map(BucketJson::of).toList(),
         timeline.isPartial() ? true : null);
   }
@@ -161,6 +170,12 @@ final class TimelineController {
   @Schema(description = "The commits of a range over time.")
   record TimelineResponse(
       @Schema(description = "The number of commits in all buckets.", example = "12") long commits,
+      @Schema(
+              description =
+                  "The oldest revision at which the range is readable without a hold. Commits up to"
+                      + " it may be missing.",
+              example = "700")
+          long oldestRevision,
       @Schema(description = "The buckets, oldest first.") List<BucketJson> buckets,
       @Schema(
               description =

@@ -168,7 +168,10 @@ final class DiffIT {
     prune();
 
     assertThat(api.get("/v1/diff?prefix=" + prefix + "&from=" + from).status()).isEqualTo(410);
-    assertThat(timeline("from=" + from).get("commits").asInt()).isEqualTo(1);
+    assertThat(timeline("from=0").get("commits").asInt()).isEqualTo(1);
+    JsonNode sinceSafePoint = timeline("");
+    assertThat(sinceSafePoint.get("oldestRevision").asLong()).isGreaterThan(from);
+    assertThat(sinceSafePoint.get("commits").asInt()).isZero();
   }
 
   @ParameterizedTest
