@@ -46,6 +46,7 @@ final class HistoryUnderQuotaTest {
   private volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private StoreManager stores;
   private WriteMonitor monitor;
+  private SpaceReclaimer reclaimer;
 
   @BeforeEach
   void open() {
@@ -69,7 +70,7 @@ final class HistoryUnderQuotaTest {
                     before),
             MvccListener.NONE);
     PruneJob prune = new PruneJob(stores::store, Duration.ofMinutes(1));
-    var reclaimer =
+    reclaimer =
         new SpaceReclaimer(
             Runnable::run,
             compactions::add,
@@ -144,5 +145,26 @@ final class HistoryUnderQuotaTest {
     compactions.removeFirst().run();
     assertThat(check().excessBytes()).isZero();
     assertThat(stores.store().retention().historyBytes()).isEqualTo(relieved.historyBytes());
+  }
+
+  /** Returns the bytes of history after a shortage on a disk that has no room for a compaction. */
+  private long historyAfterShortage(long excessBytes) {
+    var reading = new WriteRules.Reading(0, QUOTA_BYTES, 0, QUOTA_BYTES, 0, 0, 0);
+    reclaimer.accept(new WriteMonitorStats(WriteRules.Verdict.OK, reading, 0, 0, excessBytes));
+    return stores.store().retention().historyBytes();
+  }
+
+  @Test
+  void shortageThatLastsUntilTheEngineCompacts_costsHistoryOnce() {
+    for (int i = 0; i < 24; i++) {
+      write("busy");
+    }
+    long before = historyAfterShortage(0);
+    long relieved = historyAfterShortage(1 << 20);
+
+    assertThat(before - relieved).isBetween(1L << 20, 2L << 20);
+    assertThat(historyAfterShortage(1 << 20)).isEqualTo(relieved);
+    assertThat(historyAfterShortage(0)).isEqualTo(relieved);
+    assertThat(historyAfterShortage(1 << 20)).as("another shortage").isLessThan(relieved);
   }
 }
