@@ -155,7 +155,7 @@ final class RetentionTest {
 
   @Test
   void size_cutsTheOldestHistory_underPrefixRulesLast_andOverridesKeepVersions() {
-    open(new RetentionPolicy(100, null, 50_000L, List.of(rule("config/", 100, YEAR))));
+    open(new RetentionPolicy(100, null, 80_000L, List.of(rule("config/", 100, YEAR))));
     overwrite("config/a", 31);
     overwrite("a", 31);
 
@@ -196,7 +196,7 @@ final class RetentionTest {
     overwrite("new", 10);
     assertThat(pruneAfter(Duration.ofHours(1)).versions()).isZero();
 
-    store().setDefaultMaxHistoryBytes(12_000);
+    store().setDefaultMaxHistoryBytes(20_000);
     pruneAfter(MINUTE);
 
     assertThat(versions("old", "new"))

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, long upTo) {
   /*
-   * The bound applies to an estimate, and the disk also holds what waits for a prune or a compaction.
-   * So history is cut before it reaches the bound, and by more than the excess, which also keeps the
-   * scans for retained versions rare.
+   * The bound is meant for the disk, which also holds what is written until the next prune, what
+   * waits for a compaction, and the output of that compaction. So history is cut well before it
+   * reaches the bound, and by more than a quarter: that makes a compaction worth its cost at once,
+   * and keeps the scans for retained versions rare.
    */
 
-  private static final double BEGINS_AT = 0.9;
-  private static final double ENDS_AT = 0.8;
+  private static final double BEGINS_AT = 0.7;
+  private static final double ENDS_AT = 0.5;
 
   /**
    * History whose successors are taken to be spread evenly above one revision and up to another.

@@ -147,7 +147,10 @@ public final class FlushedCursor {
         if (++steps > STEPS_BEFORE_SEEK) {
           rows.seek(VersionedKeyCodec.encode(VersionedKeyCodec.key(at), snapshot));
           take(rows.key());
-          seekBelow(prefix);
+          rows.prev(); // enough unless the key has versions above the snapshot
+          if (rows.valid() && VersionedKeyCodec.belongsTo(rows.key(), prefix)) {
+            seekBelow(prefix);
+          }
           break;
         }
         take(at);

@@ -56,7 +56,7 @@ final class PruneStepTest {
 
     assertThat(prune(keys(2), NEWEST, Long.MAX_VALUE, () -> {}).versions()).isEqualTo(2 * 49);
 
-    assertThat(counting.mostBytes).isLessThan(ForwardCursor.MAX_BYTES + 2 * valueBytes);
+    assertThat(counting.mostBytes).isLessThan(ForwardCursor.MAX_BYTES + 2L * valueBytes);
   }
 
   @Test

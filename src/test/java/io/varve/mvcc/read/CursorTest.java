@@ -144,6 +144,16 @@ final class CursorTest {
     flushAll();
     assertThat(flushed(KeyRange.ALL, revision, false)).isEqualTo(newest);
 
+    Map<String, Integer> calls = callsOfAScan(ScanOptions.first(1));
+    assertThat(calls.get("next")).as("1000 without adapting").isLessThan(400);
+    assertThat(calls.get("seek")).as("200 without trying to step again").isLessThan(120);
+    assertThat(callsOfAScan(ScanOptions.last(1)))
+        .as("one seek for each long history, in reverse too")
+        .containsEntry("seek", 100)
+        .doesNotContainKey("seekForPrev");
+  }
+
+  private Map<String, Integer> callsOfAScan(ScanOptions options) {
     Map<String, Integer> calls = new TreeMap<>();
     try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
       var counted =
@@ -155,13 +165,12 @@ final class CursorTest {
                     calls.merge(method.getName(), 1, Integer::sum);
                     return method.invoke(rows, arguments);
                   });
-      var cursor = new FlushedCursor(counted, KeyRange.ALL, revision, ScanOptions.first(1));
+      var cursor = new FlushedCursor(counted, KeyRange.ALL, revision, options);
       while (cursor.key() != null) {
         cursor.next();
       }
     }
-    assertThat(calls.get("next")).as("1000 without adapting").isLessThan(400);
-    assertThat(calls.get("seek")).as("200 without trying to step again").isLessThan(120);
+    return calls;
   }
 
   /** Every scan over random histories says what a model says, however it is cut into pages. */
