@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
+import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
+import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
@@ -118,6 +121,21 @@ final class RevertTest {
                       TransactionOptions.DEFAULTS, view -> view.revert(request, _ -> {})))
           .hasMessageContaining("Nothing was reverted");
     }
+  }
+
+  @Test
+  void rangeThatOverlapsAMirror_isRefused_evenIfNothingDiffersThere() {
+    Key mirrored = Key.of("config/mirrored/");
+    fixture.manager.mirrors().attach(new MirroredRange("m", mirrored, mirrored), false);
+    fixture.put("config/a", "v");
+    RevertRequest request = new RevertRequest(CONFIG, at(0), null, false);
+
+    StoreFailure.expect(
+        ErrorCode.RANGE_IS_MIRRORED,
+        () ->
+            fixture.manager.execute(
+                TransactionOptions.DEFAULTS, view -> view.revert(request, _ -> {})));
+    assertThat(fixture.get("config/a")).isEqualTo("v");
   }
 
   @Test
