@@ -2,13 +2,13 @@ package io.varve.feed;
 
 import io.varve.log.Commit;
 import io.varve.log.Write;
-import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.MirrorPosition;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.Attribution;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.varve.jobs;
 
 import io.varve.model.Key;
-import io.varve.model.Retention;
 import io.varve.model.history.RangeMap;
+import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;

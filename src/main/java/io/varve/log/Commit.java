@@ -1,9 +1,9 @@
 package io.varve.log;
 
-import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
+import io.varve.model.history.Attribution;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

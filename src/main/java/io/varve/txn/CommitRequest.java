@@ -1,9 +1,9 @@
 package io.varve.txn;
 
 import io.varve.log.WriteSet;
-import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.OwnedRange;
+import io.varve.model.history.Attribution;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.options.TransactionOptions;

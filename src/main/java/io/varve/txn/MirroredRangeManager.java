@@ -2,7 +2,6 @@ package io.varve.txn;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
-import io.varve.model.Attribution;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
@@ -16,6 +15,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.Attribution;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.MirroredRangeTable;

@@ -1,10 +1,10 @@
 package io.varve.txn;
 
-import io.varve.model.Attribution;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.txn.bulk.AdaptiveBatchChunk;

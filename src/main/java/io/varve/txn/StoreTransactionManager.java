@@ -1,7 +1,6 @@
 package io.varve.txn;
 
 import io.varve.admission.WriteAdmission;
-import io.varve.model.Attribution;
 import io.varve.model.HistoryErrors;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
@@ -11,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
+import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.MvccStore;

@@ -2,7 +2,6 @@ package io.varve.txn;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
-import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.HistoryErrors;
@@ -18,6 +17,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
+import io.varve.model.history.Attribution;
 import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.varve.model.ErrorCode;
-import io.varve.model.Retention;
 import io.varve.model.StoreFailure;
+import io.varve.model.history.Retention;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

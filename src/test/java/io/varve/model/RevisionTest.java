@@ -3,6 +3,7 @@ package io.varve.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.varve.model.history.Retention;
 import io.varve.model.status.LostRevisions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -42,16 +43,6 @@ final class RevisionTest {
     assertThatIllegalArgumentException().isThrownBy(() -> new StoreId("00000000000000a"));
     assertThatIllegalArgumentException().isThrownBy(() -> new StoreId("00000000000000ag"));
     assertThatIllegalArgumentException().isThrownBy(() -> new StoreId("00000000000000AB"));
-  }
-
-  @Test
-  void isStricterThan_eitherPart() {
-    Retention rule = new Retention(3, Duration.ofMinutes(5));
-
-    assertThat(new Retention(2, Duration.ofMinutes(9)).isStricterThan(rule)).isTrue();
-    assertThat(new Retention(9, Duration.ofMinutes(4)).isStricterThan(rule)).isTrue();
-    assertThat(new Retention(3, Duration.ofMinutes(5)).isStricterThan(rule)).isFalse();
-    assertThat(new Retention(4, Duration.ofMinutes(6)).isStricterThan(rule)).isFalse();
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.WriteSet;
 import io.varve.log.file.MemoryLogs;
-import io.varve.model.Attribution;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -13,6 +12,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.history.Attribution;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.AuthorTable;

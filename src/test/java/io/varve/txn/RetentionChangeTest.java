@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.Durability;
 import io.varve.model.Key;
-import io.varve.model.Retention;
+import io.varve.model.history.Retention;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.simulation.SimulationClock;

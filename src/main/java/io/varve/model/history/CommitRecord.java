@@ -1,6 +1,5 @@
 package io.varve.model.history;
 
-import io.varve.model.Attribution;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;

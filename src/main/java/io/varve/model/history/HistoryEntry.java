@@ -1,6 +1,5 @@
 package io.varve.model.history;
 
-import io.varve.model.Attribution;
 import io.varve.model.Revision;
 import io.varve.model.Value;
 import java.time.Instant;

@@ -3,7 +3,6 @@ package io.varve.model.history;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
-import io.varve.model.Retention;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;

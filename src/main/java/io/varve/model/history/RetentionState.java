@@ -1,7 +1,6 @@
 package io.varve.model.history;
 
 import io.varve.model.KeyRange;
-import io.varve.model.Retention;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

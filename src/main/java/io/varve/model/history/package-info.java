@@ -1,4 +1,6 @@
-/** The past of a store: versions of a key, changes since a revision, commits, and holds. */
+/**
+ * The past of a store: versions of a key, changes since a revision, commits, holds, and retention.
+ */
 @NullMarked
 package io.varve.model.history;
 

@@ -1,7 +1,7 @@
 package io.varve.mvcc.gc;
 
 import io.varve.model.Key;
-import io.varve.model.Retention;
+import io.varve.model.history.Retention;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.varve.mvcc.schema;
 
 import io.varve.log.codec.Varints;
-import io.varve.model.Attribution;
 import io.varve.model.Revision;
+import io.varve.model.history.Attribution;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
-import io.varve.model.Attribution;
+import io.varve.model.history.Attribution;
 import io.varve.mvcc.schema.AuthorBlock.Attributed;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;

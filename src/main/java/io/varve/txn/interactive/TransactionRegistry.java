@@ -1,6 +1,5 @@
 package io.varve.txn.interactive;
 
-import io.varve.model.Attribution;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
 import io.varve.model.IdempotencyId;
@@ -11,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.history.Attribution;
 import io.varve.mvcc.MvccStore;
 import io.varve.txn.CommitResult;
 import io.varve.txn.GeneratedKeys;

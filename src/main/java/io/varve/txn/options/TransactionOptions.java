@@ -1,7 +1,7 @@
 package io.varve.txn.options;
 
-import io.varve.model.Attribution;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.Attribution;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

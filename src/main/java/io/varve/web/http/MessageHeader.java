@@ -1,8 +1,8 @@
 package io.varve.web.http;
 
-import io.varve.model.Attribution;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.history.Attribution;
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

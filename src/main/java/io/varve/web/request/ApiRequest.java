@@ -1,8 +1,8 @@
 package io.varve.web.request;
 
-import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.Attribution;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.http.MessageHeader;
 import io.varve.web.http.QueryParameters;

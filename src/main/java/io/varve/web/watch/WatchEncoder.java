@@ -1,7 +1,6 @@
 package io.varve.web.watch;
 
 import io.varve.feed.FeedEvent;
-import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -10,6 +9,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.txn.ExpiredKeyDeleter;

@@ -1,20 +1,20 @@
 package io.varve.txn.simulation;
 
 import io.varve.log.Write;
-import io.varve.model.Attribution;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Entry;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.RevisionKey;
 import io.varve.model.Value;
+import io.varve.model.history.Attribution;
 import io.varve.model.history.Change;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.RangeMap;
+import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.gc.PruneRule;

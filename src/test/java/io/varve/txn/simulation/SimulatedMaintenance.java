@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRanges;
-import io.varve.model.Retention;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.PruneOrder;
+import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionStatus;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.LogTrimPolicy;

@@ -2,9 +2,9 @@ package io.varve.bench;
 
 import io.varve.bench.measure.RunDirectory;
 import io.varve.bench.measure.RunOptions;
-import io.varve.model.Attribution;
 import io.varve.model.Durability;
 import io.varve.model.Value;
+import io.varve.model.history.Attribution;
 import io.varve.txn.BenchmarkStore;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.varve.bench.retention;
 
-import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -8,6 +7,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.history.Attribution;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.read.Snapshot;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.varve.bench.tuning;
 
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
-import io.varve.model.Retention;
+import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
 import io.varve.storage.rocksdb.RocksDbSettings;

@@ -1,4 +1,4 @@
-package io.varve.model;
+package io.varve.model.history;
 
 import java.time.Duration;
 
@@ -17,10 +17,5 @@ public record Retention(int keepVersions, Duration keepAge) {
     if (keepAge.isNegative()) {
       throw new IllegalArgumentException("keepAge must not be negative: " + keepAge);
     }
-  }
-
-  /** Whether this rule removes anything that {@code other} keeps. */
-  public boolean isStricterThan(Retention other) {
-    return keepVersions < other.keepVersions || keepAge.compareTo(other.keepAge) < 0;
   }
 }

@@ -1,4 +1,4 @@
-package io.varve.model;
+package io.varve.model.history;
 
 import org.jspecify.annotations.Nullable;
 
