@@ -71,7 +71,7 @@ public final class RetentionCommand implements Callable<Integer> {
       description = "The bound for defaults. Default: that of the service.")
   private @Nullable Long maxHistoryBytes;
 
-  @CommandLine.Mixin private RunOptions options;
+  @CommandLine.Mixin private RunOptions options = new RunOptions();
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
@@ -134,6 +134,7 @@ public final class RetentionCommand implements Callable<Integer> {
   }
 
   @FormatMethod
+  @SuppressWarnings("SystemOut") // the report is the output of this command
   static void print(String format, Object... values) {
     System.out.println(String.format(Locale.ROOT, format, values));
   }
