@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import java.time.Duration;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.StorePoint;
@@ -121,6 +122,7 @@ public final class Cli {
       root.registerConverter(VarveKey.class, Cli::key);
       Clock clock = Clock.system(ZoneId.systemDefault()); // the user's time and zone
       root.registerConverter(Instant.class, text -> TimeArgument.parse(text, clock));
+      root.registerConverter(Duration.class, TimeArgument::parseDuration);
       root.registerConverter(StorePoint.class, text -> TimeArgument.parsePoint(text, clock));
       root.setParameterExceptionHandler((e, _) -> misused(e));
       root.setExecutionExceptionHandler((e, _, _) -> failed(e, shell.err()));

@@ -75,7 +75,7 @@ final class KeyCommands {
       @Option(
               names = "--ttl",
               paramLabel = "DURATION",
-              description = "Time until the key expires, such as PT30M.")
+              description = "Time until the key expires, such as 30m.")
           @Nullable Duration ttl,
       @Option(names = "--if-absent", description = "Only if the key does not exist.")
           boolean ifAbsent,

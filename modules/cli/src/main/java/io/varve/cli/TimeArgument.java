@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses the value of every option of type {@link Instant} or {@link StorePoint}. */
+/** Parses the value of every option of type {@link Instant}, {@link Duration} or {@link StorePoint}. */
 final class TimeArgument {
 
   /** The accepted forms, for the help of an option. */
@@ -32,13 +32,7 @@ final class TimeArgument {
   static Instant parse(String text, Clock clock) {
     Matcher age = AGE.matcher(text);
     if (age.matches()) {
-      return clock
-          .instant()
-          .minus(
-              Duration.ofDays(number(age, 1))
-                  .plusHours(number(age, 2))
-                  .plusMinutes(number(age, 3))
-                  .plusSeconds(number(age, 4)));
+      return clock.instant().minus(duration(age));
     }
     try {
       return calendarTime(text.replace(' ', 'T'), clock);
@@ -52,6 +46,21 @@ final class TimeArgument {
     return text.matches("\\d{1,18}")
         ? StorePoint.of(Long.parseLong(text))
         : StorePoint.of(parse(text, clock));
+  }
+
+  /** Parses a duration such as {@code 7d}, {@code 1h30m} or {@code PT30M}. */
+  static Duration parseDuration(String text) {
+    Matcher age = AGE.matcher(text);
+    try {
+      return age.matches() ? duration(age) : Duration.parse(text);
+    } catch (DateTimeException _) {
+      throw new TypeConversionException(
+          "'" + text + "' is not a duration. Write 10m (also s, h, d) or PT10M.");
+    }
+  }
+
+  private static Duration duration(Matcher age) {
+    return Duration.ofDays(number(age, 1)).plusHours(number(age, 2)).plusMinutes(number(age, 3)).plusSeconds(number(age, 4));
   }
 
   private static long number(Matcher age, int group) {

@@ -1,5 +1,7 @@
 package io.varve.cli;
 
+import org.junit.jupiter.api.Test;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,5 +39,12 @@ final class TimeArgumentTest {
     assertThatThrownBy(() -> TimeArgument.parse(text, BERLIN))
         .isInstanceOf(TypeConversionException.class)
         .hasMessageContaining(TimeArgument.FORMS);
+  }
+
+  @Test
+  void parseDuration_takesTheFormOfTheSettingsAndThatOfTheApi() {
+    assertThat(TimeArgument.parseDuration("7d")).isEqualTo(Duration.ofDays(7));
+    assertThat(TimeArgument.parseDuration("PT0.5S")).isEqualTo(Duration.ofMillis(500));
+    assertThatThrownBy(() -> TimeArgument.parseDuration("a week")).hasMessageContaining("Write 10m");
   }
 }
