@@ -38,7 +38,7 @@ final class LoggedRetention {
       case LogRecord.SafePointChange change -> {
         RetentionState now = newest();
         SafePoints raised = now.safePoints().raise(KeyRange.ALL, change.upTo());
-        put(logged, new RetentionState(now.policy(), List.of(), raised, now.order()));
+        put(logged, new RetentionState(now.policy(), List.of(), raised, now.orders()));
       }
       default -> {}
     }

@@ -86,7 +86,10 @@ final class RetentionManager {
    * Lets versions go. Until the log is replayed, a later record may bring a hold or a longer rule.
    */
   void start() {
-    ownCutoffs = values(index.sizes(policy().byKey()), size -> new Cutoff(0, size.removedTo()));
+    ownCutoffs =
+        values(
+            index.sizes(policy().byKey().withValues(_ -> 0L)),
+            size -> new Cutoff(0, size.removedTo()));
   }
 
   RetentionPolicy policy() {
@@ -199,19 +202,22 @@ final class RetentionManager {
     long cutoff = Math.min(flushed, olderThan(rule.keepAge()));
     if (settings.isReplica() && !safePoint.format().allowsHistoryRecords()) {
       long ofAll = logged.inForce().safePoints().lowest(KeyRange.ALL);
-      return new PruneOrder(0, keys, rule.keepVersions(), Math.min(cutoff, ofAll), flushed);
+      return new PruneOrder(
+          0, request.prefix(), keys, rule.keepVersions(), Math.min(cutoff, ofAll), flushed);
     }
     if (!settings.isReplica() || request.dryRun()) {
-      return new PruneOrder(0, keys, rule.keepVersions(), cutoff, flushed);
+      return new PruneOrder(0, request.prefix(), keys, rule.keepVersions(), cutoff, flushed);
     }
     holds.betweenChanges(
         () -> {
           RetentionState state = logged.newest();
-          long number = state.order() == null ? 1 : state.order().number() + 1;
+          long number = state.orders().isEmpty() ? 1 : state.orders().getLast().number() + 1;
           log(
               state
                   .with(cutoffs(state, state.policy().byKey()))
-                  .with(new PruneOrder(number, keys, rule.keepVersions(), cutoff, flushed)));
+                  .with(
+                      new PruneOrder(
+                          number, request.prefix(), keys, rule.keepVersions(), cutoff, flushed)));
         });
     return null;
   }
@@ -226,8 +232,9 @@ final class RetentionManager {
         Objects.requireNonNullElse(request.retention(), state.policy().defaultRetention())
             .keepAge();
     long logUpTo = Math.max(olderThan(keepAge), olderThan(LOG_AGE_ON_REQUEST));
+    List<PruneOrder> ofCluster = settings.isReplica() ? state.orders() : List.of();
     return new GarbageCollector.Work(
-        rules(), order == null && settings.isReplica() ? state.order() : order, logUpTo);
+        state.policy(), rules(), order == null ? ofCluster : List.of(order), logUpTo);
   }
 
   /**
@@ -279,15 +286,15 @@ final class RetentionManager {
   RetentionStatus status() {
     RetentionPolicy policy = policy();
     RangeMap<RetentionPolicy.Applied> byKey = policy.byKey();
-    RangeMap<PruneIndex.Size> sizes = index.sizes(byKey);
     List<RetentionStatus.Range> ranges = new ArrayList<>();
     RangeMap<PruneRule> rules = rules();
+    RangeMap<PruneIndex.Size> sizes =
+        index.sizes(rules.withValues(i -> rules.parts().get(i).value().cutoff().bySize()));
     for (RangeMap.Part<RetentionPolicy.Applied> part : byKey.parts()) {
       PruneIndex.Size size = sizes.get(part.range().first());
-      long bySize = Math.max(size.removedTo(), rules.get(part.range().first()).cutoff().bySize());
       long oldest = safePoint.current().highest(part.range());
       boolean isShortened =
-          Math.min(oldest, bySize) > olderThan(part.value().retention().keepAge());
+          Math.min(oldest, size.removedTo()) > olderThan(part.value().retention().keepAge());
       Instant time = oldest == 0 ? null : times.timeOf(oldest);
       ranges.add(
           new RetentionStatus.Range(

@@ -182,6 +182,7 @@ final class ReplicaTest {
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, () -> follower.prune(request));
 
     assertThat(leader.prune(request).versions()).isOne();
+    leader.prune(request.withPrefix(Key.of("none")));
     StoreCommits.commit(leader, put("3"));
     pruneBoth();
 

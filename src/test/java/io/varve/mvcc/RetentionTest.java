@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retention by prefix and by size, in a standalone store. */
 final class RetentionTest {
@@ -279,6 +280,51 @@ final class RetentionTest {
 
     store().prune(order.withPrefix(Key.of("a/")));
     assertThat(versions("a/1", "a/b/1")).containsExactly(1, 2);
+  }
+
+  @Test
+  void pruneOnRequest_thatAHoldDelays_outlivesOthers_butYieldsToANewRule() {
+    open(RetentionPolicy.DEFAULTS);
+    write("a", "legal/1", "z");
+    Hold hold = store().holds().add("00000000000000aa", null, Duration.ofHours(1), null);
+    write("a", "legal/1", "z");
+    PruneRequest order = new PruneRequest(new Retention(1, Duration.ZERO), false, MINUTE);
+    store().prune(order);
+    store().prune(order.withPrefix(Key.of("z")));
+
+    open(new RetentionPolicy(null, null, null, List.of(rule("legal/", 9, YEAR))));
+    store().holds().release(hold.id());
+    pruneAfter(MINUTE);
+
+    assertThat(versions("a", "legal/1", "z")).containsExactly(1, 2, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "sessions/a"})
+  void size_ofABurstThatCannotGoYet_costsNoHistoryUnderAnotherRule(String busy) {
+    open(new RetentionPolicy(null, null, 20_000L, BY_PREFIX.rules()));
+    overwrite("config/a", 5);
+    clock.advance(Duration.ofHours(1));
+    overwrite(busy, 30);
+
+    pruneAfter(Duration.ofSeconds(1));
+    pruneAfter(Duration.ofMinutes(5));
+
+    assertThat(versions("config/a")).containsExactly(5);
+    assertThat(versions(busy).getFirst()).isLessThan(10);
+  }
+
+  @Test
+  void size_thatCutsWithinOneFlush_isReported() {
+    open(new RetentionPolicy(null, null, 20_000L, null));
+    for (int i = 0; i < 30; i++) {
+      StoreCommits.commit(store(), new Write(Key.of("a"), Value.of(KILOBYTE)));
+    }
+
+    pruneAfter(Duration.ofMinutes(5));
+
+    assertThat(versions("a").getFirst()).isBetween(9, 12);
+    assertThat(store().retention().historyBytes()).isBetween(8_000L, 11_000L);
   }
 
   private long configAt(Instant time) {

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state:       | keep-versions | keep-age in ms | max-history-bytes
  *              | list of rules: prefix, keep-versions, keep-age in ms
- *              | list of cutoffs: by age, by size | safe points | flag, and an order if it is set |
+ *              | list of cutoffs: by age, by size | safe points | list of orders |
  * safe points: | list of: range, revision |
- * order:       | number | keys | keep-versions | cutoff | last revision that it evaluates |
+ * order:       | number | prefix | keys | keep-versions | cutoff | last revision that it evaluates |
  * keys:        | list of ranges |
  * </pre>
  *
@@ -44,10 +44,7 @@ public final class RetentionCodec {
         rule -> writeSettings(out.key(rule.prefix()), rule.keepVersions(), rule.keepAge()));
     out.list(state.cutoffs(), cutoff -> out.number(cutoff.byAge()).number(cutoff.bySize()));
     write(out, state.safePoints());
-    out.flag(state.order() != null);
-    if (state.order() != null) {
-      write(out, state.order());
-    }
+    out.list(state.orders(), order -> write(out, order));
     return out.toBytes();
   }
 
@@ -60,7 +57,7 @@ public final class RetentionCodec {
                 policy(in),
                 in.list(() -> new Cutoff(in.number(), in.number())),
                 safePoints(in),
-                in.flag() ? order(in) : null));
+                in.list(() -> order(in))));
   }
 
   private static RetentionPolicy policy(FieldReader in) {
@@ -114,13 +111,18 @@ public final class RetentionCodec {
   }
 
   public static void write(FieldWriter out, PruneOrder order) {
-    out.number(order.number()).list(order.keys().ranges(), out::range);
+    out.number(order.number()).key(order.prefix()).list(order.keys().ranges(), out::range);
     out.number(order.keepVersions()).number(order.cutoff()).number(order.upTo());
   }
 
   public static PruneOrder order(FieldReader in) {
     return new PruneOrder(
-        in.number(), KeyRanges.of(in.list(in::range)), in.smallNumber(), in.number(), in.number());
+        in.number(),
+        in.key(),
+        KeyRanges.of(in.list(in::range)),
+        in.smallNumber(),
+        in.number(),
+        in.number());
   }
 
   /** Returns the keys of a partial hold, and no bytes for any other. */

@@ -2,6 +2,7 @@ package io.varve.model.history;
 
 import io.varve.model.KeyRange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,19 +12,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cutoffs one for each part of {@link RetentionPolicy#byKey}, or none
  * @param safePoints the highest cutoffs ever logged: from these on, all stores can read the same
- * @param order the last prune that was requested with a rule of its own, or null
+ * @param orders the last prunes that were requested with a rule of their own, oldest first
  */
 public record RetentionState(
-    RetentionPolicy policy,
-    List<Cutoff> cutoffs,
-    SafePoints safePoints,
-    @Nullable PruneOrder order) {
+    RetentionPolicy policy, List<Cutoff> cutoffs, SafePoints safePoints, List<PruneOrder> orders) {
+  /** A store that falls further behind misses the oldest orders, and keeps their versions. */
+  private static final int MAX_ORDERS = 100;
+
   /** The default keep-age of release 0.2.0, which logged it as if it were set. */
   private static final Duration FORMER_DEFAULT_AGE = Duration.ofMinutes(5);
 
   /** Throws {@link IllegalArgumentException} if the cutoffs are not those of the policy. */
   public RetentionState {
     cutoffs = List.copyOf(cutoffs);
+    orders = List.copyOf(orders);
     if (!cutoffs.isEmpty() && cutoffs.size() != policy.byKey().parts().size()) {
       throw new IllegalArgumentException("There must be one cutoff for each range of the policy.");
     }
@@ -49,7 +51,7 @@ public record RetentionState(
 
   /** Returns this state under another policy, without cutoffs. */
   public RetentionState with(RetentionPolicy changed) {
-    return new RetentionState(changed, List.of(), safePoints, order);
+    return new RetentionState(changed, List.of(), safePoints, orders);
   }
 
   /** Returns this state with other cutoffs, and the safe points that they require. */
@@ -59,15 +61,19 @@ public record RetentionState(
     for (int i = 0; i < changed.size(); i++) {
       raised = raised.raise(parts.get(i).range(), changed.get(i).highest());
     }
-    return new RetentionState(policy, changed, raised, order);
+    return new RetentionState(policy, changed, raised, orders);
   }
 
-  /** Returns this state with another order, and the safe points that it requires. */
+  /** Returns this state with one more order, and the safe points that it requires. */
   public RetentionState with(PruneOrder changed) {
     SafePoints raised = safePoints;
     for (KeyRange range : changed.keys().ranges()) {
       raised = raised.raise(range, changed.cutoff());
     }
-    return new RetentionState(policy, cutoffs, raised, changed);
+    List<PruneOrder> all = new ArrayList<>(orders);
+    all.removeIf(changed::covers);
+    all.add(changed);
+    return new RetentionState(
+        policy, cutoffs, raised, all.subList(Math.max(0, all.size() - MAX_ORDERS), all.size()));
   }
 }

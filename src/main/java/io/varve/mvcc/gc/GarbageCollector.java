@@ -4,13 +4,14 @@ import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.RangeMap;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.storage.StorageService;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a prune: removes obsolete versions, trims the commit log, and sweeps the tables of {@code
@@ -27,11 +28,12 @@ public final class GarbageCollector {
   /**
    * What a prune applies.
    *
-   * @param rules the policy in force
-   * @param order an order that is new or still logged, or null
+   * @param rules the policy, turned into revisions
+   * @param orders the order of the request, or else those that are logged
    * @param logUpTo the revision up to which {@link LogTrimPolicy#PRUNED} trims the log
    */
-  public record Work(RangeMap<PruneRule> rules, @Nullable PruneOrder order, long logUpTo) {}
+  public record Work(
+      RetentionPolicy policy, RangeMap<PruneRule> rules, List<PruneOrder> orders, long logUpTo) {}
 
   /**
    * Continues from the progress that is stored.
@@ -86,7 +88,7 @@ public final class GarbageCollector {
   }
 
   private boolean count(PruneRequest request, Work work, PruneRun run) {
-    PruneOrder order = request.retention() == null ? null : work.order();
+    PruneOrder order = request.retention() == null ? null : work.orders().getFirst();
     return order == null
         ? work.rules().parts().stream()
             .allMatch(part -> oneTime.count(part.range(), part.value(), run))
@@ -95,11 +97,9 @@ public final class GarbageCollector {
   }
 
   private boolean remove(PruneRequest request, Work work, PruneRun run) {
-    if (work.order() != null) {
-      oneTime.accept(work.order());
-    }
+    oneTime.accept(work.orders());
     boolean complete = pruner.prune(work.rules(), run);
-    complete &= oneTime.resume(run.restart(request.budget()));
+    complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
     logTrimmer.trim(request.log(), step.flushed().getAsLong(), work.logUpTo());
     complete &=
         step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);

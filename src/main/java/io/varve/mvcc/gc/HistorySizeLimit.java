@@ -56,7 +56,8 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
 
   /**
    * Returns {@code cutoffs}, one for each range, with those by size raised as far as needed: first
-   * under the default rule, then under the rules for prefixes.
+   * under the default rule, then under the rules for prefixes if their old history alone is too
+   * large.
    *
    * @param giveUpBytes bytes to cut under the default rule in any case
    */
@@ -81,17 +82,21 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
           history(PruneIndex.find(ranges, part.range()), part.value(), cutoffs.get(all.size())));
       (part.value().prefix() == null ? underDefault : underPrefixes).add(all.getLast());
     }
-    double bytes = bytesAfter(all, 0);
-    double excess = bytes > BEGINS_AT * maxBytes ? bytes - ENDS_AT * maxBytes : 0;
-    long first = revisionThatFrees(underDefault, Math.max(excess, (double) giveUpBytes));
-    double left = excess - (bytesAfter(underDefault, 0) - bytesAfter(underDefault, first));
-    long second = revisionThatFrees(underPrefixes, left);
+    long first =
+        revisionThatFrees(underDefault, Math.max(excess(bytesAfter(all, 0)), (double) giveUpBytes));
+    // A burst of the last minutes, which cannot go yet, must not cost a year of another prefix.
+    double old = bytesAfter(underPrefixes, 0) - bytesAfter(underPrefixes, upTo);
+    long second = revisionThatFrees(underPrefixes, excess(old));
     return IntStream.range(0, all.size())
         .mapToObj(
             i ->
                 all.get(i)
                     .cutoffFor(rules.parts().get(i).value().prefix() == null ? first : second))
         .toList();
+  }
+
+  private double excess(double bytes) {
+    return bytes > BEGINS_AT * maxBytes ? bytes - ENDS_AT * maxBytes : 0;
   }
 
   private boolean isExempt(RetentionPolicy.Applied rule) {

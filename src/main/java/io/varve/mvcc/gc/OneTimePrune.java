@@ -7,21 +7,23 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.history.PruneOrder;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.schema.StoreMeta;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a {@link PruneOrder}, by a scan of its keys. Used by one maintenance thread. It has
- * one row in {@code meta}, with fields of {@link FieldWriter}:
+ * Carries out {@link PruneOrder}s, each by a scan of its keys. Used by one maintenance thread. It
+ * has one row in {@code meta}, with fields of {@link FieldWriter}:
  *
  * <pre>
- * prune-order | order of RetentionCodec | list of the ranges that are left
- *             | flag: a snapshot has held something back in this pass |
+ * prune-order | number of the last logged order that was taken | list of: order of RetentionCodec,
+ *               list of the ranges that are left, flag: a snapshot has held something back in this pass |
  * </pre>
  */
 final class OneTimePrune {
@@ -34,8 +36,8 @@ final class OneTimePrune {
   private final PruneIndex index;
   private final PruneStep step;
 
-  /** The revisions in use for which the last pass has left versions; empty if none is known. */
-  private long[] waitsFor = {};
+  /** For each order whose last pass has left versions, the revisions that were in use then. */
+  private final Map<PruneOrder, long[]> waitsFor = new HashMap<>();
 
   /** Whether the estimates of the index count versions that an order has removed. */
   private boolean hasRemoved;
@@ -46,18 +48,27 @@ final class OneTimePrune {
     }
   }
 
+  private record Orders(long lastNumber, List<Progress> unfinished) {}
+
   OneTimePrune(StoreMeta meta, PruneIndex index, PruneStep step) {
     this.meta = meta;
     this.index = index;
     this.step = step;
   }
 
-  /** Stores an order, which replaces an unfinished one. A logged one is taken only once. */
-  void accept(PruneOrder order) {
-    Progress stored = read();
-    if (order.number() == 0 || stored == null || stored.order.number() != order.number()) {
-      waitsFor = new long[0];
-      write(new Progress(order));
+  /**
+   * Stores orders, beside the unfinished ones that they do not cover. A logged one is taken once.
+   */
+  void accept(List<PruneOrder> orders) {
+    Orders stored = read();
+    for (PruneOrder order : orders) {
+      if (order.number() == 0 || order.number() > stored.lastNumber) {
+        stored.unfinished.removeIf(earlier -> order.covers(earlier.order));
+        stored.unfinished.add(new Progress(order));
+        waitsFor.remove(order);
+        stored = new Orders(Math.max(stored.lastNumber, order.number()), stored.unfinished);
+        write(stored);
+      }
     }
   }
 
@@ -73,74 +84,102 @@ final class OneTimePrune {
     return rest == null;
   }
 
-  /** Continues the stored order, if any. Returns false if the time ran out. */
-  boolean resume(PruneRun run) {
-    Progress at = read();
-    if (at == null || at.rest.isEmpty() || isWaiting()) {
-      return true;
-    }
-    if (step.flushed().getAsLong() < at.order.upTo()) {
-      return true; // a follower has not flushed as far as its leader had
-    }
-    long[] held = step.safePoint().held().in(KeyRange.ALL);
-    while (!at.rest.isEmpty()) {
-      if (!run.yieldAndCheckTime()) {
+  /**
+   * Continues the stored orders, as far as {@code policy} allows. Returns false if the time ran
+   * out.
+   */
+  boolean resume(RetentionPolicy policy, PruneRun run) {
+    Orders stored = read();
+    waitsFor.keySet().retainAll(stored.unfinished.stream().map(Progress::order).toList());
+    for (Progress progress : List.copyOf(stored.unfinished)) {
+      // A follower may not have flushed as far as its leader had.
+      boolean isDue =
+          step.flushed().getAsLong() >= progress.order.upTo() && !isWaiting(progress.order);
+      if (isDue
+          && !finishPass(progress, policy.keysPrunedFor(progress.order.prefix()), stored, run)) {
         return false;
       }
-      long removed = run.versions();
-      at = nextPage(at, run);
-      hasRemoved |= run.versions() > removed;
-      write(at.rest.isEmpty() && at.isHeldBack ? new Progress(at.order) : at);
-    }
-    long cutoff = at.order.cutoff();
-    waitsFor =
-        at.isHeldBack ? LongStream.of(held).filter(one -> one < cutoff).toArray() : new long[0];
-    if (hasRemoved) {
-      index.reset(at.order.keys());
-      hasRemoved = false;
     }
     return true;
   }
 
-  private Progress nextPage(Progress at, PruneRun run) {
-    PruneOrder order = at.order;
+  private boolean finishPass(Progress from, KeyRanges allowed, Orders stored, PruneRun run) {
+    PruneOrder order = from.order;
+    long[] held = step.safePoint().held().in(KeyRange.ALL);
+    int at = stored.unfinished.indexOf(from);
+    Progress progress = new Progress(order, from.rest.intersection(allowed), from.isHeldBack);
+    while (!progress.rest.isEmpty()) {
+      if (!run.yieldAndCheckTime()) {
+        return false;
+      }
+      progress = nextPage(progress, order.keys().intersection(allowed), run);
+      stored.unfinished.set(at, progress);
+      write(stored);
+    }
+    if (progress.isHeldBack) {
+      stored.unfinished.set(at, new Progress(order));
+      waitsFor.put(order, LongStream.of(held).filter(one -> one < order.cutoff()).toArray());
+    } else {
+      stored.unfinished.remove(at);
+    }
+    write(stored);
+    if (hasRemoved) {
+      hasRemoved = false;
+      index.reset(order.keys());
+      while (index.deleteOrphans()) {
+        run.yieldToFlush();
+      }
+    }
+    return true;
+  }
+
+  private Progress nextPage(Progress at, KeyRanges keys, PruneRun run) {
     List<KeyRange> rest = new ArrayList<>(at.rest.ranges());
     KeyRange first = rest.removeFirst();
     // The whole range of the order, so that its safe point stays in one piece.
-    KeyRange range =
-        order.keys().ranges().stream().filter(first::overlaps).findFirst().orElse(first);
+    KeyRange range = keys.ranges().stream().filter(first::overlaps).findFirst().orElse(first);
     PruneStep.KeyPage page = step.firstKeys(first);
     var task =
-        new PruneStep.Task(range, PruneRule.of(order), order.upTo(), PruneStep.Count.NONE, false);
+        new PruneStep.Task(
+            range, PruneRule.of(at.order), at.order.upTo(), PruneStep.Count.NONE, false);
+    long removed = run.versions();
     boolean isHeldBack = !step.run(page.keys(), task, run).held().isEmpty();
+    hasRemoved |= run.versions() > removed;
     if (page.rest() != null) {
       rest.add(page.rest());
     }
-    return new Progress(order, KeyRanges.of(rest), at.isHeldBack || isHeldBack);
+    return new Progress(at.order, KeyRanges.of(rest), at.isHeldBack || isHeldBack);
   }
 
-  private boolean isWaiting() {
+  private boolean isWaiting(PruneOrder order) {
     long[] held = step.safePoint().held().in(KeyRange.ALL);
-    return waitsFor.length > 0
-        && LongStream.of(waitsFor).allMatch(revision -> Arrays.binarySearch(held, revision) >= 0);
+    long[] needed = waitsFor.getOrDefault(order, new long[0]);
+    return needed.length > 0
+        && LongStream.of(needed).allMatch(revision -> Arrays.binarySearch(held, revision) >= 0);
   }
 
-  private @Nullable Progress read() {
+  private Orders read() {
     byte[] row = meta.pruneOrder();
     return row == null
-        ? null
+        ? new Orders(0, new ArrayList<>())
         : FieldReader.read(
             "the metadata row prune-order",
             ByteBuffer.wrap(row),
-            in ->
-                new Progress(
-                    RetentionCodec.order(in), KeyRanges.of(in.list(in::range)), in.flag()));
+            in -> new Orders(in.number(), in.list(() -> readProgress(in))));
   }
 
-  private void write(Progress progress) {
-    FieldWriter out = new FieldWriter();
-    RetentionCodec.write(out, progress.order);
-    meta.writePruneOrder(
-        out.list(progress.rest.ranges(), out::range).flag(progress.isHeldBack).toBytes());
+  private static Progress readProgress(FieldReader in) {
+    return new Progress(RetentionCodec.order(in), KeyRanges.of(in.list(in::range)), in.flag());
+  }
+
+  private void write(Orders orders) {
+    FieldWriter out = new FieldWriter().number(orders.lastNumber);
+    out.list(
+        orders.unfinished,
+        progress -> {
+          RetentionCodec.write(out, progress.order);
+          out.list(progress.rest.ranges(), out::range).flag(progress.isHeldBack);
+        });
+    meta.writePruneOrder(out.toBytes());
   }
 }

@@ -14,6 +14,7 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -133,16 +134,31 @@ public final class PruneIndex {
    */
   public record Size(long bytes, long removedTo) {}
 
-  /** Returns the size of the history in each of these ranges; 0 until it is known. */
-  public RangeMap<Size> sizes(RangeMap<?> ranges) {
+  /** Returns the size of the history in ranges with these cutoffs by size; 0 until it is known. */
+  public RangeMap<Size> sizes(RangeMap<Long> cutoffs) {
     List<RangeProgress> all = ranges();
-    return ranges.withValues(
+    return cutoffs.withValues(
         i -> {
-          RangeProgress progress = find(all, ranges.parts().get(i).range());
-          return progress == null
-              ? new Size(0, 0)
-              : new Size(progress.pendingBytes + progress.retainedBytes, progress.removedTo);
+          RangeProgress progress = find(all, cutoffs.parts().get(i).range());
+          return progress == null ? new Size(0, 0) : size(progress, cutoffs.parts().get(i).value());
         });
+  }
+
+  private Size size(RangeProgress progress, long bySize) {
+    // The chunks within which the cutoff lies stay, although a part of their history is gone.
+    DoubleAdder gone = new DoubleAdder();
+    if (bySize > progress.position) {
+      visit(
+          IndexChunk.key(progress.id, bySize + 1, 0),
+          (chunk, _) -> {
+            boolean isCut = chunk.rangeId() == progress.id && chunk.first() <= bySize;
+            double share = (bySize - chunk.first() + 1.0) / (chunk.last() - chunk.first() + 1);
+            gone.add(isCut ? share * chunk.bytes() : 0);
+            return isCut;
+          });
+    }
+    long bytes = progress.pendingBytes + progress.retainedBytes - gone.longValue();
+    return new Size(Math.max(0, bytes), Math.max(progress.removedTo, bySize));
   }
 
   /** Visits the chunks from a key on, in order: by range, and then oldest first. */

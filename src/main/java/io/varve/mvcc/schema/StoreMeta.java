@@ -279,8 +279,9 @@ public record StoreMeta(StorageService storage) {
   private void deleteOrders(StorageBatch rows) {
     rows.delete(ColumnFamily.META, PRUNE_ORDER_KEY);
     RetentionState state = retention();
-    if (state.order() != null) {
-      var without = new RetentionState(state.policy(), state.cutoffs(), state.safePoints(), null);
+    if (!state.orders().isEmpty()) {
+      var without =
+          new RetentionState(state.policy(), state.cutoffs(), state.safePoints(), List.of());
       put(rows, RETENTION_STATE_KEY, RetentionCodec.encode(without));
     }
   }
@@ -319,7 +320,7 @@ public record StoreMeta(StorageService storage) {
             : RetentionState.policyOf(retention(fields("retention", ofAll, RETENTION_BYTES)));
     long safePoint = VersionedKeyCodec.revisionOf(get(CLUSTER_SAFE_POINT_KEY));
     return new RetentionState(
-        policy, List.of(), SafePoints.NONE.raise(KeyRange.ALL, safePoint), null);
+        policy, List.of(), SafePoints.NONE.raise(KeyRange.ALL, safePoint), List.of());
   }
 
   public byte @Nullable [] pruneOrder() {

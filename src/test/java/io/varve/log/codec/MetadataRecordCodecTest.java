@@ -70,6 +70,7 @@ final class MetadataRecordCodecTest {
               + "01620000"
               + "01"
               + "02"
+              + "0161"
               + "0101610162"
               + "010506",
           new LogRecord.RetentionStateChange(REVISION, 257, 5, state()));
@@ -86,9 +87,12 @@ final class MetadataRecordCodecTest {
   private static RetentionState state() {
     var rule = new RetentionPolicy.Rule(Key.of("a"), null, Duration.ofMillis(7));
     return new RetentionState(
-            new RetentionPolicy(2, null, 100L, List.of(rule)), List.of(), SafePoints.NONE, null)
+            new RetentionPolicy(2, null, 100L, List.of(rule)),
+            List.of(),
+            SafePoints.NONE,
+            List.of())
         .with(List.of(Cutoff.NONE, new Cutoff(4, 0), Cutoff.NONE))
-        .with(new PruneOrder(2, keys(), 1, 5, 6));
+        .with(new PruneOrder(2, Key.of("a"), keys(), 1, 5, 6));
   }
 
   private static String held() {

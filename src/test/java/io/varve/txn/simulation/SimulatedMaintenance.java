@@ -111,13 +111,17 @@ final class SimulatedMaintenance {
     long now = sim.clock.millis();
     long flushed = sim.store.store().status().revisions().flushed().value();
     KeyRanges keys = sim.policy.keysPrunedFor(request.prefix());
-    if (asked != null) { // a crash may leave the one before in its place
+    if (asked != null) {
       long cutoff = model.lastRevisionAt(now - asked.keepAge().toMillis());
-      sim.requestedPrunes.add(new PruneOrder(0, keys, asked.keepVersions(), cutoff, flushed));
+      sim.requestedPrunes.add(
+          new PruneOrder(0, request.prefix(), keys, asked.keepVersions(), cutoff, flushed));
     }
     for (PruneOrder once : sim.requestedPrunes) {
       PruneRule rule = new PruneRule(once.keepVersions(), new Cutoff(once.cutoff(), 0));
-      once.keys().ranges().forEach(range -> model.apply(range, rule, once.upTo(), sim::held, true));
+      once.keys()
+          .intersection(sim.policy.keysPrunedFor(once.prefix()))
+          .ranges()
+          .forEach(range -> model.apply(range, rule, once.upTo(), sim::held, true));
     }
     model.apply(sim.policy, now, sim::held, true);
     PruneResult result = sim.attempt(() -> sim.store.store().prune(request)).get();

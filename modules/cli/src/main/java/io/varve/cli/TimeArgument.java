@@ -14,7 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses the value of every option of type {@link Instant}, {@link Duration} or {@link StorePoint}. */
+/**
+ * Parses the value of every option of type {@link Instant}, {@link Duration} or {@link StorePoint}.
+ */
 final class TimeArgument {
 
   /** The accepted forms, for the help of an option. */
@@ -60,7 +62,10 @@ final class TimeArgument {
   }
 
   private static Duration duration(Matcher age) {
-    return Duration.ofDays(number(age, 1)).plusHours(number(age, 2)).plusMinutes(number(age, 3)).plusSeconds(number(age, 4));
+    return Duration.ofDays(number(age, 1))
+        .plusHours(number(age, 2))
+        .plusMinutes(number(age, 3))
+        .plusSeconds(number(age, 4));
   }
 
   private static long number(Matcher age, int group) {

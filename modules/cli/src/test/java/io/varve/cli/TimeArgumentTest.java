@@ -1,13 +1,13 @@
 package io.varve.cli;
 
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +45,7 @@ final class TimeArgumentTest {
   void parseDuration_takesTheFormOfTheSettingsAndThatOfTheApi() {
     assertThat(TimeArgument.parseDuration("7d")).isEqualTo(Duration.ofDays(7));
     assertThat(TimeArgument.parseDuration("PT0.5S")).isEqualTo(Duration.ofMillis(500));
-    assertThatThrownBy(() -> TimeArgument.parseDuration("a week")).hasMessageContaining("Write 10m");
+    assertThatThrownBy(() -> TimeArgument.parseDuration("a week"))
+        .hasMessageContaining("Write 10m");
   }
 }
