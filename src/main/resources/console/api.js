@@ -63,8 +63,8 @@ export function parseExactly(text) {
 }
 
 /** The commits of the keys with a prefix, in many short periods of time. */
-export function readTimeline(prefix) {
-  return call('GET', '/v1/timeline', {query: {prefix: prefix && toBase64Url(prefix), encoding: 'base64url', buckets: 1000}});
+export function readTimeline(prefix, from, to) {
+  return call('GET', '/v1/timeline', {query: {prefix: prefix && toBase64Url(prefix), encoding: 'base64url', from, to, buckets: 1000}});
 }
 
 const entryPath = key => `/v1/entries-b64/${toBase64Url(key)}`;

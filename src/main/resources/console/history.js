@@ -107,9 +107,9 @@ function row(version) {
       ${pick('newer', newer, () => newer = revision)}
       <td><a href=${link('keys', {key: toParameter(key), revision})}>${revision}</a></td>
       <td>${version.time ? localTime(version.time) : nothing}</td>
-      <td>${version.author ?? nothing}</td>
-      <td>${version.message ?? nothing}</td>
-      <td>${labels.get(revision) ?? nothing}</td>
+      <td class="words">${version.author ?? nothing}</td>
+      <td class="words">${version.message ?? nothing}</td>
+      <td class="words">${labels.get(revision) ?? nothing}</td>
       <td class="cut">${version.deleted ? html`<em>deleted</em>` : toLine(version.value.slice(0, 100))}</td>
       <td>${version.deleted || version === versions[0] ? nothing
         : html`<button @click=${() => attempt(() => restore(version))}>Restore</button>`}</td>
@@ -125,7 +125,7 @@ export function template() {
       ${key === null ? nothing : html`<a href=${link('keys', {key: toParameter(key)})}>Value</a>`}
     </form>
     ${versions.length ? html`
-      <div class="scroll" role="region" tabindex="0" aria-label="Versions"><table>
+      <div class="scroll" role="region" tabindex="0" aria-label="Versions"><table class="versions">
         <thead><tr><th>Older</th><th>Newer</th><th>Revision</th><th>Time</th><th>Author</th><th>Message</th><th>Label</th><th>Value</th><th><span class="hidden">Restore</span></th></tr></thead>
         <tbody>${versions.map(row)}</tbody>
       </table></div>

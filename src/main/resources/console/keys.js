@@ -12,7 +12,13 @@ let tree = null;
 let pane = null;
 let isNew = false;
 
-/** The stops of the slider, oldest first: each a `time`, and the `revision` that the prefix had then. */
+/** How many stops are split without being asked for. Each takes a scan of the prefix. */
+const EAGER_SPLITS = 16;
+
+/**
+ * The stops of the slider, oldest first: each a `time`, and the `revision` that the prefix had then. A stop
+ * that `isMerged` stands for several commits after `from`.
+ */
 let stops = null;
 let time = null;
 
@@ -72,32 +78,75 @@ function readStops() {
   const {prefix} = at;
   stops = null;
   attempt(async () => {
-    const found = await readTimeline(ofParameter(prefix)).then(stopsOf, problem => {
+    const found = await readTimeline(ofParameter(prefix)).then(firstStops, problem => {
       if (problem.status !== 403) {
         throw problem;
       }
       return []; // the caller may read only some of these keys
     });
-    if (prefix === at.prefix) {
-      stops = found;
+    if (prefix !== at.prefix) {
+      return;
+    }
+    stops = found;
+    for (let i = 0; i < EAGER_SPLITS && prefix === at.prefix && stops?.some(stop => stop.isMerged); i++) {
+      update();
+      await split(stops.findLast(stop => stop.isMerged));
     }
   });
 }
 
-function stopsOf({oldestRevision, buckets}) {
-  const changed = buckets.filter(bucket => bucket.commits).map(bucket => ({time: bucket.to, revision: bucket.lastRevision}));
-  return oldestRevision ? [{time: buckets[0].from, revision: oldestRevision}, ...changed] : changed;
+function firstStops({oldestRevision, buckets}) {
+  return oldestRevision
+    ? [{time: buckets[0].from, revision: oldestRevision}, ...stopsOf(buckets, oldestRevision)]
+    : stopsOf(buckets, buckets[0].from);
 }
 
-function slider() {
-  if (!stops.length) {
+/** `start` is the revision or the time after which the first bucket begins. */
+function stopsOf(buckets, start) {
+  return buckets.flatMap(({from, to, commits, lastRevision}, i) => commits ? [{
+    time: to, revision: lastRevision, isMerged: commits > 1, from: i ? from : start, spanMs: new Date(to) - new Date(from),
+  }] : []);
+}
+
+/** Replaces a stop with finer ones. Time cannot part the commits of a millisecond, so there the last is split off. */
+async function split(stop) {
+  const isByTime = stop.spanMs > 1;
+  const {buckets} = await readTimeline(ofParameter(at.prefix), stop.from, isByTime ? stop.revision : stop.revision - 1);
+  const finer = [...stopsOf(buckets, stop.from), ...isByTime ? [] : [{...stop, isMerged: false}]];
+  stops = stops?.flatMap(each => each === stop ? finer : [each]);
+}
+
+function shownRevision() {
+  return Number(at.revision ?? stops.at(-1).revision);
+}
+
+/** Moves to the next commit of the prefix, or to the previous one. */
+async function step(isForward) {
+  const {prefix} = at;
+  const shown = shownRevision();
+  const ahead = () => stops?.find(stop => stop.revision >= (isForward ? shown + 1 : shown));
+  while (prefix === at.prefix && ahead()?.isMerged) {
+    await split(ahead());
+  }
+  const target = isForward ? ahead() : stops?.findLast(stop => stop.revision < shown);
+  if (target && prefix === at.prefix) {
+    move({revision: target.revision});
+  }
+}
+
+function slider(all) {
+  if (!all.length) {
     return html`<p>For a slider, enter a prefix that has a history, and whose keys you may all read.</p>`;
   }
-  const position = Math.max(0, stops.findLastIndex(stop => stop.revision <= Number(at.revision ?? Infinity)));
+  const position = Math.max(0, all.findLastIndex(stop => stop.revision <= shownRevision()));
   return html`
-    <label>Changes since ${localTime(stops[0].time)}
-      <input type="range" min="0" max=${stops.length - 1} .value=${String(position)} aria-valuetext=${localTime(stops[position].time)}
-             @change=${event => move({revision: stops[event.target.value].revision})}></label>`;
+    <div class="bar">
+      <label>Changes since ${localTime(all[0].time)}
+        <input type="range" min="0" max=${all.length - 1} .value=${String(position)} aria-valuetext=${localTime(all[position].time)}
+               @change=${event => move({revision: all[event.target.value].revision})}></label>
+      <button @click=${() => attempt(() => step(false))}>Previous change</button>
+      <button @click=${() => attempt(() => step(true))}>Next change</button>
+    </div>`;
 }
 
 function readTime() {
@@ -132,7 +181,7 @@ function travelBar() {
   }
   return html`
     <section class="travel" aria-label="Time travel">
-      ${stops ? slider() : nothing}
+      ${stops ? slider(stops) : nothing}
       <form class="bar" @submit=${submit(({moment}) => travelTo(moment))}>
         <label>Time <input type="datetime-local" name="moment" step="1" required></label>
         <button>Go to time</button>

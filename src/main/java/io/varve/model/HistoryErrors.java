@@ -3,7 +3,10 @@ package io.varve.model;
 import static io.varve.model.StoreErrors.context;
 import static io.varve.model.StoreErrors.error;
 
-/** Creates the errors of diffs and reverts. */
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the errors of reads by time, diffs and reverts. */
 public final class HistoryErrors {
   private HistoryErrors() {}
 
@@ -11,6 +14,24 @@ public final class HistoryErrors {
   public static StoreException invertedPeriod(Object from, Object to) {
     return StoreErrors.malformed(
         "from", "from (%s) is later than to (%s). Swap the two.".formatted(from, to));
+  }
+
+  /** A range is pruned at {@code time}; it can be read from {@code oldestTime} on. */
+  public static StoreException timePruned(Instant time, Instant oldestTime, Revision oldest) {
+    return error(
+        ErrorCode.REVISION_PRUNED,
+        "The state at %s is pruned; the oldest time that can be read is %s (revision %s)."
+            .formatted(time, oldestTime, oldest),
+        context("oldestRevision", oldest.value(), "oldestTime", oldestTime.toString()));
+  }
+
+  /** A revert names a time before {@code first}, which is null if the store has no commit. */
+  public static StoreException revertBeforeFirstCommit(Instant time, @Nullable Instant first) {
+    return StoreErrors.malformed(
+        "at",
+        ("The store did not exist at %s: %s. Nothing was reverted. Give a later time, or revision"
+                + " 0 to delete all keys of the range.")
+            .formatted(time, first == null ? "it has no commit yet" : "it began at " + first));
   }
 
   /** A key was written at {@code written}, after the {@code ifUnchangedSince} of a revert. */

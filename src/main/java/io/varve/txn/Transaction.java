@@ -303,6 +303,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs());
     RevertSummary summary;
     try (Snapshot target = committer.snapshot(request.target())) {
+      target.requireRevertTarget();
       summary = plan.undo(new SnapshotDiff(target, snapshot), range, meter);
     } catch (StoreException e) {
       throw HistoryErrors.ofRevertTarget(e);

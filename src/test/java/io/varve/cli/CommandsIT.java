@@ -1,10 +1,16 @@
 package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
+import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.Conditional;
+import io.varve.client.Revert;
+import io.varve.client.RevertResult;
 import io.varve.client.Scan;
 import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
@@ -12,7 +18,10 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CommandsIT {
   private static final String ALL = "token-of-a-writer-and-admin";
   private static final String ADMIN = "token-of-an-admin";
+  private static final String READER = "token-of-a-reader";
   private static final String LIMITED = "token-of-a-writer-below-load-a";
 
   private final Path temp;
@@ -58,6 +69,7 @@ final class CommandsIT {
     List<String> settings = new ArrayList<>(List.of("--varve.security.mode=token"));
     settings.addAll(token("all", ALL, "writer,admin"));
     settings.addAll(token("admin", ADMIN, "admin"));
+    settings.addAll(token("reader", READER, "reader"));
     settings.addAll(token("limited", LIMITED, "writer"));
     settings.add("--varve.security.tokens.limited.prefixes=load/a/");
     server =
@@ -505,7 +517,7 @@ final class CommandsIT {
     assertThat(shell.run("revert", "undo/", "--revision", good, "-m", "Undo").code()).isZero();
     assertThat(shell.run("diff", "undo/", "--from", good).out()).isEmpty();
     assertThat(shell.run("blame", "undo/").out()).endsWith("\ttoken:all\tUndo\n");
-    assertThat(shell.run("revert", "undo/", "--at", "2020-01-01").out()).contains("removed: 1\n");
+    assertThat(shell.run("revert", "undo/", "--revision", "0").out()).contains("removed: 1\n");
   }
 
   @ParameterizedTest
@@ -518,6 +530,8 @@ final class CommandsIT {
           revert users/                         | either --revision or --at
           revert users/ --revision 0 --at 10m   | either --revision or --at
           revert users/ --at yesterday          | is not a time. Write 10m
+          revert users/ --at 10d                | it began at
+          revert users/ --at 10d --in-parts     | it began at
           revert users/ --at 2999-01-01         | is in the future
           diff --from 1h --to 2h                | Swap the two
           """)
@@ -557,11 +571,116 @@ final class CommandsIT {
     client.bulkLoad(
         IntStream.range(0, 10_001).mapToObj(i -> VarveOperation.put("load/a/parts/" + i, "v")));
 
-    Ended ended = shell(LIMITED).run("revert", "load/a/parts/", "--revision", "0", "--in-parts");
+    String[] revert = {"revert", "load/a/parts/", "--revision", "0", "--in-parts"};
+    Ended refused = shell(READER).run(revert);
+    Ended ended = shell(LIMITED).run(revert);
 
+    assertThat(refused.code()).isEqualTo(4);
+    assertThat(refused.err()).doesNotContain("run it again");
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.err()).contains("Cannot hold revision 0");
     assertThat(client.count(range)).isZero();
+  }
+
+  /** The keys lie in the gap between two parts, and after the last key that differs. */
+  @ParameterizedTest
+  @ValueSource(strings = {"14999x", "z"})
+  void guardedRevertInParts_noticesAWriteAnywhereAhead(String late) {
+    String prefix = "guarded" + late + "/";
+    long seen = fillBeyondATransaction(prefix);
+    var err = new ByteArrayOutputStream();
+    Function<Revert, RevertResult> send =
+        part -> {
+          if (!part.dryRun() && client.get(prefix + late).isEmpty()) {
+            client.put(prefix + late, "v");
+          }
+          if (client.revertIfUnchanged(part, seen)
+              instanceof Conditional.Applied<RevertResult>(RevertResult result)) {
+            return result;
+          }
+          throw new CommandException(ExitCode.CONFLICT, "refused");
+        };
+    var parts =
+        new RevertInParts(
+            client,
+            StalledRevert.shell(new PrintStream(err, true, StandardCharsets.UTF_8)),
+            send,
+            true);
+
+    assertThatThrownBy(() -> parts.run(Revert.of(Scan.prefix(prefix), StorePoint.of(0))))
+        .hasMessage("refused");
+    assertThat(err.toString(StandardCharsets.UTF_8).contains("without --if-unchanged-since"))
+        .as("says how to finish, if a part was reverted")
+        .isEqualTo(late.equals("z"));
+    client.deleteRange(Scan.prefix(prefix));
+  }
+
+  /** Returns the revision after the writes. */
+  private long fillBeyondATransaction(String prefix) {
+    client.bulkLoad(
+        IntStream.range(10_000, 20_000).mapToObj(i -> VarveOperation.put(prefix + i, "v")));
+    return client.put(prefix + 20_000, "v").revision();
+  }
+
+  @Test
+  void revertInParts_thatIsTerminated_releasesItsHold_andSaysHowToFinish() throws Exception {
+    String good = Long.toString(client.put("stalled/same", "v").revision());
+    var _ = fillBeyondATransaction("stalled/");
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                StalledRevert.class.getName(),
+                url,
+                ALL,
+                "stalled/",
+                good)
+            .redirectErrorStream(true)
+            .start();
+    try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+      assertThat(output.lines().anyMatch(StalledRevert.STALLED::equals)).isTrue();
+      assertThat(client.admin().holds()).anyMatch(hold -> hold.revision() == Long.parseLong(good));
+
+      process.toHandle().destroy(); // leaves the output open
+
+      assertThat(output.lines())
+          .anyMatch(line -> line.endsWith("run it again with --revision " + good + "."));
+      assertThat(client.admin().holds()).noneMatch(hold -> hold.revision() == Long.parseLong(good));
+    } finally {
+      process.destroyForcibly();
+      client.deleteRange(Scan.prefix("stalled/"));
+    }
+  }
+
+  @Test
+  void argumentThatBeginsWithAnAtSign_isTakenAsItIs() throws IOException {
+    String file = "@" + Files.writeString(temp.resolve("alice"), "secret");
+
+    assertThat(shell.run("put", "at/a", file, "-m", "@@bob").code()).isZero();
+
+    assertThat(withoutRevisionAndTime("history", "at/a"))
+        .containsExactly(file + " token:all @@bob");
+    client.deleteRange(Scan.prefix("at/"));
+  }
+
+  @Test
+  void invisibleCharacters_areEscaped() {
+    String override = Character.toString(0x202E);
+    String key = "bidi/" + override;
+    assertThat(shell.run("put", key, "a" + Character.toString(0x2028), "-m", "b" + override).code())
+        .isZero();
+
+    assertThat(withoutRevisionAndTime("log", "bidi/"))
+        .containsExactly("base64:YmlkaS/igK4= token:all b\\u202e");
+    assertThat(withoutRevisionAndTime("history", key))
+        .containsExactly("a\\u2028 token:all b\\u202e");
+    assertThat(shell.run("blame", "bidi/", "--output", "json").out())
+        .contains("bidi/\\u202e")
+        .doesNotContain(override);
+    assertThat(shell.run("revert", "bidi/", "--at", override).err()).doesNotContain(override);
+    client.deleteRange(Scan.prefix("bidi/"));
   }
 
   @Test

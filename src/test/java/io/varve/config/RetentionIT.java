@@ -159,13 +159,18 @@ final class RetentionIT {
     return first;
   }
 
-  private void assertShortRuleEndsOnlyItsOwnHistory(long first) {
+  private void assertShortRuleEndsOnlyItsOwnHistory(long first)
+      throws IOException, InterruptedException {
     assertThat(post("root", PRUNE, "{}").status()).isEqualTo(200);
     Response pruned = get("/v1/kv/sessions/1?revision=" + first);
     assertThat(pruned.status()).isEqualTo(410);
     assertThat(pruned.json().get("oldestRevision").asLong()).isGreaterThan(first);
     assertThat(get("/v1/entries?revision=" + first).status()).isEqualTo(410);
     assertThat(get("/v1/entries?prefix=config/&revision=" + first).body()).contains("old");
+    assertThat(headOfStream("/v1/entries?prefix=sessions/&revision=" + first)).isEqualTo(410);
+    assertThat(headOfStream("/v1/diff?prefix=sessions/&from=" + first)).isEqualTo(410);
+    assertThat(headOfStream("/v1/entries?prefix=config/&revision=" + first)).isEqualTo(200);
+    assertPrunedTimeNamesTheOldestTime(first);
 
     JsonNode hold =
         post("root", "/v1/admin/holds", "{'ttl':'PT1H','revision':" + first + "}").json();
@@ -173,6 +178,33 @@ final class RetentionIT {
         .hasToString("[{\"end\":\"sessions/\"},{\"start\":\"sessions0\"}]");
     api.delete(
         "/v1/admin/holds/" + hold.get("id").asString(), "Authorization", "Bearer " + token("root"));
+  }
+
+  /** Not through {@link Api}, since the OpenAPI document does not list HEAD. */
+  private int headOfStream(String path) throws IOException, InterruptedException {
+    HttpRequest head =
+        HttpRequest.newBuilder(URI.create("http://localhost:" + port + path))
+            .HEAD()
+            .headers("Authorization", "Bearer " + token("root"), "Accept", "application/x-ndjson")
+            .build();
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client.send(head, HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
+  }
+
+  private void assertPrunedTimeNamesTheOldestTime(long first) {
+    String time = get("/v1/history?key=config/flag").json().at("/versions/1/time").asString();
+    for (String call :
+        List.of(
+            "kv/sessions/1?at=",
+            "entries?prefix=sessions/&at=",
+            "count?prefix=sessions/&at=",
+            "diff?prefix=sessions/&from=")) {
+      JsonNode problem = get("/v1/" + call + time).json();
+      assertThat(problem.path("detail").asString()).as(call).contains(time + " is pruned");
+      assertThat(problem.get("oldestRevision").asLong()).isGreaterThan(first);
+      assertThat(get("/v1/" + call + problem.get("oldestTime").asString()).status()).isEqualTo(200);
+    }
   }
 
   private void assertPreviousIsJudgedByKey(long first) throws IOException, InterruptedException {

@@ -15,6 +15,7 @@ import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
 import io.varve.model.history.Retention;
+import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Concurrent writes beside a revert, and the work that diffs and timelines take. */
 final class RevertTest {
@@ -114,12 +116,37 @@ final class RevertTest {
       assertThatThrownBy(
               () ->
                   fixture.manager.diff(pruned, ReadPoint.STORED, diff -> diff.page(CONFIG, 9, 99)))
-          .hasMessageContaining("pruned");
+          .hasMessageContainingAll(times.get(3) + " is pruned", "can be read is " + times.get(7));
       assertThatThrownBy(
               () ->
                   fixture.manager.execute(
                       TransactionOptions.DEFAULTS, view -> view.revert(request, _ -> {})))
           .hasMessageContaining("Nothing was reverted");
+    }
+  }
+
+  @ParameterizedTest(name = "flushed={0}")
+  @ValueSource(booleans = {false, true})
+  void timeBeforeTheFirstCommit_isRefused_withTheTimeOfThatCommit(boolean isFlushed) {
+    ManualClock clock = (ManualClock) fixture.store.clock();
+    Instant first = clock.instant();
+    assertThatThrownBy(() -> revertTo(first)).hasMessageContaining("no commit yet");
+    fixture.put("other", "v");
+    clock.advance(Duration.ofSeconds(2));
+    fixture.put("config/a", "v");
+    if (isFlushed) {
+      var _ = fixture.store.flush();
+    }
+
+    assertThatThrownBy(() -> revertTo(first.minusMillis(1)))
+        .hasMessageContaining("began at " + first);
+    assertThat(revertTo(first).removed()).isOne();
+  }
+
+  private RevertSummary revertTo(Instant time) {
+    try (Transaction transaction = fixture.begin()) {
+      return transaction.revert(
+          new RevertRequest(CONFIG, new ReadPoint.AtTime(time), null, false), _ -> {});
     }
   }
 
@@ -179,6 +206,20 @@ final class RevertTest {
     assertThat(storage.moves).isLessThan(100);
   }
 
+  @Test
+  void timeline_thatReachesItsBound_stopsAndIsPartial() {
+    Revision last = new Revision(fill(2 * KEYS));
+
+    try (Snapshot snapshot = fixture.store.snapshot()) {
+      Timeline timeline = snapshot.timeline(CONFIG, 1);
+      assertThat(timeline.begin(Revision.ZERO, last)).isTrue();
+
+      assertThat(timeline.step()).isFalse();
+      assertThat(timeline.isPartial()).isTrue();
+      assertThat(timeline.buckets(null, Instant.EPOCH, 1).getFirst().commits()).isEqualTo(5);
+    }
+  }
+
   /** Writes and flushes keys from {@code config/10000} on, and returns the last revision. */
   private long fill(int keys) {
     for (int start = 0; start < keys; start += 10_000) {
@@ -219,7 +260,7 @@ final class RevertTest {
 
   private int commits(KeyRange range, long from, long to) {
     try (Snapshot snapshot = fixture.store.snapshot()) {
-      Timeline timeline = snapshot.timeline(range);
+      Timeline timeline = snapshot.timeline(range, Long.MAX_VALUE);
       boolean hasMore = timeline.begin(new Revision(from), new Revision(to));
       while (hasMore) {
         hasMore = timeline.step();

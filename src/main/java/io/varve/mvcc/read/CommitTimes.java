@@ -6,6 +6,7 @@ import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
 import io.varve.mvcc.schema.TimeIndex;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** Maps revisions to commit times and back, from the memtables or else from the time index. */
 public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex index) {
@@ -13,6 +14,17 @@ public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex 
   public Instant timeOf(long revision) {
     LogRecord recent = memTables.find(revision);
     return Instant.ofEpochMilli(recent == null ? index.timeOf(revision) : recent.timeMs());
+  }
+
+  /** Returns the time of the first revision of the store, or null if it has none. */
+  @Nullable Instant first() {
+    Instant first = null;
+    for (MemTable memTable : memTables.view().unflushed()) { // newest first
+      if (memTable.records().size() > 0) {
+        first = Instant.ofEpochMilli(memTable.records().get(0).timeMs());
+      }
+    }
+    return index.lastRevision() == 0 ? first : Instant.ofEpochMilli(index.timeOf(1));
   }
 
   /** Begins to look up the commit times of flushed revisions. */

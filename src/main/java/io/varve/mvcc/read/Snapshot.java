@@ -1,6 +1,7 @@
 package io.varve.mvcc.read;
 
 import io.varve.model.Entry;
+import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
@@ -13,6 +14,7 @@ import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.schema.Expiry;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,19 +34,19 @@ public final class Snapshot implements AutoCloseable {
   private final SnapshotManager snapshots;
   private final ExpiryFilter filter;
 
-  /** False for a snapshot by time, which may stand for a later revision than its own. */
-  private final boolean isByRevision;
+  /** Null unless it was opened by time; it may then stand for a later revision than its own. */
+  private final @Nullable Instant time;
 
-  Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots, boolean isByRevision) {
-    this(lease, snapshots, isByRevision, ExpiryFilter.NONE);
+  Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots, @Nullable Instant time) {
+    this(lease, snapshots, time, ExpiryFilter.NONE);
   }
 
   private Snapshot(
       SnapshotRegistry.Lease lease,
       SnapshotManager snapshots,
-      boolean isByRevision,
+      @Nullable Instant time,
       ExpiryFilter filter) {
-    this.isByRevision = isByRevision;
+    this.time = time;
     this.lease = lease;
     this.snapshots = snapshots;
     this.filter = filter;
@@ -56,7 +58,7 @@ public final class Snapshot implements AutoCloseable {
    */
   public Snapshot asOf(long timeMs) {
     return new Snapshot(
-        lease, snapshots, isByRevision, new ExpiryFilter(timeMs, ExpiryFilter.NONE.listener()));
+        lease, snapshots, time, new ExpiryFilter(timeMs, ExpiryFilter.NONE.listener()));
   }
 
   /**
@@ -64,8 +66,7 @@ public final class Snapshot implements AutoCloseable {
    * counted, unless there is no read time. Closing either snapshot closes both.
    */
   public Snapshot reportingExpiries(Consumer<Expiry> listener) {
-    return new Snapshot(
-        lease, snapshots, isByRevision, new ExpiryFilter(filter.timeMs(), listener));
+    return new Snapshot(lease, snapshots, time, new ExpiryFilter(filter.timeMs(), listener));
   }
 
   /** The time at which expiries are evaluated, in ms since 1970, or {@link Value#NEVER}. */
@@ -84,14 +85,37 @@ public final class Snapshot implements AutoCloseable {
 
   /** Throws {@code REVISION_PRUNED} unless all of {@code range} can be read. */
   public void requireExact(KeyRange range) {
-    lease.requireExact(range);
+    try {
+      lease.requireExact(range);
+    } catch (StoreException e) {
+      throw asRequested(e);
+    }
+  }
+
+  /** Words the refusal of a pruned revision by time, if a time was asked for. */
+  private StoreException asRequested(StoreException pruned) {
+    return time != null && pruned.context().get("oldestRevision") instanceof Long oldest
+        ? HistoryErrors.timePruned(
+            time, read(() -> snapshots.times().timeOf(oldest)), new Revision(oldest))
+        : pruned;
+  }
+
+  /** Throws {@code MALFORMED_REQUEST} if it was opened by a time before the first commit. */
+  public void requireRevertTarget() {
+    if (time != null && lease.revision() == 0) {
+      throw HistoryErrors.revertBeforeFirstCommit(time, read(snapshots.times()::first));
+    }
   }
 
   /**
    * Returns this snapshot. Throws {@code REVISION_PRUNED}, and is closed, if no range can be read.
    */
   public Snapshot requireAnyExact() {
-    var _ = lease.requireAnyExact();
+    try {
+      var _ = lease.requireAnyExact();
+    } catch (StoreException e) {
+      throw asRequested(e);
+    }
     return this;
   }
 
@@ -101,7 +125,7 @@ public final class Snapshot implements AutoCloseable {
 
   /** Reads the version of a pruned key that has exactly this revision, or throws. */
   private @Nullable Entry keptVersion(Key key) {
-    List<HistoryEntry> newest = isByRevision ? history(key, 1) : List.of();
+    List<HistoryEntry> newest = time == null ? history(key, 1) : List.of();
     if (newest.isEmpty() || !newest.getFirst().revision().equals(revision())) {
       requireExact(KeyRange.single(key));
     }
@@ -206,9 +230,12 @@ public final class Snapshot implements AutoCloseable {
     return changed;
   }
 
-  /** Returns an empty timeline of {@code range}, for use while this snapshot is open. */
-  public Timeline timeline(KeyRange range) {
-    return new Timeline(snapshots, range, lease.revision());
+  /**
+   * Returns an empty timeline of {@code range}, for use while this snapshot is open. It stops after
+   * the step that reaches {@code maxVersions}.
+   */
+  public Timeline timeline(KeyRange range, long maxVersions) {
+    return new Timeline(snapshots, range, lease.revision(), maxVersions);
   }
 
   /** Up to {@code limit} versions of {@code key} at or below this revision, newest first. */

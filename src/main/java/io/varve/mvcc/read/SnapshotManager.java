@@ -111,7 +111,7 @@ public final class SnapshotManager {
   }
 
   private Snapshot reading(SnapshotRegistry.Lease lease) {
-    return new Snapshot(lease, this, true);
+    return new Snapshot(lease, this, null);
   }
 
   /** Implements {@link Snapshot#renew}. */
@@ -176,7 +176,7 @@ public final class SnapshotManager {
     // Among thinned times, the revision may be an earlier one than that of the time. The two differ
     // only in ranges whose safe points are above it, and that a hold must then not make readable.
     boolean mayShare = !times.isThinned(time);
-    return new Snapshot(registry.tryRegister(revision, mayShare), this, false);
+    return new Snapshot(registry.tryRegister(revision, mayShare), this, time);
   }
 
   /** Refuses a time after both the clock and the newest commit, which may be ahead of the clock. */

@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Timeline {
   private static final int STEP_ROWS = 50_000;
 
-  /** The rows that are read at most, which takes a second or two. */
-  private static final long MAX_ROWS = 5_000_000;
-
   /** The most commits that are counted. Their array is up to twice as long. */
   private static final int MAX_COMMITS = 1 << 19;
 
@@ -34,6 +31,7 @@ public final class Timeline {
   private final SnapshotManager snapshots;
   private final KeyRange range;
   private final long snapshot;
+  private final long maxRows;
 
   private long after;
   private long flushedUpTo;
@@ -46,10 +44,11 @@ public final class Timeline {
   private int size;
   private boolean isPartial;
 
-  Timeline(SnapshotManager snapshots, KeyRange range, long snapshot) {
+  Timeline(SnapshotManager snapshots, KeyRange range, long snapshot, long maxRows) {
     this.snapshots = snapshots;
     this.range = range;
     this.snapshot = snapshot;
+    this.maxRows = maxRows;
   }
 
   /**
@@ -69,10 +68,13 @@ public final class Timeline {
     return new Revision(Math.min(snapshot, snapshots.times().lastRevisionAt(time.toEpochMilli())));
   }
 
-  /** Returns when {@code revision} was committed. Throws REVISION_IN_FUTURE and REVISION_LOST. */
+  /**
+   * Returns when {@code revision} was committed, or the epoch for revision 0. Throws
+   * REVISION_IN_FUTURE and REVISION_LOST.
+   */
   public Instant timeOf(Revision revision) {
     snapshots.requireReached(revision);
-    return snapshots.times().timeOf(revision.value());
+    return revision.value() == 0 ? Instant.EPOCH : snapshots.times().timeOf(revision.value());
   }
 
   /**
@@ -119,7 +121,7 @@ public final class Timeline {
         throw snapshots.damage().note(e);
       }
       rowsRead += STEP_ROWS;
-      isPartial |= position != null && rowsRead >= MAX_ROWS;
+      isPartial |= position != null && rowsRead >= maxRows;
     }
     return position != null && !isPartial;
   }

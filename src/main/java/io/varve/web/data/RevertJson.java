@@ -35,7 +35,8 @@ record RevertJson(
     @Schema(description = "The revision to go back to.", minimum = "0", example = "905")
         @Nullable Long revision,
     @Schema(
-            description = "The time to go back to (RFC 3339).",
+            description =
+                "The time to go back to (RFC 3339); not before the first commit of the store.",
             format = "date-time",
             example = "2026-01-01T00:00:00Z")
         @Nullable String at,

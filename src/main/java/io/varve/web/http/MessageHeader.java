@@ -39,9 +39,14 @@ public final class MessageHeader {
     }
     String message = text(utf8);
     for (int i = 0; i < message.length(); i++) {
-      if (Character.isISOControl(message.charAt(i))) {
+      int type = Character.getType(message.charAt(i));
+      if (type == Character.CONTROL
+          || type == Character.LINE_SEPARATOR
+          || type == Character.PARAGRAPH_SEPARATOR) {
         throw StoreErrors.malformed(
-            NAME, "The message has a control character. Send one line of text, without tabs.");
+            NAME,
+            "The message has a control character or a line separator. Send one line of text,"
+                + " without tabs.");
       }
     }
     return message;

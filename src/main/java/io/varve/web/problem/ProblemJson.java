@@ -77,6 +77,11 @@ public record ProblemJson(
     @Schema(description = "The oldest revision that can be read.", example = "905")
         @Nullable Long oldestRevision,
     @Schema(
+            description = "The oldest time that can be read, if a time was requested.",
+            format = "date-time",
+            example = "2026-01-01T00:00:00Z")
+        @Nullable String oldestTime,
+    @Schema(
             description = "The last revision before the range that a crash or a restore took back.",
             example = "905")
         @Nullable Long lostAbove,

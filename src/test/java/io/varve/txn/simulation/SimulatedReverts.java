@@ -197,7 +197,7 @@ final class SimulatedReverts {
 
   private int countCommits(KeyRange range, long from) {
     try (Snapshot snapshot = sim.store.store().snapshot()) {
-      Timeline timeline = snapshot.timeline(range);
+      Timeline timeline = snapshot.timeline(range, Long.MAX_VALUE);
       boolean hasMore = timeline.begin(new Revision(from), snapshot.revision());
       while (hasMore) {
         hasMore = timeline.step();

@@ -140,6 +140,8 @@ final class AuthorsIT {
     "100%, Write % as %25",
     "%C3, Write % as %25",
     "a%0Ab, control character",
+    "a%E2%80%A8b, line separator",
+    "a%E2%80%A9b, line separator",
     "%C2%9B, control character"
   })
   void malformedMessage_isRefusedWithARemedy(String message, String remedy) {

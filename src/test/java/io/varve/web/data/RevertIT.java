@@ -92,11 +92,14 @@ final class RevertIT {
   }
 
   @Test
-  void revert_toATimeBeforeAllKeys_deletesThem() {
+  void revert_toATimeBeforeTheStore_isRefused() {
     put("a", "v");
 
-    assertThat(revert("'at':'2020-01-01T00:00:00+01:00'").json().get("removed").asInt()).isOne();
-    assertThat(state()).isEqualTo("[]");
+    Response refused = revert("'at':'2020-01-01T00:00:00+01:00'");
+
+    assertThat(refused.status()).isEqualTo(400);
+    assertThat(refused.body()).contains("it began at 20", "revision 0 to delete all keys");
+    assertThat(state()).isNotEqualTo("[]");
   }
 
   @Test

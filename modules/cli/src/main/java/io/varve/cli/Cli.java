@@ -143,6 +143,7 @@ public final class Cli {
           }
         };
     CommandLine root = withVersion(withHelp(new CommandLine(new Cli(context, check), factory)));
+    root.setExpandAtFiles(false); // a key, a value or a message may begin with @
     for (Class<?> group : COMMANDS) {
       for (Method method : CommandLine.getCommandMethods(group, null)) {
         String name = method.getAnnotation(Command.class).name();
@@ -197,7 +198,7 @@ public final class Cli {
         e instanceof UnmatchedArgumentException unmatched
             ? "Unknown argument: " + unmatched.getUnmatched().getFirst().replaceFirst("=.*", "")
             : e.getMessage();
-    command.getErr().println(message);
+    command.getErr().println(KeyEscaping.forTerminal(String.valueOf(message)));
     command.getErr().println("See: " + command.getCommandSpec().qualifiedName() + " --help");
     return ExitCode.USAGE.code;
   }
@@ -214,7 +215,7 @@ public final class Cli {
       message += " (" + field + ')';
     }
     String kind = cause instanceof IOException ? cause.getClass().getSimpleName() + ": " : "";
-    err.println(kind + message.replaceAll("\\p{Cntrl}+", " ")); // a terminal may obey them
+    err.println(kind + KeyEscaping.forTerminal(message.replaceAll("\\p{Cntrl}+", " ")));
     return ExitCode.of(cause).code;
   }
 

@@ -59,7 +59,7 @@ final class RevertCommands {
     if (options.isDryRun) {
       result = send.apply(revert.asDryRun());
     } else if (options.isInParts) {
-      result = new RevertInParts(client, context.shell(), send).run(revert);
+      result = new RevertInParts(client, context.shell(), send, options.since != null).run(revert);
     } else {
       result = send.apply(revert);
     }

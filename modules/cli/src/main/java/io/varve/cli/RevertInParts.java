@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.cli.output.ExitCode;
 import io.varve.client.ForbiddenException;
 import io.varve.client.Revert;
 import io.varve.client.RevertResult;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one revert that may be larger than a transaction: it reverts the keys of the diff in order,
- * each part as a range of its own.
+ * each part as a range of its own. The parts cover the whole range, and so do their guards.
  */
 final class RevertInParts {
   /** Half of what a transaction takes by default. A part that is refused is split. */
@@ -32,17 +33,26 @@ final class RevertInParts {
   private final ShellEnvironment shell;
   private final Function<Revert, RevertResult> send;
 
+  private final boolean isGuarded;
+
+  // The lock of this object guards these three: a shutdown hook may end the revert.
   private @Nullable String holdId;
   private long renewedNanos;
+  private boolean hasEnded;
 
   /** The sum of the parts so far. */
-  private RevertResult done = new RevertResult(0, 0, 0, 0, 0, 0, false);
+  private volatile RevertResult done = new RevertResult(0, 0, 0, 0, 0, 0, false);
 
   /** Creates a revert whose requests go through {@code send}, which may guard them. */
-  RevertInParts(VarveClient client, ShellEnvironment shell, Function<Revert, RevertResult> send) {
+  RevertInParts(
+      VarveClient client,
+      ShellEnvironment shell,
+      Function<Revert, RevertResult> send,
+      boolean isGuarded) {
     this.client = client;
     this.shell = shell;
     this.send = send;
+    this.isGuarded = isGuarded;
   }
 
   /** Returns the sum of all parts, with the revision of the last one. */
@@ -57,53 +67,101 @@ final class RevertInParts {
         .err()
         .println("Reverting in several commits. This is not atomic: readers see it half done.");
     done = new RevertResult(plan.revision(), plan.revertedTo(), 0, 0, 0, 0, false);
-    hold(plan.revertedTo());
-    try (Stream<VarveKey> keys =
-        client.diffKeys(range == null ? Scan.all() : range, target, null)) {
-      revertAll(keys.iterator());
+    Thread onSignal = new Thread(() -> end(true), "revert-interrupted");
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try {
+      hold(plan.revertedTo());
+      revertAll(range == null ? Scan.all() : range, target);
       return done;
     } catch (RuntimeException e) {
+      end(keys(done) > 0 || ExitCode.of(e) == ExitCode.UNAVAILABLE); // else nothing was written
+      throw e;
+    } finally {
+      end(false);
+      removeHook(onSignal);
+    }
+  }
+
+  private static void removeHook(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException _) {
+      // The process is ending, and the hook has nothing left to do.
+    }
+  }
+
+  /** Releases the hold, and says how to finish a revert that may be half done. Acts only once. */
+  private synchronized void end(boolean isHalfDone) {
+    if (hasEnded) {
+      return;
+    }
+    hasEnded = true;
+    if (isHalfDone) {
       shell
           .err()
           .println(
-              "The revert stopped after %s keys. To finish it, run it again with --revision %s."
-                  .formatted(keys(done), plan.revertedTo()));
-      throw e;
-    } finally {
-      release();
+              "The revert stopped after at least %s keys. To finish it, run it again with --revision %s%s."
+                  .formatted(
+                      keys(done),
+                      done.revertedTo(),
+                      isGuarded ? " and without --if-unchanged-since" : ""));
     }
+    release();
   }
 
   private static long keys(RevertResult result) {
     return result.added() + result.changed() + result.removed();
   }
 
-  private void revertAll(Iterator<VarveKey> keys) {
-    try (ProgressMeter progress = new ProgressMeter(shell)) {
+  private void revertAll(Scan range, StorePoint target) {
+    VarveKey prefix = range.prefix();
+    VarveKey start = prefix == null ? range.start() : prefix;
+    VarveKey end = prefix == null ? range.end() : endOfPrefix(prefix);
+    try (Stream<VarveKey> differing = client.diffKeys(range, target, null);
+        ProgressMeter progress = new ProgressMeter(shell)) {
+      Iterator<VarveKey> keys = differing.iterator();
       List<VarveKey> part = new ArrayList<>();
       while (keys.hasNext()) {
-        part.add(keys.next());
-        if (part.size() == PART_KEYS || !keys.hasNext()) {
-          revert(part);
+        VarveKey next = keys.next();
+        if (part.size() == PART_KEYS) {
+          revert(start, next, part);
           progress.add(part.size());
           part.clear();
+          start = next;
         }
+        part.add(next);
       }
+      revert(start, end, part);
+      progress.add(part.size());
     }
   }
 
-  private void revert(List<VarveKey> keys) {
+  /** Returns the first key after all with this prefix, or null if there is none. */
+  private static @Nullable VarveKey endOfPrefix(VarveKey prefix) {
+    byte[] bytes = prefix.bytes();
+    for (int length = bytes.length; length > 0; length--) {
+      if (bytes[length - 1] != (byte) 0xFF) {
+        byte[] end = Arrays.copyOf(bytes, length);
+        end[length - 1]++;
+        return VarveKey.of(end);
+      }
+    }
+    return null;
+  }
+
+  /** Reverts a range, and splits it between its differing {@code keys} if it is too large. */
+  private void revert(@Nullable VarveKey start, @Nullable VarveKey end, List<VarveKey> keys) {
     renewHold();
-    byte[] last = keys.getLast().bytes();
-    Scan range = Scan.range(keys.getFirst(), VarveKey.of(Arrays.copyOf(last, last.length + 1)));
+    Scan range = start == null && end == null ? null : Scan.range(start, end);
     try {
-      add(send.apply(Revert.of(range, StorePoint.of(done.revertedTo()))));
+      add(send.apply(new Revert(range, StorePoint.of(done.revertedTo()), false)));
     } catch (VarveException e) {
-      if (!e.code().equals("TRANSACTION_TOO_LARGE") || keys.size() == 1) {
+      if (!e.code().equals("TRANSACTION_TOO_LARGE") || keys.size() <= 1) {
         throw e;
       }
-      revert(keys.subList(0, keys.size() / 2));
-      revert(keys.subList(keys.size() / 2, keys.size()));
+      int half = keys.size() / 2;
+      revert(start, keys.get(half), keys.subList(0, half));
+      revert(keys.get(half), end, keys.subList(half, keys.size()));
     }
   }
 
@@ -119,7 +177,10 @@ final class RevertInParts {
             false);
   }
 
-  private void hold(long revision) {
+  private synchronized void hold(long revision) {
+    if (hasEnded) {
+      return;
+    }
     try {
       holdId = client.admin().createHold(HOLD_TTL, revision, "revert in parts").id();
       renewedNanos = System.nanoTime();
@@ -132,8 +193,8 @@ final class RevertInParts {
     }
   }
 
-  private void renewHold() {
-    if (holdId != null && System.nanoTime() - renewedNanos > HOLD_TTL.toNanos() / 10) {
+  private synchronized void renewHold() {
+    if (!hasEnded && holdId != null && System.nanoTime() - renewedNanos > HOLD_TTL.toNanos() / 10) {
       var _ = client.admin().renewHold(holdId, HOLD_TTL);
       renewedNanos = System.nanoTime();
     }

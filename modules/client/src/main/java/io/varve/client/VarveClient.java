@@ -187,8 +187,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /**
    * Makes a range what it was earlier, in one new commit.
    *
-   * @throws VarveException with status 410 if that state is pruned, or 413 if the revert is larger
-   *     than a transaction; nothing was written
+   * @throws VarveException with status 400 for a time before the first commit of the store, 410 if
+   *     that state is pruned, or 413 if the revert is larger than a transaction; nothing was
+   *     written
    */
   public RevertResult revert(Revert revert) {
     return transport.send(revertCall(revert, null)).read(ResponseJson::reverted);

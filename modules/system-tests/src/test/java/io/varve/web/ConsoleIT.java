@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -205,6 +208,46 @@ final class ConsoleIT {
     browser.awaitText("Viewing the past: revision " + deleted);
     browser.click("Back to now");
     browser.awaitText("There is no such key.");
+  }
+
+  @Test
+  void timeTravel_reachesCommitsThatAreCloseInTime() {
+    // Concurrent commits share milliseconds, which no bucket of time can part.
+    List<Long> revisions;
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      revisions =
+          IntStream.range(0, 12)
+              .mapToObj(
+                  i ->
+                      CompletableFuture.supplyAsync(
+                          () -> api.put("/v1/kv/burst/" + i, "v").revision(), threads))
+              .toList()
+              .stream()
+              .map(CompletableFuture::join)
+              .sorted()
+              .toList();
+    }
+    open("#keys?prefix=burst/&travel=1");
+
+    for (long revision : revisions.subList(0, 11).reversed()) {
+      browser.click("Previous change");
+      browser.awaitText("Viewing the past: revision " + revision + ",");
+    }
+    browser.click("Next change");
+    browser.awaitText("Viewing the past: revision " + revisions.get(1) + ",");
+    assertThat(browser.measure("Number(document.querySelector('input[type=range]').max)"))
+        .isGreaterThanOrEqualTo(11);
+  }
+
+  @Test
+  void history_withTheLongestMessage_keepsRestoreInView() {
+    api.put("/v1/kv/note", "v".repeat(100), "Varve-Message", "x".repeat(256));
+    open("#history?key=note");
+    browser.awaitText("Restore");
+
+    WebElement versions = browser.find("[aria-label=Versions]");
+    assertThat(versions.getDomProperty("scrollWidth"))
+        .isEqualTo(versions.getDomProperty("clientWidth"));
   }
 
   @Test

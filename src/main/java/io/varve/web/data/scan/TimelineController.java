@@ -43,6 +43,9 @@ final class TimelineController {
   private static final int DEFAULT_BUCKETS = 60;
   private static final int MAX_BUCKETS = 1_000;
 
+  /** The versions that are read at most, which takes a second or two. */
+  private static final long MAX_VERSIONS = 5_000_000;
+
   /** How far the clock of a client may be ahead, as for a read by time. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
@@ -108,7 +111,7 @@ final class TimelineController {
         () -> {
           try (Snapshot snapshot = stores.store().snapshot()) {
             headers.set(response, snapshot.revision());
-            Timeline timeline = snapshot.timeline(range);
+            Timeline timeline = snapshot.timeline(range, MAX_VERSIONS);
             Moment now = now(snapshot, timeline);
             Moment end = to == null ? now : resolve(to, timeline, now);
             Moment start = from == null ? oldest(timeline, end) : resolve(from, timeline, now);

@@ -207,6 +207,7 @@ final class DiffIT {
   void timeline_countsTheCommitsOfItsRangeAlone_eachInItsBucket(boolean isFlushed) {
     String puts =
         "{'operations':[{'put':{'key':'Pa','value':'1'}},{'put':{'key':'Pb','value':'1'}}]}";
+    passTimeOf(api.put("/v1/kv/elsewhere", "v").revision());
     long first = api.post("/v1/batch", puts.replace("P", prefix).replace('\'', '"')).revision();
     passTimeOf(first);
     long second = put("a", "2");
@@ -220,6 +221,8 @@ final class DiffIT {
 
     JsonNode all = timeline("buckets=1000");
     assertThat(all.get("commits").asInt()).isEqualTo(3);
+    assertThat(Instant.parse(timeline("from=0").at("/buckets/0/from").asString()))
+        .isEqualTo(timeOf(first).minusMillis(1));
     assertThat(all.findValues("lastRevision"))
         .extracting(JsonNode::asLong)
         .containsExactly(first, second, third);

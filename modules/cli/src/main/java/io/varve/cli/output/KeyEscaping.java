@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -27,12 +28,43 @@ public final class KeyEscaping {
   }
 
   /**
-   * Writes bytes as text without control characters, so that it stays on one line. Otherwise the
-   * same as {@link #write}.
+   * Writes bytes as text without control or format characters, so that it stays on one line.
+   * Otherwise the same as {@link #write}.
    */
   public static String writeLine(byte[] bytes) {
     String text = write(bytes);
-    return text.chars().anyMatch(Character::isISOControl) ? base64(bytes) : text;
+    return text.codePoints().anyMatch(KeyEscaping::isInvisible) ? base64(bytes) : text;
+  }
+
+  /**
+   * Escapes, as JSON does, the characters that a terminal may obey or hide, except tabs and line
+   * feeds. Compact JSON keeps its meaning.
+   */
+  public static String forTerminal(String text) {
+    StringBuilder shown = new StringBuilder(text.length());
+    for (int i = 0; i < text.length(); ) {
+      int point = text.codePointAt(i);
+      i += Character.charCount(point);
+      if (point == '\t' || point == '\n' || !isInvisible(point)) {
+        shown.appendCodePoint(point);
+      } else {
+        for (char unit : Character.toChars(point)) {
+          shown.append("\\u").append(HexFormat.of().toHexDigits(unit));
+        }
+      }
+    }
+    return shown.toString();
+  }
+
+  private static boolean isInvisible(int codePoint) {
+    return switch (Character.getType(codePoint)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR ->
+          true;
+      default -> false;
+    };
   }
 
   /** Writes a value on one line for people, with {@code \n} for a line end. */

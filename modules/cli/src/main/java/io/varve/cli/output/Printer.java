@@ -48,7 +48,7 @@ public final class Printer {
 
   public void one(CommandOutput result) {
     String text = isText() ? result.text() : result.json().toString();
-    raw(text.isEmpty() ? new byte[0] : (text + '\n').getBytes(StandardCharsets.UTF_8));
+    raw(text.isEmpty() ? new byte[0] : encode(text + '\n'));
   }
 
   /**
@@ -77,6 +77,10 @@ public final class Printer {
   }
 
   private void write(String text) throws IOException {
-    out.write(text.getBytes(StandardCharsets.UTF_8));
+    out.write(encode(text));
+  }
+
+  private static byte[] encode(String text) {
+    return KeyEscaping.forTerminal(text).getBytes(StandardCharsets.UTF_8);
   }
 }

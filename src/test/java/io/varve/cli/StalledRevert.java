@@ -1,0 +1,48 @@
+package io.varve.cli;
+
+import io.varve.client.Revert;
+import io.varve.client.RevertResult;
+import io.varve.client.Scan;
+import io.varve.client.StorePoint;
+import io.varve.client.VarveClient;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/** A process whose revert in parts never gets past its first part. */
+final class StalledRevert {
+  static final String STALLED = "stalled";
+
+  private StalledRevert() {}
+
+  /** Takes a URL, a token, a prefix and a revision. */
+  @SuppressWarnings("SystemOut") // the test reads it
+  public static void main(String[] arguments) {
+    try (VarveClient client =
+        VarveClient.builder(URI.create(arguments[0])).token(arguments[1]).build()) {
+      Function<Revert, RevertResult> send =
+          part -> {
+            RevertResult result = client.revert(part);
+            if (!part.dryRun()) {
+              System.err.println(STALLED);
+              new Semaphore(0).acquireUninterruptibly();
+            }
+            return result;
+          };
+      var _ =
+          new RevertInParts(client, shell(System.err), send, false)
+              .run(
+                  Revert.of(
+                      Scan.prefix(arguments[2]), StorePoint.of(Long.parseLong(arguments[3]))));
+    }
+  }
+
+  static ShellEnvironment shell(PrintStream err) {
+    return new ShellEnvironment(
+        InputStream.nullInputStream(), OutputStream.nullOutputStream(), err, false, Map.of());
+  }
+}
