@@ -212,7 +212,7 @@ final class ConsoleIT {
 
   @Test
   void timeTravel_reachesCommitsThatAreCloseInTime() {
-    // Concurrent commits share milliseconds, which no bucket of time can part.
+    // Concurrent commits may share a millisecond, which no bucket of time can part.
     List<Long> revisions;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       revisions =
@@ -227,7 +227,12 @@ final class ConsoleIT {
               .sorted()
               .toList();
     }
-    open("#keys?prefix=burst/&travel=1");
+    open("#keys?prefix=burst/");
+    // With few buckets, commits share them as they do in a history of days.
+    browser.run(
+        "const real = fetch; window.fetch = (url, init) => real(url.replace('buckets=1000',"
+            + " 'buckets=3'), init)");
+    browser.click("Time travel");
 
     for (long revision : revisions.subList(0, 11).reversed()) {
       browser.click("Previous change");
