@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
+import io.varve.commit.LargeCommitLimiter;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.log.file.MemoryLogs;

@@ -1,16 +1,13 @@
-package io.varve.txn;
-
-import io.varve.txn.event.TransactionEnd;
-import io.varve.txn.event.TransactionListener;
+package io.varve.txn.event;
 
 /**
  * Isolates commits from the exceptions of a listener: the event has already happened, and the
  * thread that writes the log must go on. Exceptions go to the thread's uncaught exception handler.
  */
-final class FailSafeListener implements TransactionListener {
+public final class FailSafeListener implements TransactionListener {
   private final TransactionListener next;
 
-  FailSafeListener(TransactionListener next) {
+  public FailSafeListener(TransactionListener next) {
     this.next = next;
   }
 

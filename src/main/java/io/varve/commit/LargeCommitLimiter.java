@@ -1,4 +1,4 @@
-package io.varve.txn;
+package io.varve.commit;
 
 import io.varve.log.WriteSet;
 import io.varve.model.LimitErrors;
@@ -11,20 +11,20 @@ import java.util.concurrent.TimeUnit;
  * for all that were ordered before it, so a small one waits for at most one large commit.
  * Thread-safe.
  */
-final class LargeCommitLimiter {
+public final class LargeCommitLimiter {
   /** The size from which a commit is large, in bytes of keys and values. */
-  static final long MIN_BYTES = 1 << 20;
+  public static final long MIN_BYTES = 1 << 20;
 
   private final Semaphore turn = new Semaphore(1, true);
   private final Duration timeout;
 
   /** Commits wait for their turn for at most {@code timeout}. */
-  LargeCommitLimiter(Duration timeout) {
+  public LargeCommitLimiter(Duration timeout) {
     this.timeout = timeout;
   }
 
   /** Whether commits of {@code writes} take turns. */
-  static boolean isLarge(WriteSet writes) {
+  public static boolean isLarge(WriteSet writes) {
     return writes.bytes() >= MIN_BYTES;
   }
 
@@ -32,14 +32,14 @@ final class LargeCommitLimiter {
    * Waits for the turn of a large commit, which {@link #leave} ends. Throws {@code WRITE_STALL} on
    * timeout.
    */
-  void enter() throws InterruptedException {
+  public void enter() throws InterruptedException {
     if (!turn.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
       throw LimitErrors.largeWriteStall(timeout.toMillis());
     }
   }
 
   /** Ends a turn. Called once, when the commit is logged, was not ordered, or failed. */
-  void leave() {
+  public void leave() {
     turn.release();
   }
 }
