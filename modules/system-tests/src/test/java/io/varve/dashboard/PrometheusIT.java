@@ -221,7 +221,8 @@ final class PrometheusIT {
     double records =
         load.committed.doubleValue()
             + blocks
-            + 3; // the retention, the secret of page tokens, the hold
+            + load.prunes.doubleValue()
+            + 2; // the secret of page tokens, the hold
     assertThat(value("sum(varve_commit_batch_size_sum)")).isEqualTo(records);
     assertThat(value("max(varve_revision_current)")).isEqualTo(records);
     assertThat(value("sum(varve_txn_commit_duration_seconds_count{phase=\"wal\"})"))
@@ -253,8 +254,9 @@ final class PrometheusIT {
     assertThat(value("sum(varve_flush_versions_total) + sum(varve_flush_collapsed_total)"))
         .isPositive()
         .isLessThanOrEqualTo(load.committed.doubleValue() + load.chainWrites());
-    // The load asks for more, but a cluster drops nothing that its settings keep.
-    assertThat(value("sum(varve_prune_versions_total)")).isZero();
+    assertThat(value("sum(varve_prune_versions_total)"))
+        .isPositive()
+        .isLessThan(value("sum(varve_flush_versions_total)"));
     assertThat(value("sum(varve_wal_bytes_total)"))
         .isBetween((double) load.bytesPut(), 3.0 * load.bytesPut());
   }
