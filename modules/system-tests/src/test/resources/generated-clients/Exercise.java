@@ -64,7 +64,7 @@ public final class Exercise {
             "java/text", utf8("Grüße"),
             "java/json", utf8("{\"name\": \"Ada\"}"));
     for (Map.Entry<String, byte[]> value : values.entrySet()) {
-      keys.putKey(value.getKey(), file(value.getValue()), null, null, null, null);
+      keys.putKey(value.getKey(), file(value.getValue()), null, null, null, null, null);
       byte[] read =
           bytes(keys.getKey(value.getKey(), null, null, null, null, null, null, null, null));
       check(Arrays.equals(read, value.getValue()), "the bytes of " + value.getKey());
@@ -86,6 +86,7 @@ public final class Exercise {
                         new Operation()
                             .put(new Put().key(new PutKey("java/a")).value(new Bytes("1"))),
                         new Operation().get(new KeyOperand().key(key)))),
+            null,
             null);
     check(
         done.getResults().get(1).getGet().getEntry().getValue().getActualInstance().equals("1"),
@@ -95,14 +96,15 @@ public final class Exercise {
         many.runBatch(
             new BatchRequest()
                 .operations(List.of(new Operation().delete(new KeyOperand().key(key)))),
-            null);
+            null,
+            "Remove a key");
     check(batch.getRevision() > done.getRevision(), "the revision of a batch");
 
     StringBuilder lines = new StringBuilder();
     for (int n = 0; n < 100; n++) {
       lines.append("{\"put\":{\"key\":\"java/bulk/" + n + "\",\"value\":\"" + n + "\"}}\n");
     }
-    byte[] answer = bytes(many.bulkLoad(file(utf8(lines.toString())), null, null));
+    byte[] answer = bytes(many.bulkLoad(file(utf8(lines.toString())), null, null, null));
     check(
         new String(answer, StandardCharsets.UTF_8).contains("\"operations\":100"),
         "the last line of a load");
@@ -110,7 +112,7 @@ public final class Exercise {
         bytes(keys.getKey("java/bulk/99", null, null, null, null, null, null, null, null));
     check(Arrays.equals(loaded, utf8("99")), "a loaded value");
 
-    check(keys.deleteKey("java/users/42", null, null, null).getDeleted(), "a delete");
+    check(keys.deleteKey("java/users/42", null, null, null, null).getDeleted(), "a delete");
     int status = 200;
     try {
       keys.getKey("java/users/42", null, null, null, null, null, null, null, null);
