@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Runs a prune: removes obsolete versions, trims the commit log, and sweeps the tables of {@code
+ * Runs a prune: trims the commit log, removes obsolete versions, and sweeps the tables of {@code
  * meta}, in this order. Used by one thread at a time.
  */
 public final class GarbageCollector {
@@ -97,10 +97,10 @@ public final class GarbageCollector {
   }
 
   private boolean remove(PruneRequest request, Work work, PruneRun run) {
+    logTrimmer.trim(request.log(), step.flushed().getAsLong(), work.logUpTo());
     oneTime.accept(work.orders());
     boolean complete = pruner.prune(work.rules(), run);
     complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
-    logTrimmer.trim(request.log(), step.flushed().getAsLong(), work.logUpTo());
     complete &=
         step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
     complete &= commitSweep.resume(step.flushed().getAsLong(), run);
