@@ -3,7 +3,9 @@ package io.varve.bench.retention;
 import com.google.errorprone.annotations.FormatMethod;
 import io.varve.bench.measure.RunDirectory;
 import io.varve.bench.measure.RunOptions;
+import io.varve.model.ErrorCode;
 import io.varve.model.Key;
+import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.model.history.RetentionPolicy;
 import java.io.IOException;
@@ -97,8 +99,16 @@ public final class RetentionCommand implements Callable<Integer> {
 
   private int overwrite(MaintainedStore store) {
     Key key = key(ThreadLocalRandom.current().nextInt(keys));
-    var _ = store.commit("application", view -> view.put(key, incompressible(valueBytes)));
-    return 1;
+    try {
+      var _ = store.commit("application", view -> view.put(key, incompressible(valueBytes)));
+      return 1;
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.WRITE_STALL) {
+        throw e;
+      }
+      print("a write was refused with WRITE_STALL");
+      return 0;
+    }
   }
 
   private static Key key(int number) {
