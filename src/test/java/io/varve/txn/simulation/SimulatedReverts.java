@@ -79,7 +79,12 @@ final class SimulatedReverts {
         .forEach(end -> Optional.ofNullable(refusal(range, end)).ifPresent(refusals::add));
     Simulation.Outcome<List<Difference>> outcome =
         sim.attempt(() -> sim.store.manager().diff(at(from), at(to), diff -> all(diff, range)));
-    if (refusals.isEmpty()) {
+    // The snapshot of the earlier state also holds a later one that has the same keys.
+    boolean isShared =
+        outcome.code() == null
+            && refusal(range, from) == null
+            && !model.hasChanged(KeyRange.ALL, from, to);
+    if (refusals.isEmpty() || isShared) {
       assertThat(outcome.get()).isEqualTo(differences(range, from, to));
       sim.count("diff");
     } else {

@@ -193,6 +193,8 @@ final class SimulationRun {
       sim.store.restore(copy, revision);
       model.loseAbove(revision);
       mustSurvive = revision;
+      // The restore loses these again, until a later time.
+      lostRanges = lostRanges.stream().filter(range -> range.above().value() < revision).toList();
       sim.safePoints = safePoints;
       sim.policy = policy;
       sim.requestedPrunes.clear();
