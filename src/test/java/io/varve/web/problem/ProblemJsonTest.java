@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.AccessErrors;
 import io.varve.model.ErrorCode;
+import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
@@ -49,6 +50,7 @@ final class ProblemJsonTest {
           Map.entry(ErrorCode.class, ErrorCode.NOT_FOUND),
           Map.entry(Instant.class, Instant.EPOCH),
           Map.entry(Key.class, KEY),
+          Map.entry(Object.class, "revision 7"),
           Map.entry(KeyRange.class, KeyRange.single(KEY)),
           Map.entry(
               List.class,
@@ -97,6 +99,7 @@ final class ProblemJsonTest {
             LimitErrors.class,
             TransactionErrors.class,
             AccessErrors.class,
+            HistoryErrors.class,
             MirrorErrors.class)) {
       for (Method factory : type.getMethods()) {
         if (factory.getReturnType() == StoreException.class) {
