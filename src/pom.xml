@@ -16,6 +16,7 @@
   <properties>
     <start-class>io.varve.VarveApplication</start-class>
     <spring-boot.run.skip>false</spring-boot.run.skip>
+    <aws-sdk.version>2.61.4</aws-sdk.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
   </properties>
@@ -112,6 +113,36 @@
       <artifactId>ratis-metrics-default</artifactId>
       <version>${ratis.version}</version>
       <scope>runtime</scope>
+    </dependency>
+    <!-- For continuous backup. Only its synchronous HTTP client is used. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <version>${aws-sdk.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+      <version>${aws-sdk.version}</version>
+    </dependency>
+    <!-- The chain of credentials needs it for a web identity, such as a Kubernetes service account. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws-sdk.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springdoc</groupId>

@@ -6,6 +6,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.DataDirectoryRestore;
+import io.varve.session.checkpoint.RestoreSource;
 import io.varve.storage.rocksdb.OfflineMetaReader;
 import io.varve.storage.rocksdb.RocksDbLock;
 import java.nio.file.Files;
@@ -15,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares the store before it opens: checks its format, finishes what a crash interrupted,
- * restores a checkpoint, and removes a store that is started standalone from its former cluster.
+ * restores a checkpoint or a backup, and removes a store that is started standalone from its former
+ * cluster.
  *
  * @param checkpointToRestore the checkpoint that replaces the store, or null
+ * @param backupToRestore the backup that replaces the store, or null
  * @param replication the replication of a store in a cluster, or null
  * @param raftDirectory the directory of the Raft log, if the store is or was in a cluster
  * @param mayLeaveCluster whether the store may leave a cluster that has other members
@@ -27,6 +30,7 @@ public record StorePreparation(
     Path dataDirectory,
     CheckpointService checkpoints,
     @Nullable String checkpointToRestore,
+    @Nullable RestoreSource backupToRestore,
     @Nullable LogReplication replication,
     Path raftDirectory,
     boolean mayLeaveCluster,
@@ -43,7 +47,7 @@ public record StorePreparation(
             ? new ForceStandalone(raftDirectory, mayLeaveCluster)
             : null;
     try (RocksDbLock _ = RocksDbLock.take(DataDirectory.database(dataDirectory))) {
-      if (checkpointToRestore == null || !checkpoints.willRestoreAtStart(checkpointToRestore)) {
+      if (!willRestore()) {
         requireKnownFormat();
       }
       checkpoints.clearUnfinished();
@@ -52,11 +56,19 @@ public record StorePreparation(
       }
       if (checkpointToRestore != null) {
         checkpoints.restoreAtStart(checkpointToRestore);
+      } else if (backupToRestore != null) {
+        checkpoints.restoreAtStart(backupToRestore);
       }
     }
     if (forceStandalone != null) {
       forceStandalone.run(opener, acceptDataLoss);
     }
+  }
+
+  private boolean willRestore() {
+    return checkpointToRestore != null
+        ? checkpoints.willRestoreAtStart(checkpointToRestore)
+        : backupToRestore != null && checkpoints.willRestoreAtStart(backupToRestore);
   }
 
   /**

@@ -17,6 +17,7 @@ import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.CheckpointSettings;
+import io.varve.session.checkpoint.RestoreSource;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
@@ -74,20 +75,22 @@ final class CheckpointConfiguration {
   StorePreparation storePreparation(
       StoreProperties store,
       CheckpointService checkpoints,
+      @Nullable RestoreSource backup,
       @Nullable LogReplication cluster,
       @Value("${varve.cluster.dir:}") String clusterDirectory) {
     if (cluster != null && store.checkpointToRestore() != null) {
       throw new InvalidConfigurationPropertyValueException(
           "varve.restore",
           store.checkpointToRestore(),
-          "A node of a cluster cannot restore a checkpoint, since the other nodes would have"
-              + " another store. Restore it with varve.cluster.enabled=false and"
+          "A node of a cluster cannot restore a checkpoint or a backup, since the other nodes would"
+              + " have another store. Restore it with varve.cluster.enabled=false and"
               + " varve.recovery.leave-cluster=true, then start a new cluster from it.");
     }
     return new StorePreparation(
         store.dataDir(),
         checkpoints,
-        store.checkpointToRestore(),
+        backup == null ? store.checkpointToRestore() : null,
+        backup,
         cluster,
         ClusterProperties.directory(store, clusterDirectory),
         store.recovery().leaveCluster(),

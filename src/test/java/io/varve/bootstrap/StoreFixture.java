@@ -82,6 +82,7 @@ final class StoreFixture implements AutoCloseable, MvccListener {
             checkpoints(),
             bound.checkpointToRestore(),
             null,
+            null,
             directory.resolve("raft"),
             false,
             bound.recovery().acceptDataLoss())

@@ -12,13 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces the store with a verified checkpoint. Used by one thread at a time. */
+/** Replaces the store with a verified checkpoint or backup. Used by one thread at a time. */
 final class CheckpointRestorer {
   private static final Logger log = LoggerFactory.getLogger(CheckpointRestorer.class);
 
@@ -63,13 +64,41 @@ final class CheckpointRestorer {
    */
   RestoredCheckpoint restore(
       CheckpointManifest manifest, Path checkpoint, @Nullable String mark, StoreRestarter swap) {
+    requireSpace(dataDirectory, manifest.bytes());
+    return restore(
+        staging -> {
+          copy(checkpoint, staging);
+          return new RestoreSource.Copy(
+              manifest.id(),
+              new Revision(manifest.revision()),
+              manifest.ceiling(),
+              manifest.createdAt());
+        },
+        mark,
+        swap);
+  }
+
+  /** Restores a backup, whose store may have gone on to revisions that it does not show. */
+  RestoredCheckpoint restore(RestoreSource source, @Nullable String mark, StoreRestarter swap) {
+    return restore(
+        staging -> {
+          RestoreSource.Copy copy = source.copyTo(staging);
+          return new RestoreSource.Copy(
+              copy.id(), copy.revision(), copy.ceiling() + UNKNOWN_REVISIONS, copy.time());
+        },
+        mark,
+        swap);
+  }
+
+  private RestoredCheckpoint restore(
+      Function<Path, RestoreSource.Copy> copying, @Nullable String mark, StoreRestarter swap) {
     Path staging = dataDirectory.resolve(DataDirectoryRestore.STAGING);
-    requireSpace(manifest.bytes());
     try {
       disk.deleteTree(staging);
-      copy(checkpoint, staging);
+      disk.createDirectories(staging);
+      RestoreSource.Copy copy = copying.apply(staging);
       RestoredCheckpoint restored =
-          swap.whileClosed(lastAssigned -> install(manifest, staging, mark, lastAssigned));
+          swap.whileClosed(lastAssigned -> install(copy, staging, mark, lastAssigned));
       log.info(
           "Restored checkpoint {}: store {} at revision {}",
           restored.id(),
@@ -81,10 +110,10 @@ final class CheckpointRestorer {
     }
   }
 
-  private void requireSpace(long bytes) {
+  static void requireSpace(Path directory, long bytes) {
     long free;
     try {
-      free = Files.getFileStore(dataDirectory).getUsableSpace();
+      free = Files.getFileStore(directory).getUsableSpace();
     } catch (IOException e) {
       throw StoreErrors.io("read the free disk space", e.toString(), e);
     }
@@ -97,7 +126,6 @@ final class CheckpointRestorer {
   private void copy(Path checkpoint, Path staging) {
     SortedMap<String, String> sums =
         ChecksumFile.parse(FileOperations.read(checkpoint.resolve(ChecksumFile.NAME)));
-    disk.createDirectories(staging);
     for (Path file : FileOperations.list(checkpoint.resolve(CheckpointVerifier.DATABASE))) {
       String name = FileOperations.name(file);
       String copied = disk.copy(file, staging.resolve(name));
@@ -110,16 +138,14 @@ final class CheckpointRestorer {
   }
 
   private RestoredCheckpoint install(
-      CheckpointManifest manifest, Path staging, @Nullable String mark, long lastAssigned) {
+      RestoreSource.Copy staged, Path staging, @Nullable String mark, long lastAssigned) {
     StoreId newId = newIds.get();
-    Revision revision = new Revision(manifest.revision());
-    long above = Math.max(lastAssigned, manifest.ceiling());
+    Revision revision = staged.revision();
+    long above = Math.max(lastAssigned, staged.ceiling());
     Revision ceiling;
     disk.announce("prepare", staging);
     try (StorageService copy = engine.open(staging)) {
-      ceiling =
-          RestorePreparer.prepare(
-              copy, revision, manifest.createdAt(), newId, above, replacedLog());
+      ceiling = RestorePreparer.prepare(copy, revision, staged.time(), newId, above, replacedLog());
     }
     if (mark != null) {
       disk.write(staging.resolve(RESTORED), (mark + "\n").getBytes(StandardCharsets.US_ASCII));
@@ -128,7 +154,7 @@ final class CheckpointRestorer {
     disk.rename(staging, dataDirectory.resolve(DataDirectoryRestore.READY));
     disk.sync(dataDirectory);
     DataDirectoryRestore.finish(dataDirectory, disk);
-    return new RestoredCheckpoint(manifest.id(), newId, revision, ceiling);
+    return new RestoredCheckpoint(staged.id(), newId, revision, ceiling);
   }
 
   /** The name of the log of the store in the data directory, which is removed with that store. */
@@ -166,12 +192,10 @@ final class CheckpointRestorer {
    * Returns a revision above all that the store in the data directory, broken or not, may have
    * given out.
    */
-  long revisionCeilingBefore(CheckpointManifest manifest) {
+  long revisionCeilingBefore(long ofCheckpoint) {
     long known =
         LongStream.of(
-                RestorePreparer.lastSynced(dataDirectory),
-                manifest.ceiling(),
-                lastAssignedByOldStore())
+                RestorePreparer.lastSynced(dataDirectory), ofCheckpoint, lastAssignedByOldStore())
             .max()
             .getAsLong();
     return Math.min(known + UNKNOWN_REVISIONS, Revision.MAX_VALUE);

@@ -10,6 +10,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.schema.StoreFormat;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +49,9 @@ public final class CheckpointService {
    */
   private static final Logger log = LoggerFactory.getLogger(CheckpointService.class);
   private static final String UNFINISHED = ".tmp";
+
+  /** A line of the file RESTORED for a backup: the hash of its name. */
+  private static final Pattern BACKUP_MARK = Pattern.compile("backup-[0-9a-f]{64}");
 
   private final Supplier<MvccStore> store;
   private final CheckpointSettings settings;
@@ -364,6 +369,19 @@ public final class CheckpointService {
   }
 
   /**
+   * Replaces the running store with a backup, as {@link #restore(String, Runnable, StoreRestarter)}
+   * does with a checkpoint. If {@code source} throws, the store is unchanged.
+   */
+  public RestoredCheckpoint restore(
+      RestoreSource source, Runnable precondition, StoreRestarter swap) {
+    return exclusively(
+        () -> {
+          precondition.run();
+          return restorer.restore(source, restorer.mark(), lockedWhileClosed(swap));
+        });
+  }
+
+  /**
    * Locks the database during the swap. Otherwise another process could open the closed store and
    * lose its writes to the restore.
    */
@@ -421,27 +439,54 @@ public final class CheckpointService {
    */
   public @Nullable RestoredCheckpoint restoreAtStart(String id) {
     if (wasRestored(id)) {
-      log.info(
-          "Checkpoint {} was restored by an earlier start and is not restored again. Remove the"
-              + " setting varve.restore; to restore it once more, delete the file {} first.",
-          id,
-          restorer.markFile());
+      logNotRestored("Checkpoint " + id);
       return null;
     }
     CheckpointId found = require(id);
     CheckpointManifest manifest = requireValid(found);
-    long lastAssigned = restorer.revisionCeilingBefore(manifest);
-    String mark = restorer.mark();
+    long lastAssigned = restorer.revisionCeilingBefore(manifest.ceiling());
     return restorer.restore(
-        manifest,
-        pathOf(found),
-        mark == null ? id : mark + '\n' + id,
-        work -> work.apply(lastAssigned)); // the store is not open
+        manifest, pathOf(found), markWith(id), work -> work.apply(lastAssigned));
   }
 
   /**
-   * Whether {@link #restoreAtStart} will replace the store, unless it finds the checkpoint corrupt.
-   * Changes nothing.
+   * Restores a backup as {@link #restoreAtStart(String)} does a checkpoint. One that was restored
+   * before is not read, and need not exist any more.
+   */
+  public @Nullable RestoredCheckpoint restoreAtStart(RestoreSource source) {
+    if (!willRestoreAtStart(source)) {
+      logNotRestored("The backup " + source.name());
+      return null;
+    }
+    long lastAssigned = restorer.revisionCeilingBefore(0);
+    return restorer.restore(source, markWith(markOf(source)), work -> work.apply(lastAssigned));
+  }
+
+  private static String markOf(RestoreSource source) {
+    return "backup-" + FileOperations.sha256(source.name().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private String markWith(String line) {
+    String mark = restorer.mark();
+    return mark == null ? line : mark + '\n' + line;
+  }
+
+  private void logNotRestored(String what) {
+    log.info(
+        "{} was restored by an earlier start and is not restored again. Remove the setting"
+            + " varve.restore; to restore it once more, delete the file {} first.",
+        what,
+        restorer.markFile());
+  }
+
+  /** Whether no earlier start has restored {@code source}. Changes nothing. */
+  public boolean willRestoreAtStart(RestoreSource source) {
+    return !wasRestored(markOf(source));
+  }
+
+  /**
+   * Whether {@link #restoreAtStart(String)} will replace the store, unless it finds the checkpoint
+   * corrupt. Changes nothing.
    */
   public boolean willRestoreAtStart(String id) {
     CheckpointId found = CheckpointId.parse(id);
@@ -466,8 +511,11 @@ public final class CheckpointService {
   /** Whether a line of the file RESTORED is no id, or is {@code id} cut short or with one error. */
   private boolean mayBeCorrupt(String line, String id) {
     CheckpointId other = CheckpointId.parse(line);
-    if (other == null || FileOperations.isDirectory(pathOf(other))) {
-      return other == null;
+    if (other == null && !BACKUP_MARK.matcher(line).matches()) {
+      return true;
+    }
+    if (other != null && FileOperations.isDirectory(pathOf(other))) {
+      return false;
     }
     return id.startsWith(line)
         || (line.length() == id.length()

@@ -21,7 +21,12 @@ public final class HttpStatuses {
           HttpStatus.BAD_REQUEST;
       case UNAUTHENTICATED -> HttpStatus.UNAUTHORIZED;
       case FORBIDDEN, RANGE_IS_MIRRORED, RANGE_IS_RESERVED -> HttpStatus.FORBIDDEN;
-      case NOT_FOUND, KEY_NOT_FOUND, TRANSACTION_NOT_FOUND, HOLD_NOT_FOUND, CHECKPOINT_NOT_FOUND ->
+      case NOT_FOUND,
+          KEY_NOT_FOUND,
+          TRANSACTION_NOT_FOUND,
+          HOLD_NOT_FOUND,
+          CHECKPOINT_NOT_FOUND,
+          BACKUP_NOT_FOUND ->
           HttpStatus.NOT_FOUND;
       case METHOD_NOT_ALLOWED -> HttpStatus.METHOD_NOT_ALLOWED;
       case NOT_ACCEPTABLE -> HttpStatus.NOT_ACCEPTABLE;
@@ -31,6 +36,7 @@ public final class HttpStatuses {
           NUMBER_OUT_OF_RANGE,
           JOB_RUNNING,
           CHECKPOINT_DAMAGED,
+          BACKUP_DAMAGED,
           UNKNOWN_FORMAT ->
           HttpStatus.CONFLICT;
       case REVISION_PRUNED,
@@ -49,6 +55,7 @@ public final class HttpStatuses {
       case TOO_MANY_REQUESTS, TOO_MANY_TRANSACTIONS -> HttpStatus.TOO_MANY_REQUESTS;
       case STORE_UNAVAILABLE,
           RANGE_NOT_WHOLE,
+          BACKUP_UNAVAILABLE,
           WRITE_STALL,
           SHUTTING_DOWN,
           STORE_LOCKED,

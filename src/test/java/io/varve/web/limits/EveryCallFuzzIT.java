@@ -141,6 +141,9 @@ final class EveryCallFuzzIT {
       return Map.of("id", "n1", "to", "n1", "address", closed, "http", closed);
     } else if (path.endsWith("/detach")) {
       return Map.of("name", "leaving");
+    } else if (path.equals("/v1/revert")) {
+      // The examples name revisions and times that this store has only after many other calls.
+      return Map.of("prefix", "users/", "revision", Long.toString(written.revision()));
     }
     String revision = Long.toString(written.revision());
     return call.operation().has("requestBody")
