@@ -44,6 +44,8 @@
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
     <archunit.version>1.5.0</archunit.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>

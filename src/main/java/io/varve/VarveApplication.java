@@ -2,6 +2,7 @@ package io.varve;
 
 import io.varve.carrier.CarrierScaler;
 import io.varve.check.CheckCommand;
+import io.varve.check.OfflineBackups;
 import io.varve.cli.Cli;
 import io.varve.process.DnsCacheTuning;
 import io.varve.process.SigtermHandler;
@@ -42,7 +43,7 @@ public final class VarveApplication {
 
   public static void main(String[] args) {
     if (Cli.isCommand(args)) {
-      System.exit(Cli.run(args, new CheckCommand()));
+      System.exit(Cli.run(args, new CheckCommand(), new OfflineBackups()));
     }
     CarrierScaler.start(Runtime.getRuntime().availableProcessors());
     DnsCacheTuning.setUp();

@@ -59,6 +59,7 @@ final class ArchitectureTest {
           Map.entry("session", Set.of("model", "mvcc", "feed", "txn")),
           Map.entry("mirror", Set.of("model", "log", "txn", "session", "client")),
           Map.entry("session.checkpoint", Set.of("model", "storage", "mvcc")),
+          Map.entry("backup", Set.of("model", "storage", "log", "mvcc", "session.checkpoint")),
           Map.entry(
               "jobs", Set.of("model", "mvcc", "txn", "session", "admission", "session.checkpoint")),
           Map.entry(
@@ -238,8 +239,11 @@ final class ArchitectureTest {
                   "session",
                   "mirror",
                   "session.checkpoint",
+                  "backup",
+                  "admission",
                   "jobs",
                   "cluster",
+                  "security.access",
                   "web.limits",
                   "web.http",
                   "web.request",
@@ -298,6 +302,7 @@ final class ArchitectureTest {
                   "log",
                   "mvcc",
                   "session.checkpoint",
+                  "backup",
                   "cluster",
                   "cli")),
           Map.entry(

@@ -213,8 +213,8 @@ public final class StoreErrors {
     return of(
         ErrorCode.PRECONDITION_REQUIRED,
         "The request must name the store that it replaces, so that a late retry cannot replace the"
-            + " next one. Send the id from GET /v1/status as If-Match: \"<store id>\" or as"
-            + " {\"storeId\":\"<store id>\"}.");
+            + " next one. Send the id from GET /v1/status as If-Match: \"<store id>\", or in a"
+            + " JSON body as {\"storeId\":\"<store id>\"}.");
   }
 
   public static StoreException otherStore(StoreId current) {

@@ -1,6 +1,7 @@
 package io.varve.cli;
 
 import io.varve.check.CheckCommand;
+import io.varve.check.OfflineBackups;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -28,6 +29,7 @@ record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
                 isTerminal,
                 environment),
             new CheckCommand(),
+            new OfflineBackups(),
             arguments);
     return new Ended(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CommandsIT {
   private static final String ALL = "token-of-a-writer-and-admin";
   private static final String ADMIN = "token-of-an-admin";
+  private static final String ADMIN_AND_READER = "token-of-a-reader-and-admin";
   private static final String READER = "token-of-a-reader";
   private static final String LIMITED = "token-of-a-writer-below-load-a";
 
@@ -69,6 +70,7 @@ final class CommandsIT {
     List<String> settings = new ArrayList<>(List.of("--varve.security.mode=token"));
     settings.addAll(token("all", ALL, "writer,admin"));
     settings.addAll(token("admin", ADMIN, "admin"));
+    settings.addAll(token("backup", ADMIN_AND_READER, "reader,admin"));
     settings.addAll(token("reader", READER, "reader"));
     settings.addAll(token("limited", LIMITED, "writer"));
     settings.add("--varve.security.tokens.limited.prefixes=load/a/");
@@ -267,6 +269,51 @@ final class CommandsIT {
     assertThat(shell.runWith("another store\n", "restore", id).code()).isEqualTo(2);
     assertThat(shell.run("restore", id, "--replace", "0000000000000000").code()).isEqualTo(3);
     assertThat(shell.run("checkpoint", "rm", id).code()).isZero();
+  }
+
+  @Test
+  void backup_isSavedUnderItsNameOnlyWhenItIsWhole(@TempDir Path directory) throws IOException {
+    Path path = directory.resolve("varve.tar");
+    String file = path.toString();
+    assertThat(shell(ADMIN).run("backup", file).code()).isEqualTo(4);
+    assertThat(directory).isEmptyDirectory();
+
+    var terminal = new CommandLineRunner(shell(ADMIN_AND_READER).environment(), true);
+    var saved = terminal.run("backup", file);
+    assertThat(saved.err()).contains("Downloading [####################]", "Verifying [###");
+    assertThat(saved.out()).contains("storeId: " + client.admin().storeId());
+    assertThat(directory).isDirectoryNotContaining("glob:**.partial");
+    var offline = new CommandLineRunner(Map.of("VARVE_URL", "http://127.0.0.1:1"), false);
+    assertThat(offline.run("backup", "verify", file).out()).isEqualTo(saved.out());
+    assertThat(shell.runWith("another store\n", "restore", file).code()).isEqualTo(2);
+    assertThat(shell.run("restore", file, "--replace", "0000000000000000").code()).isEqualTo(3);
+    assertThat(terminal.run("restore", file, "--replace", "0000000000000000").code()).isEqualTo(4);
+
+    Files.write(path, Arrays.copyOf(Files.readAllBytes(path), 600));
+    assertThat(offline.run("backup", "verify", file).code()).isEqualTo(3);
+    assertThat(offline.run("restore", file).err()).contains("cut off after 600 bytes");
+    assertThat(shell.run("backup", file).err()).contains("--force");
+    assertThat(shell(ADMIN).run("backup", file, "--force").code()).isEqualTo(4);
+    assertThat(path).hasSize(600);
+    assertThat(shell.run("backup", file, "--force").code()).isZero();
+    assertThat(offline.run("backup", "verify", file).code()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "backup verify, 2, Name the backup",
+    "backup verify none.tar, 1, There is no file",
+    "backup s3://bucket/path, 2, Name one file",
+    "backup none/varve.tar, 2, does not exist",
+    "backup . --force, 2, not a regular file",
+    "restore, 2, Name either",
+    "restore varve.tar --to 7, 2, Name either",
+    "restore s3://bucket/path, 2, --varve.restore=URL"
+  })
+  void backupAndRestore_sayWhatIsWrong(String arguments, int code, String message) {
+    var ended = shell.run(arguments.split(" ", -1));
+    assertThat(ended.err()).contains(message);
+    assertThat(ended.code()).isEqualTo(code);
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.check.CheckCommand;
+import io.varve.check.OfflineBackups;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
@@ -88,7 +89,7 @@ final class NginxIT {
         var shell =
             new ShellEnvironment(
                 InputStream.nullInputStream(), killing(server), messages, false, environment);
-        assertThat(Cli.run(shell, new CheckCommand(), "export"))
+        assertThat(Cli.run(shell, new CheckCommand(), new OfflineBackups(), "export"))
             .isEqualTo(ExitCode.UNAVAILABLE.code);
         assertThat(err.toString(UTF_8)).contains("is incomplete", "without its end mark");
       } finally {

@@ -7,10 +7,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -101,6 +105,30 @@ final class AdminIT {
 
     admin.deleteCheckpoint(checkpoint.id());
     assertThat(admin.checkpoints()).isEmpty();
+  }
+
+  @Test
+  void backup_isDownloadedAndRestored(@TempDir Path directory) throws IOException {
+    client.put("backed-up", "before");
+    Path file = directory.resolve("varve.tar");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      admin.downloadBackup(out, TransferListener.NONE);
+    }
+    RestoreReport restored = admin.restoreBackup(file, admin.storeId(), TransferListener.NONE);
+
+    assertThat(restored.storeId()).isEqualTo(admin.storeId());
+    assertThat(client.get("backed-up").map(VarveEntry::text)).contains("before");
+    AtomicLong sent = new AtomicLong();
+    assertThatThrownBy(() -> admin.restoreBackup(file, "0", (bytes, _) -> sent.set(bytes)))
+        .hasMessageStartingWith("412 ");
+    assertThat(sent).hasValue(0);
+    for (int length : new int[] {600, 0}) {
+      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
+      assertThatThrownBy(
+              () -> admin.restoreBackup(file, restored.storeId(), (bytes, _) -> sent.set(bytes)))
+          .hasMessageStartingWith("409 BACKUP_DAMAGED");
+    }
+    assertThat(sent).hasValue(600);
   }
 
   @Test

@@ -216,12 +216,13 @@ final class ClientExamplesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 16", "README.md, 1"})
+  @CsvSource({"docs/use/java-client.md, 17", "README.md, 1"})
   void document_showsTheseExamples(Path document, int examples) throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");
     String source =
         Files.readString(Path.of("src/test/java/io/varve/client/ClientExamplesIT.java"))
+            + Files.readString(Path.of("src/test/java/io/varve/client/AdminIT.java"))
             + Files.readString(tests.resolve("TokenTest.java"))
             + Files.readString(tests.resolve("TlsTest.java"))
             + Files.readString(tests.resolve("NodeSelectorTest.java"))

@@ -147,6 +147,21 @@ final class ClusterTlsIT {
       assertThat(refused.body()).contains("start a new cluster");
       assertThat(refused.statusCode()).isEqualTo(403);
     }
+    var upload = to(1, "/v1/admin/restore").POST(BodyPublishers.ofString("x"));
+    assertThat(send(shared, upload.header("Content-Type", "application/x-tar")).body())
+        .contains("start a new cluster");
+    for (int node = 0; node < SIZE; node++) {
+      String key = "backed-up-by-" + node;
+      var put = to((node + 1) % SIZE, "/v1/kv/" + key).PUT(BodyPublishers.ofString("value"));
+      long written = revision(send(shared, put));
+      HttpResponse<String> backup = send(shared, to(node, "/v1/admin/backup"));
+      assertThat(backup.body()).contains("SHA256SUMS");
+      assertThat(revision(backup)).isGreaterThanOrEqualTo(written);
+    }
+  }
+
+  private static long revision(HttpResponse<?> response) {
+    return response.headers().firstValueAsLong("Varve-Revision").orElseThrow();
   }
 
   /** A follower reads a short body before it sends the request on. */
@@ -195,6 +210,9 @@ final class ClusterTlsIT {
     TestCertificate shared = TestCertificate.make(temp, "nodes");
     var _ = start(0, shared, shared);
     assertThat(send(shared, to(0, "/readyz")).statusCode()).isEqualTo(503);
+    assertThat(send(shared, to(0, "/v1/admin/backup?consistency=local")).statusCode())
+        .isEqualTo(200);
+    assertThat(send(shared, to(0, "/v1/admin/backup")).statusCode()).isEqualTo(503);
   }
 
   @Test

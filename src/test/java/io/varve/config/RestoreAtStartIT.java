@@ -12,6 +12,7 @@ import io.varve.session.checkpoint.Checkpoint;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
+import io.varve.web.Api;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,10 +90,33 @@ final class RestoreAtStartIT {
   @Test
   void unknownCheckpoint_stopsTheStart(CapturedOutput output) {
     assertFails(
-        "../db",
+        "20200101T000000Z-r1",
         output,
         "There is no checkpoint with this id.",
         "to the name of a directory in varve.checkpoint.dir");
+  }
+
+  @Test
+  void file_isRestoredOnce_intoAnEmptyDirectory(CapturedOutput output) throws Exception {
+    Path file = temp.resolve("varve.tar");
+    Path empty = temp.resolve("empty");
+    assertFails(empty, file.toString(), output, "There is no file " + file, "Nothing was changed");
+    try (var context = start()) {
+      api(context).put("/v1/kv/a", "saved");
+      Files.write(file, api(context).get("/v1/admin/backup").bytes());
+    }
+    try (var context = start(empty, "--varve.restore=" + file)) {
+      assertThat(api(context).get("/v1/kv/a").body()).isEqualTo("saved");
+      api(context).put("/v1/kv/a", "later");
+    }
+    Files.delete(file);
+    try (var context = start(empty, "--varve.restore=" + file)) {
+      assertThat(api(context).get("/v1/kv/a").body()).isEqualTo("later");
+    }
+  }
+
+  private static Api api(ConfigurableApplicationContext context) {
+    return new Api(context.getEnvironment().getRequiredProperty("local.server.port", int.class));
   }
 
   @Test

@@ -84,7 +84,7 @@ public record FuzzCall(String method, String path, JsonNode operation) {
                     : FuzzBodies.BULK);
     return "Content-Type: %s\r\nContent-Length: %s\r\n\r\n%s"
         .formatted(
-            isJson ? JSON : "application/x-ndjson",
+            isJson ? JSON : content.propertyNames().iterator().next(),
             body.length,
             new String(body, StandardCharsets.ISO_8859_1));
   }

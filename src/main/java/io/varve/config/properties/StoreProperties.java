@@ -49,7 +49,7 @@ import org.springframework.validation.annotation.Validated;
  * @param stall when writes are delayed or rejected because compaction is behind
  * @param recovery what a start does after a crash
  * @param testing values that only tests change
- * @param restore checkpoint that replaces the store once, at the start
+ * @param restore checkpoint or backup that replaces the store once, at the start
  */
 @Validated
 @ConfigurationProperties("varve")

@@ -50,6 +50,9 @@ public final class CheckpointService {
   private static final Logger log = LoggerFactory.getLogger(CheckpointService.class);
   private static final String UNFINISHED = ".tmp";
 
+  /** The name of a temporary checkpoint, without {@link #UNFINISHED}. */
+  private static final Pattern TEMPORARY = Pattern.compile("temporary-[0-9]+");
+
   /** A line of the file RESTORED for a backup: the hash of its name. */
   private static final Pattern BACKUP_MARK = Pattern.compile("backup-[0-9a-f]{64}");
 
@@ -71,6 +74,7 @@ public final class CheckpointService {
   private @Nullable CheckpointId lastValid;
 
   private final AtomicLong verifyFailures = new AtomicLong();
+  private final AtomicLong temporaries = new AtomicLong();
 
   /**
    * Creates a service over {@code store}, which is called each time, since a restore replaces the
@@ -125,6 +129,22 @@ public final class CheckpointService {
             disk.deleteTreeQuietly(building);
           }
         });
+  }
+
+  /**
+   * Creates a checkpoint as {@link #create} does, for a caller that copies and then closes it. It
+   * neither waits for other calls nor delays them.
+   */
+  public TemporaryCheckpoint createTemporary() {
+    Path building =
+        settings.directory().resolve("temporary-" + temporaries.incrementAndGet() + UNFINISHED);
+    try {
+      return new TemporaryCheckpoint(
+          building, build(building, clock.instant(), CheckpointOrigin.MANUAL), disk);
+    } catch (RuntimeException e) {
+      disk.deleteTreeQuietly(building);
+      throw e;
+    }
   }
 
   private CheckpointManifest build(Path building, Instant createdAt, CheckpointOrigin origin) {
@@ -427,7 +447,9 @@ public final class CheckpointService {
       return false;
     }
     String rest = name.substring(0, name.length() - UNFINISHED.length());
-    return CheckpointId.parse(rest) != null || CheckpointId.parse(rest + "-r0") != null;
+    return CheckpointId.parse(rest) != null
+        || CheckpointId.parse(rest + "-r0") != null
+        || TEMPORARY.matcher(rest).matches();
   }
 
   /**

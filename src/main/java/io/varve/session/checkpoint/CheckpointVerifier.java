@@ -52,7 +52,7 @@ final class CheckpointVerifier {
     }
     StateDigest digest =
         manifest != null && problems.isEmpty()
-            ? compareContent(checkpoint, manifest, problems)
+            ? compareContent(checkpoint.resolve(DATABASE), manifest, problems)
             : null;
     long bytes = 0;
     for (Path file : files.values()) {
@@ -139,11 +139,11 @@ final class CheckpointVerifier {
     }
   }
 
-  private @Nullable StateDigest compareContent(
-      Path checkpoint, CheckpointManifest manifest, List<String> problems) {
+  /** Adds to {@code problems} how a database differs from its manifest. */
+  @Nullable StateDigest compareContent(
+      Path database, CheckpointManifest manifest, List<String> problems) {
     try {
-      StateDigest digest =
-          content.verifyAndDigest(checkpoint.resolve(DATABASE), new Revision(manifest.revision()));
+      StateDigest digest = content.verifyAndDigest(database, new Revision(manifest.revision()));
       if (digest.keys() != manifest.keys()) {
         problems.add(
             "It has " + digest.keys() + " keys; at its creation it had " + manifest.keys() + ".");

@@ -34,11 +34,13 @@ final class ManifestFile {
    */
   static @Nullable CheckpointManifest read(Path checkpoint) {
     Path file = checkpoint.resolve(NAME);
-    if (!FileOperations.isFile(file)) {
-      return null;
-    }
+    return FileOperations.isFile(file) ? parse(FileOperations.read(file)) : null;
+  }
+
+  /** Parses the content of the file; returns null if it is invalid. */
+  static @Nullable CheckpointManifest parse(byte[] content) {
     try {
-      return JSON.readValue(FileOperations.read(file), CheckpointManifest.class);
+      return JSON.readValue(content, CheckpointManifest.class);
     } catch (JacksonException _) {
       return null;
     }

@@ -1,6 +1,7 @@
 package io.varve.web.auth;
 
 import io.varve.clock.StoreClock;
+import io.varve.evm.Chain;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
@@ -70,6 +71,11 @@ public final class AuditLog implements ApiFilter {
       filtered.setErrorCode(code);
       write(filtered, response, HttpStatuses.of(code).value());
     }
+  }
+
+  /** Logs a request before its long response, which a crash or the client may cut short. */
+  public void logBeforeBody(ApiRequest request, HttpServletResponse response) {
+    write(request, response, response.getStatus());
   }
 
   /** Logs the request after the rest of the chain. */

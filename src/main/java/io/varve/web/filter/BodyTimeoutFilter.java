@@ -1,5 +1,6 @@
 package io.varve.web.filter;
 
+import io.varve.evm.Chain;
 import io.varve.model.LimitErrors;
 import io.varve.web.http.ArrayInputStream;
 import io.varve.web.request.ApiFilter;
@@ -10,14 +11,15 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * Bounds the time in which a body must arrive. The server itself bounds only each read, so a client
  * that sends a byte from time to time could keep its request open without end.
  */
 final class BodyTimeoutFilter implements ApiFilter {
-  /** A bulk load has no deadline; it holds no more than a line and its last chunks. */
-  private static final String BULK_PATH = "/v1/bulk";
+  /** A bulk load and an upload of a backup have no deadline; they hold little of their bodies. */
+  private static final Set<String> STREAMED_PATHS = Set.of("/v1/bulk", "/v1/admin/restore");
 
   private final Duration timeout;
 
@@ -28,7 +30,7 @@ final class BodyTimeoutFilter implements ApiFilter {
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
-    if (hasBody(request) && !isBulkLoad(request)) {
+    if (hasBody(request) && !isStreamed(request)) {
       request.decorateBody(TimedStream::new);
     }
     chain.proceed(response);
@@ -40,10 +42,12 @@ final class BodyTimeoutFilter implements ApiFilter {
   }
 
   /**
-   * Compares the path as it was sent. A load whose path is encoded differently has the deadline.
+   * Compares the path as it was sent. A call whose path is encoded differently has the deadline.
    */
-  private static boolean isBulkLoad(HttpServletRequest request) {
-    return request.getRequestURI().equals(request.getServletContext().getContextPath() + BULK_PATH);
+  private static boolean isStreamed(HttpServletRequest request) {
+    String uri = request.getRequestURI();
+    String context = request.getServletContext().getContextPath();
+    return uri.startsWith(context) && STREAMED_PATHS.contains(uri.substring(context.length()));
   }
 
   /** Used by one thread. */

@@ -3,6 +3,7 @@ package io.varve.web.forward;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
+import io.varve.evm.Chain;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -32,7 +33,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** Calls about this node, or that work on its own files. Any node runs a comparison. */
   private static final Pattern LOCAL_PATHS =
       Pattern.compile(
-          "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush))");
+          "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush|restore))");
 
   /** Reads that need nothing but the versions of keys, which all nodes have alike. */
   private static final Pattern FOLLOWER_READ_PATHS =
@@ -42,6 +43,9 @@ public final class LeaderRoutingFilter implements ApiFilter {
   static final String LAG = "Varve-Lag";
 
   private static final String WATCH = "/v1/watch";
+
+  /** Each node sends its own files, which spares the leader and the network between the nodes. */
+  private static final String BACKUP = "/v1/admin/backup";
 
   private static final Pattern REVISION = Pattern.compile("[0-9]{1,15}");
 
@@ -104,6 +108,10 @@ public final class LeaderRoutingFilter implements ApiFilter {
       return true;
     }
     if (LOCAL_PATHS.matcher(path).matches() || (isRead && allowsLocalRead(request, response))) {
+      return true;
+    }
+    if (isRead && path.equals(BACKUP)) {
+      awaitCurrent(startedNanos);
       return true;
     }
     return forwardIfNeeded(

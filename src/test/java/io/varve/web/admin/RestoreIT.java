@@ -3,25 +3,39 @@ package io.varve.web.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.backup.archive.ArchiveFile;
+import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
+import io.varve.web.RawHttp;
 import io.varve.web.VarveServer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 import tools.jackson.databind.JsonNode;
 
-/** Restoring a checkpoint while the service runs. */
+/** Restoring a checkpoint or an archive while the service runs. */
 @VarveServer
 @TestPropertySource(properties = "spring.application.name=varve-restore") // a store of its own
 @Timeout(120)
 final class RestoreIT {
   private static final String CHECKPOINTS = "/v1/admin/checkpoints";
+
+  private static final String BACKUP = "/v1/admin/backup";
 
   @LocalServerPort private int port;
 
@@ -211,6 +225,85 @@ final class RestoreIT {
     }
     assertThat(seen).containsOnly(200, 201, 503);
     assertThat(api().get("/v1/kv/load/fixed").body()).isEqualTo("kept");
+  }
+
+  private Response upload(byte[] archive, String storeId) {
+    String[] headers = {"Content-Type", "application/x-tar", "If-Match", '"' + storeId + '"'};
+    return api().sendChunked("POST", "/v1/admin/restore", archive, headers);
+  }
+
+  @Test
+  void archive_isDownloadedAndRestored() throws IOException {
+    long revision = api().put("/v1/kv/archive/a", "kept").revision();
+    Response backup = api().get(BACKUP, "Accept-Encoding", "gzip");
+    byte[] archive = backup.bytes();
+    assertThat(backup.header("Content-Length")).isEqualTo(Integer.toString(archive.length));
+    assertThat(ArchiveFile.verify(new ByteArrayInputStream(archive)).revision())
+        .isEqualTo(backup.revision())
+        .isGreaterThanOrEqualTo(revision);
+    api().put("/v1/kv/archive/a", "lost");
+    String before = storeId();
+
+    expect(upload(Arrays.copyOf(archive, archive.length - 512), before), 409, "BACKUP_DAMAGED");
+    expect(upload(new byte[2048], before), 409, "BACKUP_DAMAGED");
+    assertThat(api().get("/v1/kv/archive/a").body()).isEqualTo("lost");
+
+    assertThat(upload(archive, before).json().get("revision").asLong())
+        .isEqualTo(backup.revision());
+    assertThat(api().get("/v1/kv/archive/a").body()).isEqualTo("kept");
+    expect(upload(archive, before), 412, "PRECONDITION_FAILED");
+  }
+
+  @Test
+  void upload_isRefusedBeforeItsBodyIsSent() throws IOException {
+    String head =
+        "POST /v1/admin/restore HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-tar\r\n"
+            + "Expect: 100-continue\r\nContent-Length: 9000000000000000\r\nConnection: close\r\n";
+    expect(RawHttp.send(port, head + "\r\n"), 428, "PRECONDITION_REQUIRED");
+    expect(RawHttp.send(port, head + "If-Match: \"0\"\r\n\r\n"), 412, "PRECONDITION_FAILED");
+    expect(RawHttp.send(port, head + "If-Match: \"" + storeId() + "\"\r\n\r\n"), 507, "DISK_FULL");
+  }
+
+  /** Starts a download, and reads only the status. */
+  private Socket stalledDownload() throws IOException {
+    Socket socket = new Socket();
+    socket.setReceiveBufferSize(4096);
+    socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    String request = "GET " + BACKUP + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+    return socket;
+  }
+
+  private long auditedDownloads() {
+    return api().get("/v1/admin/audit").json().findParents("path").stream()
+        .filter(line -> line.get("path").asString().equals(BACKUP))
+        .filter(line -> line.get("status").asInt() == 200)
+        .count();
+  }
+
+  @Test
+  void stalledDownloads_areBoundedAndAudited_andLeaveNothing(@Autowired CheckpointSettings settings)
+      throws IOException {
+    String small = checkpoint();
+    byte[] largest = new byte[8 << 20]; // more than the buffers of a connection
+    new Random(1).nextBytes(largest);
+    assertThat(api().send("PUT", "/v1/kv/archive/large", largest).status()).isEqualTo(201);
+    long audited = auditedDownloads();
+    try (Socket _ = stalledDownload();
+        Socket _ = stalledDownload()) {
+      assertThat(auditedDownloads()).isEqualTo(audited + 2);
+      expect(api().get(BACKUP), 429, "TOO_MANY_REQUESTS");
+      String head = "HEAD " + BACKUP + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+      assertThat(RawHttp.send(port, head).status()).as("creates nothing").isEqualTo(200);
+      var _ = checkpoint();
+      assertThat(restore(small, storeId()).status()).isEqualTo(200);
+      assertThat(settings.directory()).isDirectoryContaining("glob:**.tmp");
+    }
+    await()
+        .untilAsserted(
+            () -> assertThat(settings.directory()).isDirectoryNotContaining("glob:**.tmp"));
+    await().until(() -> api().get(BACKUP).status() == 200);
   }
 
   @Test

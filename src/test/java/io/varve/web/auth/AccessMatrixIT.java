@@ -73,6 +73,10 @@ final class AccessMatrixIT {
   private static final String ADMIN = "A";
   private static final String WATCH = "O A M";
   private static final String OPERATE = "O A";
+
+  /** The call needs two roles, and each token here has one. */
+  private static final String NO_SINGLE_ROLE = "";
+
   private static final String OPEN = "open";
 
   private static final Map<String, Role> ROLES =
@@ -253,6 +257,8 @@ final class AccessMatrixIT {
         new Endpoint("DELETE", CHECKPOINT + "/{id}", unknown, "", ADMIN),
         new Endpoint("POST", CHECKPOINT + "/{id}/verify", unknown + "/verify", "", OPERATE),
         new Endpoint("POST", CHECKPOINT + "/{id}/restore", unknown + "/restore", "", ADMIN),
+        Endpoint.of("GET", "/v1/admin/backup", "", NO_SINGLE_ROLE),
+        Endpoint.of("POST", "/v1/admin/restore", "x", NO_SINGLE_ROLE),
         Endpoint.of("GET", holds, "", OPERATE),
         Endpoint.of("POST", holds, "{\"ttl\":\"PT1S\"}", OPERATE),
         new Endpoint("GET", holds + "/{id}", holds + "/unknown", "", OPERATE),
@@ -374,7 +380,12 @@ final class AccessMatrixIT {
     }
     if (!endpoint.body().isEmpty()) {
       headers.add("Content-Type");
-      headers.add(endpoint.path().equals("/v1/bulk") ? "application/x-ndjson" : "application/json");
+      headers.add(
+          switch (endpoint.path()) {
+            case "/v1/bulk" -> "application/x-ndjson";
+            case "/v1/admin/restore" -> "application/x-tar";
+            default -> "application/json";
+          });
     }
     return api.send(
         endpoint.method(), endpoint.path(), endpoint.body(), headers.toArray(String[]::new));

@@ -39,9 +39,11 @@ final class EveryCallFuzzIT {
   private static final int MAX_UNTIL_REACHED = 1_000;
   private static final long SEED = Long.getLong("varve.fuzz.seed", 42L);
 
-  /** Calls that cannot succeed in a cluster of one, with the refusal that follows their checks. */
+  /** Calls that cannot succeed here, with the refusal that follows their checks. */
   private static final Map<String, String> LAST_REFUSALS =
       Map.of(
+          "POST /v1/admin/restore",
+          "BACKUP_DAMAGED",
           "POST /v1/admin/cluster/members",
           "cannot join",
           "DELETE /v1/admin/cluster/members/{id}",
@@ -91,8 +93,7 @@ final class EveryCallFuzzIT {
     Map<String, String> known = prepare(call);
     boolean isReached = false;
     try (var connection = new FuzzIT.Connection(ports.get(isOfCluster(call) ? 1 : 0))) {
-      int requests =
-          call.operation().has("parameters") || call.operation().has("requestBody") ? REQUESTS : 1;
+      int requests = requestsFor(call);
       for (int i = 0; i < requests || (!isReached && i < MAX_UNTIL_REACHED); i++) {
         FuzzRequest request = call.request(random, known);
         RawMessage response =
@@ -103,6 +104,13 @@ final class EveryCallFuzzIT {
       }
     }
     assertThat(isReached).as("a request got past the checks of %s", call).isTrue();
+  }
+
+  private static int requestsFor(FuzzCall call) {
+    if (call.path().equals("/v1/admin/backup")) {
+      return REQUESTS / 10; // each one reads the whole store
+    }
+    return call.operation().has("parameters") || call.operation().has("requestBody") ? REQUESTS : 1;
   }
 
   private static boolean isOfCluster(FuzzCall call) {
@@ -134,6 +142,8 @@ final class EveryCallFuzzIT {
       return Map.of("id", id);
     } else if (path.startsWith("/v1/admin/checkpoints/")) {
       return Map.of("id", create("/v1/admin/checkpoints", ""), "storeId", written.storeId());
+    } else if (path.equals("/v1/admin/restore")) {
+      return Map.of("If-Match", '"' + written.storeId() + '"');
     } else if (path.startsWith("/v1/admin/holds/")) {
       return Map.of("id", create("/v1/admin/holds", "{\"ttl\":\"PT1H\"}"));
     } else if (path.contains("/cluster/")) {

@@ -208,6 +208,30 @@ final class SlowClientIT {
     }
   }
 
+  @Test
+  void uploadOfABackup_takesAsLongAsItTakes_butMustNotStop() throws Exception {
+    String head =
+        "POST /v1/admin/restore HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-tar\r\n"
+            + "If-Match: \"%s\"\r\nContent-Length: 512\r\n\r\n"
+                .formatted(api.get("/v1/status").storeId());
+    try (OpenConnection client = new OpenConnection(port)) {
+      client.send(head);
+      assertTimeout(client.readResponse("POST"));
+    }
+    await()
+        .until(
+            () -> {
+              try (OpenConnection client = new OpenConnection(port)) {
+                client.send(head + "x".repeat(512 - 2 * BODY_MS / DRIP_MS));
+                drip(client, "x");
+                RawMessage response = client.readResponse("POST");
+                assertThat(response).isNotNull();
+                assertThat(response.code()).isIn("JOB_RUNNING", "BACKUP_DAMAGED");
+                return response.code().equals("BACKUP_DAMAGED");
+              }
+            });
+  }
+
   private static void send(OpenConnection client, String bytes) {
     try {
       client.send(bytes);

@@ -12,9 +12,7 @@ import io.varve.client.PruneOptions;
 import io.varve.client.VarveAdmin;
 import io.varve.client.VarveKey;
 import io.varve.client.VerificationReport;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -224,34 +222,6 @@ final class AdminCommands {
     VerificationReport report = context.admin().verifyCheckpoint(required(id));
     print(context, report.json());
     return report.ok() ? ExitCode.OK : ExitCode.CONFLICT;
-  }
-
-  @Command(name = "restore", description = "Replaces the store with a checkpoint.")
-  static void restore(
-      @Mixin CommandContext context,
-      @Parameters(paramLabel = "ID") String id,
-      @Option(
-              names = "--replace",
-              paramLabel = "STORE",
-              description = "The id of the current store, to confirm without a prompt.")
-          @Nullable String storeId)
-      throws IOException {
-    String replaced = storeId;
-    if (replaced == null) {
-      String open = context.admin().storeId();
-      context
-          .shell()
-          .err()
-          .printf("This replaces store %s and all its data. Type its id to confirm: ", open);
-      context.shell().err().flush();
-      var in = new InputStreamReader(context.shell().in(), StandardCharsets.UTF_8);
-      if (!open.equals(new BufferedReader(in).readLine())) {
-        throw new CommandException(
-            ExitCode.USAGE, "Nothing was restored: the input does not match the id of the store.");
-      }
-      replaced = open;
-    }
-    print(context, context.admin().restoreCheckpoint(required(id), replaced).json());
   }
 
   @Command(

@@ -59,6 +59,7 @@ public final class Cli {
           RevertCommands.class,
           TransferCommands.class,
           AdminCommands.class,
+          BackupCommands.class,
           Cli.class);
 
   private static final Set<String> OPTIONS = Set.of("-h", "--help", "--version");
@@ -82,12 +83,13 @@ public final class Cli {
 
   /** Runs a command in this process, and returns its exit code. */
   @SuppressWarnings("SystemOut") // commands print to it
-  public static int run(String[] arguments, DirectoryCheck check) {
+  public static int run(String[] arguments, DirectoryCheck check, BackupCheck backups) {
     // System.out would hide that a pipe is closed.
     var out = new FileOutputStream(FileDescriptor.out);
     return run(
         new ShellEnvironment(System.in, out, System.err, isTerminal(), System.getenv()),
         check,
+        backups,
         arguments);
   }
 
@@ -102,7 +104,8 @@ public final class Cli {
     }
   }
 
-  static int run(ShellEnvironment shell, DirectoryCheck check, String... arguments) {
+  static int run(
+      ShellEnvironment shell, DirectoryCheck check, BackupCheck backups, String... arguments) {
     if (String.join("", arguments).indexOf(UNREADABLE) >= 0) {
       shell
           .err()
@@ -112,7 +115,7 @@ public final class Cli {
       return ExitCode.USAGE.code;
     }
     String first = arguments.length == 0 ? "--help" : arguments[0];
-    try (CommandContext context = new CommandContext(shell)) {
+    try (CommandContext context = new CommandContext(shell, backups)) {
       // Setting up all commands takes longer than running most of them.
       CommandLine root =
           commandLine(context, check, name -> first.startsWith("-") || name.equals(first));

@@ -36,11 +36,17 @@ final class CommandContext implements AutoCloseable {
   private Printer.Format output = Printer.Format.TEXT;
 
   private final ShellEnvironment shell;
+  private final BackupCheck backupCheck;
   private @Nullable ConnectionSettings connection;
   private @Nullable VarveClient client;
 
-  CommandContext(ShellEnvironment shell) {
+  CommandContext(ShellEnvironment shell, BackupCheck backupCheck) {
     this.shell = shell;
+    this.backupCheck = backupCheck;
+  }
+
+  BackupCheck backupCheck() {
+    return backupCheck;
   }
 
   ShellEnvironment shell() {

@@ -102,6 +102,28 @@ final class AdminJson {
     return new RestoreReport(text(json, "storeId"), number(json, "revision"), json.toString());
   }
 
+  static BackupInfo backups(JsonNode json) {
+    return new BackupInfo(
+        textOrNull(json, "error"),
+        list(json.required("stores"), AdminJson::backedUpStore),
+        json.toString());
+  }
+
+  private static BackupInfo.Store backedUpStore(JsonNode json) {
+    return new BackupInfo.Store(
+        text(json, "storeId"),
+        json.required("current").booleanValue(),
+        list(json.required("ranges"), AdminJson::restorableRange));
+  }
+
+  private static BackupInfo.Range restorableRange(JsonNode json) {
+    return new BackupInfo.Range(
+        number(json, "fromRevision"),
+        Instant.parse(text(json, "fromTime")),
+        number(json, "toRevision"),
+        Instant.parse(text(json, "toTime")));
+  }
+
   static HoldInfo hold(JsonNode json) {
     return new HoldInfo(
         text(json, "id"),

@@ -41,12 +41,6 @@ final class BulkLoader {
       Call.of("POST", "/v1/bulk", Call.Kind.ONCE).header("Content-Type", "application/x-ndjson");
 
   /**
-   * If the server refuses a request with {@code Expect: 100-continue}, the client of Java 17
-   * discards the body of the response, and then waits for it.
-   */
-  private static final boolean LOSES_EARLY_REFUSALS = Runtime.version().feature() < 21;
-
-  /**
    * The size at which a request ends.
    *
    * @param operations the maximum number of operations
@@ -177,7 +171,7 @@ final class BulkLoader {
               return pipe;
             }),
         head -> {
-          if (LOSES_EARLY_REFUSALS && !asked.isDone()) {
+          if (HttpTransport.LOSES_EARLY_REFUSALS && !asked.isDone()) {
             unreadable.complete(new Response(CALL, head.statusCode(), head.headers(), new byte[0]));
           }
           return BodySubscribers.ofByteArray();

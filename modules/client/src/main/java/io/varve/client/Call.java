@@ -31,7 +31,8 @@ record Call(
   private static final VarveValue NOTHING = VarveValue.wrap(new byte[0], null);
 
   private static final Pattern FOR_ONE_NODE =
-      Pattern.compile("/v1/(status|limits|admin/(flush|prune|compact|checkpoints.*))");
+      Pattern.compile(
+          "/v1/(status|limits|admin/(flush|prune|compact|checkpoints.*|backup|restore))");
 
   /** Whether a request may be sent again. */
   enum Kind {

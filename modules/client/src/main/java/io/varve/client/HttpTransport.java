@@ -36,6 +36,12 @@ final class HttpTransport {
    */
   private static final Call CLUSTER = Call.read("/v1/cluster");
 
+  /**
+   * If the server refuses a request with {@code Expect: 100-continue}, the client of Java 17
+   * discards the body of the response, and then waits for it.
+   */
+  static final boolean LOSES_EARLY_REFUSALS = Runtime.version().feature() < 21;
+
   private final HttpClient http;
   private final HttpShutdown shutdown;
 
@@ -117,10 +123,14 @@ final class HttpTransport {
 
   /** Sends a request, and returns its response as a stream that the caller closes. */
   HttpResponse<IdleTimeoutBody> open(Call call) {
-    return repeat(
-        call,
-        node ->
-            open(call, node, head -> IdleTimeoutBody.finite(call.name(), settings.idleTimeout())));
+    return open(call, settings.requestTimeout());
+  }
+
+  /** Opens a stream as {@link #open(Call)} does, and waits up to {@code timeout} for its start. */
+  HttpResponse<IdleTimeoutBody> open(Call call, Duration timeout) {
+    BodyHandler<IdleTimeoutBody> body =
+        head -> IdleTimeoutBody.finite(call.name(), settings.idleTimeout());
+    return repeat(call, node -> open(call, node, body, timeout));
   }
 
   /** A response without an end, and the node that sends it. */
@@ -138,7 +148,8 @@ final class HttpTransport {
             Response.isSuccess(head.statusCode())
                 ? IdleTimeoutBody.endless(call.name(), silence)
                 : IdleTimeoutBody.finite(call.name(), settings.idleTimeout());
-    return repeat(call, node -> new Endless(node, open(call, node, body)));
+    return repeat(
+        call, node -> new Endless(node, open(call, node, body, settings.requestTimeout())));
   }
 
   /** Notes why a stream from {@code node} has ended, so that the next one can avoid the node. */
@@ -147,9 +158,9 @@ final class HttpTransport {
   }
 
   private HttpResponse<IdleTimeoutBody> open(
-      Call call, String node, BodyHandler<IdleTimeoutBody> body) {
+      Call call, String node, BodyHandler<IdleTimeoutBody> body, Duration timeout) {
     HttpResponse<IdleTimeoutBody> response =
-        await(call.name(), start(call, request(call, node), body), settings.requestTimeout());
+        await(call.name(), start(call, request(call, node), body), timeout);
     shutdown.register(response.body().ended(), response.body()::close);
     if (Response.isSuccess(response.statusCode())) {
       return response;

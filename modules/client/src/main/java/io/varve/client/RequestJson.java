@@ -83,6 +83,11 @@ final class RequestJson {
     return bytes(revision == null ? body : body.put("revision", revision));
   }
 
+  static byte[] restore(String replacedStoreId, @Nullable String from, @Nullable StorePoint to) {
+    ObjectNode body = object().put("storeId", replacedStoreId);
+    return bytes(withText(withText(body, "from", from), "to", to));
+  }
+
   /** Creates an object with one member, or with none if {@code value} is null. */
   static byte[] member(String name, @Nullable Object value) {
     return bytes(withText(object(), name, value));

@@ -1,7 +1,7 @@
 package io.varve.client;
 
 /**
- * The result of restoring a checkpoint.
+ * The result of restoring a checkpoint or a backup.
  *
  * @param storeId the new id of the store
  * @param revision the revision whose state the store has now

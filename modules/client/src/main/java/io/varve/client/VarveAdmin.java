@@ -1,5 +1,8 @@
 package io.varve.client;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -10,10 +13,10 @@ import tools.jackson.databind.JsonNode;
  * The calls that operate a server; see {@link VarveClient#admin}. Thread-safe. Most of them need
  * the role {@code operator}, and those that can lose data need {@code admin}.
  *
- * <p><b>Nodes.</b> Status, limits, flush, compaction and checkpoints concern one node and its
- * files. They always go to the first URI that the client was built with. So does a prune, which
- * that node passes to its leader. Holds, mirrors and members concern the cluster, and go to another
- * node if one fails.
+ * <p><b>Nodes.</b> Status, limits, flush, compaction, checkpoints and backup files concern one node
+ * and its files. They always go to the first URI that the client was built with. So does a prune,
+ * which that node passes to its leader. Holds, mirrors and members concern the cluster, and go to
+ * another node if one fails.
  *
  * <p><b>Failures.</b> Every method throws a {@link VarveException} if it fails. Reads are retried
  * according to the {@link RetryPolicy}. Other calls have no idempotency key, so they are repeated
@@ -21,16 +24,17 @@ import tools.jackson.databind.JsonNode;
  * UnknownOutcomeException}. An id or a name that is empty is an {@link IllegalArgumentException}.
  *
  * <p><b>Timeouts.</b> Work that grows with the store has no request timeout: flush, prune,
- * creating, verifying and restoring a checkpoint, adding a member, and comparing the nodes.
- * Interrupt the thread to stop waiting; the server continues.
+ * creating, verifying and restoring a checkpoint or a backup, adding a member, and comparing the
+ * nodes. Interrupt the thread to stop waiting; the server continues.
  */
 public final class VarveAdmin {
   private static final String CHECKPOINTS = "/v1/admin/checkpoints";
+  private static final String BACKUPS = "/v1/admin/backups";
   private static final String HOLDS = "/v1/admin/holds";
   private static final String MIRRORS = "/v1/admin/mirrors";
   private static final String MEMBERS = "/v1/admin/cluster/members";
   private static final Call LIMITS = Call.read("/v1/limits");
-  private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
+  static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
   private final HttpTransport transport;
 
@@ -109,6 +113,56 @@ public final class VarveAdmin {
   /** Deletes a checkpoint. Fails with status 404 if it does not exist. */
   public void deleteCheckpoint(String id) {
     change(delete(CHECKPOINTS, id));
+  }
+
+  /**
+   * Writes a backup of the newest state to {@code target}, as a tar file, and leaves the stream
+   * open. Needs {@code admin}, and {@code reader} on all keys. The server reads the whole store
+   * before it sends the first byte. If this throws, discard what was written.
+   *
+   * @return the size of the backup, in bytes
+   * @throws IOException if {@code target} fails
+   */
+  public long downloadBackup(OutputStream target, TransferListener listener) throws IOException {
+    return ArchiveTransfer.download(transport, target, listener);
+  }
+
+  /**
+   * Uploads a file from {@link #downloadBackup}, and replaces the store with it. All writes since
+   * the backup are lost. Needs {@code admin}, and {@code writer} on all keys. Is never repeated.
+   *
+   * <p>A damaged file fails with {@code BACKUP_DAMAGED}, and changes nothing. If the server finds
+   * the damage long before the end of the file, it closes the connection. This call then throws an
+   * {@link UnknownOutcomeException}, and {@link #storeId} tells that the store is still the same.
+   *
+   * @param replacedStoreId the {@linkplain #storeId id of the store} that is to be replaced; the
+   *     call fails with status 412, before the upload, if another store is open
+   * @throws IOException if the file cannot be opened
+   */
+  public RestoreReport restoreBackup(Path file, String replacedStoreId, TransferListener listener)
+      throws IOException {
+    return ArchiveTransfer.upload(transport, file, replacedStoreId, listener)
+        .read(AdminJson::restore);
+  }
+
+  /** Returns what the server's continuous backup can restore. */
+  public BackupInfo backups() {
+    return transport.send(Call.read(BACKUPS)).read(AdminJson::backups);
+  }
+
+  /**
+   * Replaces the store with its state at a moment of the server's continuous backup. All later
+   * writes are lost. Fails with {@code BACKUP_NOT_FOUND} if the backup does not cover the moment.
+   *
+   * @param to the moment; null for the newest that can be restored
+   * @param fromStoreId the store in the backup; null for the open store
+   * @param replacedStoreId the {@linkplain #storeId id of the store} that is to be replaced; the
+   *     call fails with status 412 if another store is open
+   */
+  public RestoreReport restoreTo(
+      @Nullable StorePoint to, @Nullable String fromStoreId, String replacedStoreId) {
+    byte[] body = RequestJson.restore(replacedStoreId, fromStoreId, to);
+    return runJob(post(BACKUPS + "/restore").json(body)).read(AdminJson::restore);
   }
 
   /** Returns the holds, in the order of their revisions. */

@@ -47,6 +47,7 @@ final class AdminTest {
         named("createCheckpoint", VarveAdmin::createCheckpoint),
         named("verifyCheckpoint", admin -> admin.verifyCheckpoint("c")),
         named("restoreCheckpoint", admin -> admin.restoreCheckpoint("c", "s")),
+        named("restoreTo", admin -> admin.restoreTo(StorePoint.of(7), null, "s")),
         named("deleteCheckpoint", admin -> admin.deleteCheckpoint("c")),
         named("createHold", admin -> admin.createHold(HOUR)),
         named("releaseHold", admin -> admin.releaseHold("h")),

@@ -1,0 +1,257 @@
+package io.varve.cli;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.RestoreReport;
+import io.varve.client.StorePoint;
+import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands that save, list, verify and restore backups. */
+final class BackupCommands {
+  private static final Pattern CHECKPOINT_ID = Pattern.compile("\\d{8}T\\d{6}Z-r\\d+(-\\d+)?");
+  private static final Pattern URL = Pattern.compile("(s3|file):.*|\\w\\w+://.*");
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  private BackupCommands() {}
+
+  @Command(
+      name = "backup",
+      description = "Saves the store to a file, and lists and verifies backups.",
+      customSynopsis = {
+        "varve backup [OPTIONS] FILE",
+        "       varve backup [OPTIONS] list",
+        "       varve backup [OPTIONS] verify FILE"
+      })
+  static void backup(
+      @Mixin CommandContext context,
+      @Parameters(
+              paramLabel = "FILE|list|verify",
+              description = "The file to write, or an action. verify exits with 3 for damage.")
+          String first,
+      @Parameters(arity = "0..1", paramLabel = "BACKUP", description = "What the action reads.")
+          @Nullable String backup,
+      @Option(names = "--force", description = "Replace FILE if it exists.") boolean force)
+      throws IOException {
+    switch (first) {
+      case "list", "ls" -> printList(context, parse(context.admin().backups().json()));
+      case "verify" -> {
+        if (backup == null) {
+          throw usage("Name the backup: varve backup verify FILE.");
+        }
+        print(context, verify(context, Path.of(backup)));
+      }
+      default -> {
+        if (backup != null || first.equals("-") || URL.matcher(first).matches()) {
+          throw usage("Name one file to write, or the action list or verify.");
+        }
+        print(context, save(context, Path.of(first).toAbsolutePath(), force));
+      }
+    }
+  }
+
+  /** Only a file that is complete, verified and durable gets the name. */
+  private static JsonNode save(CommandContext context, Path file, boolean force)
+      throws IOException {
+    requireWritable(file, force);
+    Path directory = Objects.requireNonNull(file.getParent());
+    Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".partial");
+    partial.toFile().deleteOnExit(); // for Ctrl-C
+    try {
+      download(context, partial);
+      JsonNode manifest = verify(context, partial);
+      requireWritable(file, force);
+      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      syncEntries(directory);
+      return manifest;
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  private static void requireWritable(Path file, boolean force) {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw usage(file + " is not a regular file. Name another one.");
+      }
+      if (!force) {
+        throw usage(file + " exists. Name another file, or replace it with --force.");
+      }
+    } else if (!Files.isDirectory(Objects.requireNonNull(file.getParent()))) {
+      throw usage("The directory " + file.getParent() + " does not exist. Create it first.");
+    }
+  }
+
+  private static void download(CommandContext context, Path partial) {
+    try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE);
+        ByteProgress progress = new ByteProgress(context.shell(), "Downloading")) {
+      OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+      var _ = context.admin().downloadBackup(out, progress);
+      out.flush();
+      channel.force(true);
+    } catch (IOException e) {
+      throw usage(
+          "Cannot write to %s (%s). Free disk space there, or name a file on another disk."
+              .formatted(partial.getParent(), e.getMessage()));
+    }
+  }
+
+  private static void syncEntries(Path directory) throws IOException {
+    // Windows cannot open a directory.
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      try (FileChannel entries = FileChannel.open(directory)) {
+        entries.force(true);
+      }
+    }
+  }
+
+  private static JsonNode verify(CommandContext context, Path file) throws IOException {
+    if (Files.notExists(file) || Files.isDirectory(file)) {
+      throw new CommandException(ExitCode.NOT_FOUND, "There is no file " + file + '.');
+    }
+    try (InputStream archive = Files.newInputStream(file);
+        ByteProgress progress = new ByteProgress(context.shell(), "Verifying")) {
+      return context.backupCheck().verifyArchive(progress.counting(archive, Files.size(file)));
+    }
+  }
+
+  /** Prints a line for each range that can be restored. */
+  private static void printList(CommandContext context, JsonNode listing) {
+    List<String> lines = new ArrayList<>();
+    for (JsonNode store : listing.path("stores")) {
+      for (JsonNode range : store.path("ranges")) {
+        ObjectNode line = CommandOutput.object().set("storeId", store.path("storeId"));
+        line.setAll((ObjectNode) range);
+        if (store.path("current").asBoolean(false)) {
+          line.put("current", true);
+        }
+        lines.add(CommandOutput.element(line).text());
+      }
+    }
+    context.printer().one(new CommandOutput(listing, String.join("\n", lines)));
+    if (listing.hasNonNull("error")) {
+      throw new CommandException(ExitCode.UNAVAILABLE, listing.path("error").asString());
+    }
+    if (lines.isEmpty()) {
+      context.shell().err().println("The backup has nothing that can be restored.");
+    }
+  }
+
+  @Command(
+      name = "restore",
+      description =
+          "Replaces the store with a checkpoint, a backup file, or a moment of the server's"
+              + " continuous backup.")
+  static void restore(
+      @Mixin CommandContext context,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "ID|FILE",
+              description = "A checkpoint on the server, or a file to upload.")
+          @Nullable String source,
+      @Option(
+              names = "--to",
+              paramLabel = "TIME|REVISION",
+              description = "A moment of the continuous backup: a revision, " + TimeArgument.FORMS)
+          @Nullable StorePoint to,
+      @Option(
+              names = "--from",
+              paramLabel = "STORE",
+              description =
+                  "A store in the continuous backup (default: the current one). Without --to, its"
+                      + " newest moment is restored.")
+          @Nullable String from,
+      @Option(
+              names = "--replace",
+              paramLabel = "STORE",
+              description = "The id of the current store, to confirm without a prompt.")
+          @Nullable String replaced)
+      throws IOException {
+    if ((source == null) == (to == null && from == null)) {
+      throw usage("Name either a checkpoint or a file, or a moment with --to or --from.");
+    }
+    RestoreReport restored;
+    if (source == null) {
+      restored = context.admin().restoreTo(to, from, confirmed(context, replaced));
+    } else if (CHECKPOINT_ID.matcher(source).matches()) {
+      restored = context.admin().restoreCheckpoint(source, confirmed(context, replaced));
+    } else if (URL.matcher(source).matches()) {
+      throw usage(
+          "A running server restores only from its own varve.backup.url: use --to or --from. To"
+              + " restore from another URL, start the server with --varve.restore=URL.");
+    } else {
+      restored = upload(context, Path.of(source), replaced);
+    }
+    print(context, parse(restored.json()));
+  }
+
+  /** Verifies the file first, which is faster than an upload, and tells what it contains. */
+  private static RestoreReport upload(CommandContext context, Path file, @Nullable String replaced)
+      throws IOException {
+    JsonNode manifest = verify(context, file);
+    if (replaced == null) {
+      ObjectNode shown = ((ObjectNode) manifest).retain("storeId", "revision", "createdAt", "keys");
+      context.shell().err().println("The backup has " + CommandOutput.element(shown).text());
+    }
+    String storeId = confirmed(context, replaced);
+    try (ByteProgress progress = new ByteProgress(context.shell(), "Uploading")) {
+      return context.admin().restoreBackup(file, storeId, progress);
+    }
+  }
+
+  /** Returns the id of the store to replace: {@code given}, or else the one that the user types. */
+  private static String confirmed(CommandContext context, @Nullable String given)
+      throws IOException {
+    if (given != null) {
+      return given;
+    }
+    String open = context.admin().storeId();
+    context
+        .shell()
+        .err()
+        .printf("This replaces store %s and all its data. Type its id to confirm: ", open);
+    context.shell().err().flush();
+    var in = new InputStreamReader(context.shell().in(), StandardCharsets.UTF_8);
+    if (!open.equals(new BufferedReader(in).readLine())) {
+      throw usage("Nothing was restored: the input does not match the id of the store.");
+    }
+    return open;
+  }
+
+  private static CommandException usage(String message) {
+    return new CommandException(ExitCode.USAGE, message);
+  }
+
+  private static void print(CommandContext context, JsonNode json) {
+    context.printer().one(CommandOutput.of(json));
+  }
+
+  private static JsonNode parse(String json) {
+    return JsonMapper.shared().readTree(json);
+  }
+}

@@ -1,0 +1,229 @@
+package io.varve.web.admin;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.admission.WriteMonitorStats;
+import io.varve.backup.archive.ArchiveStream;
+import io.varve.backup.archive.ArchiveWriter;
+import io.varve.jobs.WriteMonitor;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.LimitErrors;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.session.checkpoint.CheckpointEngine;
+import io.varve.session.checkpoint.CheckpointManifest;
+import io.varve.session.checkpoint.CheckpointReader;
+import io.varve.session.checkpoint.CheckpointService;
+import io.varve.session.checkpoint.TemporaryCheckpoint;
+import io.varve.web.auth.AuditLog;
+import io.varve.web.auth.Requires;
+import io.varve.web.forward.LeaderRoutingFilter;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Sends the store as an archive, and replaces it with one. */
+@RestController
+@Requires(Requires.Permission.ADMINISTER)
+@Tag(name = "Admin")
+final class ArchiveController {
+  private static final Logger log = LoggerFactory.getLogger(ArchiveController.class);
+  private static final String TAR = "application/x-tar";
+
+  /** Each download reads the whole store, and keeps its files on the disk. */
+  private static final int MAX_DOWNLOADS = 2;
+
+  private static final long RETRY_AFTER_MS = 10_000;
+
+  /** With less free space the store gives up history, even if the restore is then refused. */
+  private static final int RESERVES_KEPT_FREE = 2;
+
+  private final Semaphore downloads = new Semaphore(MAX_DOWNLOADS);
+  private final CheckpointService checkpoints;
+  private final CheckpointReader reader;
+  private final StoreManager stores;
+  private final WriteMonitor monitor;
+  private final WorkPools pools;
+  private final AuditLog audit;
+  private final RevisionHeaders headers;
+  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
+
+  ArchiveController(
+      CheckpointService checkpoints,
+      CheckpointEngine engine,
+      StoreManager stores,
+      WriteMonitor monitor,
+      WorkPools pools,
+      AuditLog audit,
+      RevisionHeaders headers,
+      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
+    this.checkpoints = checkpoints;
+    this.reader = new CheckpointReader(engine);
+    this.stores = stores;
+    this.monitor = monitor;
+    this.pools = pools;
+    this.audit = audit;
+    this.headers = headers;
+    this.clusterRouting = clusterRouting;
+  }
+
+  @Operation(
+      summary = "Download a backup",
+      description =
+          "Creates a checkpoint of the newest state, verifies it, and sends it as a tar file that"
+              + " ends with its manifest and checksums. The response starts once the whole store"
+              + " has been read. No checkpoint stays behind. Requires `admin`, and `reader` on all"
+              + " keys. A node of a cluster sends its own files.")
+  @Parameter(
+      name = "consistency",
+      description =
+          "For a node of a cluster. With `latest`, the backup has all writes that any node"
+              + " acknowledged before the request. With `local` it has the state of this node,"
+              + " which needs no leader.",
+      schema =
+          @Schema(
+              type = "string",
+              allowableValues = {"latest", "local"},
+              defaultValue = "latest"),
+      example = "local")
+  @ApiErrors(ErrorCode.DISK_FULL)
+  @ApiResponse(
+      responseCode = "200",
+      description = "The archive. `Varve-Revision` is the revision whose state it contains.",
+      content = @Content(mediaType = TAR, schema = @Schema(type = "string", format = "binary")))
+  @GetMapping(path = "/v1/admin/backup", produces = TAR)
+  void downloadBackup(ApiRequest request, HttpServletResponse response) throws IOException {
+    request.caller().requireReader(KeyRange.ALL);
+    if (HttpMethod.HEAD.matches(request.getMethod())) {
+      response.setContentType(TAR);
+      return;
+    }
+    if (!downloads.tryAcquire()) {
+      throw LimitErrors.tooManyRequests(
+          "The service sends " + MAX_DOWNLOADS + " backups at a time. Try again later.",
+          MAX_DOWNLOADS,
+          RETRY_AFTER_MS);
+    }
+    try (TemporaryCheckpoint checkpoint = pools.job(checkpoints::createTemporary)) {
+      send(checkpoint, request, response);
+    } finally {
+      downloads.release();
+    }
+  }
+
+  private void send(
+      TemporaryCheckpoint checkpoint, ApiRequest request, HttpServletResponse response)
+      throws IOException {
+    CheckpointManifest manifest = checkpoint.manifest();
+    ArchiveWriter archive = new ArchiveWriter(checkpoint);
+    response.setContentType(TAR);
+    response.setContentLengthLong(archive.bytes());
+    response.setHeader(
+        HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=varve-" + manifest.id() + ".tar");
+    response.setHeader(RevisionHeaders.STORE_ID, manifest.storeId());
+    headers.set(response, new Revision(manifest.revision()));
+    audit.logBeforeBody(request, response);
+    LongConsumer pace = new DownloadPace(this::isSpaceShort, System::nanoTime);
+    try {
+      response.flushBuffer();
+      // A fast client never makes this virtual thread wait, so it would keep its carrier.
+      archive.writeTo(response.getOutputStream(), pace.andThen(_ -> Thread.yield()));
+    } catch (IOException | StoreException e) {
+      log.warn(
+          "The download of backup {} by {} is incomplete: {}",
+          manifest.id(),
+          request.caller().name(),
+          e.getMessage());
+      throw e;
+    }
+  }
+
+  private boolean isSpaceShort() {
+    WriteMonitorStats stats = monitor.stats();
+    return stats.excessBytes() > 0 || stats.verdict().alarm().isFull();
+  }
+
+  @Operation(
+      summary = "Restore an uploaded backup",
+      description =
+          "Verifies the archive, and then replaces the store with it, as the restore of a"
+              + " checkpoint does. All writes since the backup are lost. The body may have any size"
+              + " that fits on the disk. With `Expect: 100-continue`, a wrong store id or a lack"
+              + " of space is reported before the body is sent. Requires `admin`, and `writer` on"
+              + " all keys.")
+  @Parameter(
+      name = "If-Match",
+      in = ParameterIn.HEADER,
+      required = true,
+      description = "The id of the open store, in quotes.",
+      example = "\"\\\"3f2a9c01d4e5b678\\\"\"")
+  @RequestBody(
+      description = "An archive from `GET /v1/admin/backup`.",
+      required = true,
+      content = @Content(mediaType = TAR, schema = @Schema(type = "string", format = "binary")))
+  @ApiErrors({
+    ErrorCode.BACKUP_DAMAGED,
+    ErrorCode.UNKNOWN_FORMAT,
+    ErrorCode.JOB_RUNNING,
+    ErrorCode.PRECONDITION_FAILED,
+    ErrorCode.PRECONDITION_REQUIRED,
+    ErrorCode.DISK_FULL
+  })
+  @ApiResponse(responseCode = "200", description = "The backup was restored.")
+  @PostMapping(
+      path = "/v1/admin/restore",
+      consumes = TAR,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  CheckpointJson.Restored restoreUpload(ApiRequest request) throws IOException {
+    request.caller().require(Action.WRITE, KeyRange.ALL);
+    if (clusterRouting.getIfAvailable() != null) {
+      throw StoreErrors.of(
+          ErrorCode.FORBIDDEN,
+          "A node of a cluster cannot restore a backup, since the other nodes would keep the old"
+              + " store. Restore it on a standalone node, and start a new cluster there: see"
+              + " docs/operate/cluster.md.");
+    }
+    RestorePrecondition replaced = RestorePrecondition.of(request, null);
+    ArchiveStream archive =
+        new ArchiveStream(
+            request.getInputStream(),
+            request.getContentLengthLong(),
+            RESERVES_KEPT_FREE * monitor.stats().reserveBytes(),
+            reader);
+    try {
+      return CheckpointJson.Restored.of(
+          pools.job(
+              () ->
+                  checkpoints.restore(
+                      archive, () -> replaced.check(stores.storeId()), stores::whileClosed)));
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+}
