@@ -283,6 +283,10 @@ final class MirrorIT {
       String restore = "/v1/admin/checkpoints/" + made.json().get("id").asString() + "/restore";
       assertThat(here.post(restore, "{\"storeId\":\"" + made.storeId() + "\"}").status())
           .isEqualTo(200);
+      awaitState(here, "PAUSED");
+      assertThat(status(here).get("reason").asString()).contains("this store was restored");
+      assertThat(here.get("/v1/entries?prefix=a/").body()).doesNotContain("expiresAt");
+      tell(here, "resume");
       awaitEqual(source.api(), here);
 
       source.kill();

@@ -103,6 +103,12 @@ public final class Mirror implements AutoCloseable {
   private static final String STORE_REPLACED =
       "This store was reopened or restored; reconnecting to the source.";
 
+  private static final String PAUSED_BY_RESTORE =
+      "The mirror is paused because this store was restored. Resume it to let the source overwrite"
+          + " the restored keys, or detach it to keep them.";
+
+  private static final String CONNECTING = "Connecting to the source.";
+
   private final MirrorSettings settings;
   private final StoreManager stores;
   private final VarveClient source;
@@ -184,7 +190,19 @@ public final class Mirror implements AutoCloseable {
   /** Follows the source until the stream or the session of this store ends. */
   private void follow(int asked) {
     try {
-      new Session(stores.current(), asked).follow();
+      StoreSession store = stores.current();
+      if (store.transactions().mirrors().isPausedByRestore(settings.name())) {
+        dropResync(asked, "this store was restored");
+        reason = PAUSED_BY_RESTORE;
+        state = MirrorState.PAUSED;
+        LockSupport.parkNanos(this, RETRY.toNanos());
+        return;
+      }
+      if (state == MirrorState.PAUSED) { // set above while it was being resumed
+        reason = CONNECTING;
+        state = MirrorState.CONNECTING;
+      }
+      new Session(store, asked).follow();
     } catch (VarveException e) {
       if (resyncStarted != asked) {
         dropResync(asked, "its source does not respond");
@@ -523,19 +541,31 @@ public final class Mirror implements AutoCloseable {
     interruptStream();
   }
 
-  /** Continues from the current position, also after the mirror was blocked. */
+  /**
+   * Continues from the current position, also after the mirror was blocked or this store was
+   * restored. The latter takes a commit, and throws what any write throws.
+   */
   public void resume() {
-    reason = "Connecting to the source.";
+    stores.transactions().mirrors().resumeAfterRestore(settings.name());
+    wake();
+  }
+
+  /**
+   * Compares the whole range with its source, even a replaced one, and writes what differs. Throws
+   * as {@link #resume} does.
+   */
+  public void resync() {
+    stores.transactions().mirrors().resumeAfterRestore(settings.name());
+    resyncsRequested.incrementAndGet();
+    interruptStream();
+    wake();
+  }
+
+  private void wake() {
+    reason = CONNECTING;
     state = MirrorState.CONNECTING;
     isPaused = false;
     LockSupport.unpark(thread);
-  }
-
-  /** Compares the whole range with its source, even a replaced one, and writes what differs. */
-  public void resync() {
-    resyncsRequested.incrementAndGet();
-    interruptStream();
-    resume();
   }
 
   private void interruptStream() {

@@ -8,7 +8,7 @@ public enum MirrorState {
   COPYING,
   /** It applies the commits of the source as they are made. */
   FOLLOWING,
-  /** It was paused by an operator. */
+  /** It was paused by an operator, or by a restore of this store. */
   PAUSED,
   /** It has met an error that only an operator can resolve. */
   BLOCKED,

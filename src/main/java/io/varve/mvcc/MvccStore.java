@@ -515,6 +515,11 @@ public final class MvccStore implements AutoCloseable {
     return meta.lineageId();
   }
 
+  /** The revision that the last restore brought back, or null if the store was never restored. */
+  public @Nullable Revision restoredRevision() {
+    return meta.restoredRevision();
+  }
+
   /**
    * Returns the secret of this store, for instance to sign with. If there is none yet, {@code
    * ifNone} becomes it.

@@ -189,6 +189,37 @@ public final class MirroredRangeManager {
     return IdempotencyId.of("varve", "whole " + mirror);
   }
 
+  /**
+   * Whether this store was restored and the mirror has not been resumed since. This holds for every
+   * name, since the restored state may be older than a mirror that would overwrite it.
+   */
+  public boolean isPausedByRestore(String mirror) {
+    Revision restored = store.restoredRevision();
+    if (restored == null) {
+      return false;
+    }
+    CommittedIdempotencyRecord resumed = store.idempotency().find(resumedId(mirror));
+    return resumed == null || resumed.revision() <= restored.value();
+  }
+
+  /**
+   * Ends the pause of {@link #isPausedByRestore} with a commit, so also for later starts and other
+   * leaders. Does nothing if there is no such pause; otherwise throws what any write throws.
+   */
+  public void resumeAfterRestore(String mirror) {
+    if (isPausedByRestore(mirror)) {
+      var resumed = IdempotencyRecord.of(resumedId(mirror), MirrorPosition.FOREVER, new byte[0]);
+      var _ =
+          committer
+              .commit(CommitRequest.blind(WriteSet.NONE, List.of(resumed), null, null))
+              .await();
+    }
+  }
+
+  private static IdempotencyId resumedId(String mirror) {
+    return IdempotencyId.of("varve", "resumed " + mirror);
+  }
+
   /** The position of a mirror, in commits that may not be visible yet; null if it has not begun. */
   public @Nullable MirrorPosition position(String mirror) {
     CommittedIdempotencyRecord stored = store.idempotency().find(MirrorPosition.idOf(mirror));

@@ -154,10 +154,14 @@ final class FeatureModelIT {
         StoreModel saved = model.copy();
         saved.keptFrom = restoreAfterAWrite(api);
         saved.loggedFrom = saved.keptFrom;
+        saved.holds.put(api.get("/v1/status").storeId(), saved.keptFrom);
         resyncBlockedMirror(saved);
       }
       case RESTORE_MIRROR -> {
         var _ = restoreAfterAWrite(mirror);
+        awaitMirror(
+            "a paused mirror", () -> mirror.get("/v1/admin/mirrors").body().contains("PAUSED"));
+        var _ = call(mirror, MIRROR + "/resume", "");
         awaitLastWrite("a restored mirror of a quiet store");
       }
       case MOVE_TO_EMPTY_STORE -> moveToEmptyStore();

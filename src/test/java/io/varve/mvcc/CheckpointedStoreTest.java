@@ -241,7 +241,9 @@ final class CheckpointedStoreTest {
     try (StorageService copied = engine("new")) {
       StoreFailure.expect(
           ErrorCode.STORAGE_CORRUPTED,
-          () -> RestorePreparer.prepare(copied, new Revision(1), Instant.EPOCH, NEW_ID, 9, null));
+          () ->
+              RestorePreparer.prepare(
+                  copied, new Revision(1), Instant.EPOCH, Instant.EPOCH, NEW_ID, 9, null));
       StoreFailure.expect(
           ErrorCode.STORAGE_CORRUPTED, () -> StateDigest.of(copied, new Revision(3)));
       assertThat(new StoreMeta(copied).openOrCreate(NEW_ID)).isEqualTo(ID);
@@ -352,7 +354,7 @@ final class CheckpointedStoreTest {
     try (StorageService copied = engine(name)) {
       Instant createdAt = Instant.ofEpochMilli(START_MS + MADE_MS);
       return RestorePreparer.prepare(
-          copied, made.revision(), createdAt, NEW_ID, lastAssigned, replacedLog);
+          copied, made.revision(), createdAt, createdAt, NEW_ID, lastAssigned, replacedLog);
     }
   }
 

@@ -32,6 +32,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +90,19 @@ final class MirrorStorageTest {
         var _ = store.flush();
       }
       fixture.manager.abandon("The test has ended it.");
+      open();
+    }
+
+    /** Restores the newest state. */
+    void restore() {
+      var _ = store.flush();
+      Revision flushed = store.visible();
+      StoreId id = StoreId.of(store.storeId().bits() + 1);
+      fixture.close();
+      try (InMemoryStorageService copy = InMemoryStorageService.over(engine)) {
+        var _ =
+            RestorePreparer.prepare(copy, flushed, Instant.EPOCH, Instant.EPOCH, id, 1_000, null);
+      }
       open();
     }
 
@@ -190,16 +204,33 @@ final class MirrorStorageTest {
     } else {
       node.mirrors.attach(A, false);
     }
-    var _ = node.store.flush();
-    Revision flushed = node.store.visible();
-    node.fixture.close();
 
-    try (InMemoryStorageService copy = InMemoryStorageService.over(node.engine)) {
-      var _ = RestorePreparer.prepare(copy, flushed, Instant.EPOCH, StoreId.of(2), 1_000, null);
-    }
-    node.open();
+    node.restore();
 
     node.assertOwnsOnly(A);
+  }
+
+  @Test
+  void restore_pausesEveryMirror_untilItIsResumed() {
+    Node node = new Node(Durability.SYNC_ON_COMMIT, false);
+    node.mirrors.attach(A, false);
+    node.advance(A);
+    Revision before = node.store.visible();
+    node.mirrors.resumeAfterRestore("a");
+    assertThat(node.mirrors.isPausedByRestore("a")).isFalse();
+    assertThat(node.store.visible()).as("a resume without a restore").isEqualTo(before);
+
+    for (boolean flushFirst : List.of(false, true)) {
+      node.restore();
+      node.crash(flushFirst);
+      assertThat(node.mirrors.isPausedByRestore("a")).isTrue();
+
+      node.mirrors.resumeAfterRestore("a");
+      node.crash(flushFirst);
+      assertThat(node.mirrors.isPausedByRestore("a")).isFalse();
+      assertThat(node.mirrors.position("a")).isEqualTo(AT);
+      assertThat(node.mirrors.isPausedByRestore("b")).as("a mirror without a position").isTrue();
+    }
   }
 
   @ParameterizedTest

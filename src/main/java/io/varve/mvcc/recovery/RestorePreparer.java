@@ -3,6 +3,7 @@ package io.varve.mvcc.recovery;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.history.Hold;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
@@ -10,6 +11,7 @@ import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,13 @@ public final class RestorePreparer {
    * The new store continues above every revision that the replaced store, or the one the checkpoint
    * was made of, may have assigned. What lies between counts as lost, and the store id is new, so
    * no ETag, page token or revision of the earlier store is ever accepted by this one.
+   *
+   * The first seconds of the new store delete the keys that have expired since, and prune by the age
+   * that its history has now. The hold is in the copy before that, so the restored state can be read.
    */
+  private static final Duration HOLD_TTL = Duration.ofHours(24);
+  private static final String HOLD_LABEL = "restore";
+
   private RestorePreparer() {}
 
   /**
@@ -32,6 +40,8 @@ public final class RestorePreparer {
    * copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
    *
    * @param createdAt when the creation of the checkpoint started: up to then nothing is missing
+   * @param now the time of the restore: {@code revision} is held for 24 hours from then, under the
+   *     id of the new store
    * @param lastAssigned the highest revision that the replaced store may have assigned
    * @param replacedLog the name of the log of that store, which is deleted when the new one is
    *     first opened; null if it is not known
@@ -41,6 +51,7 @@ public final class RestorePreparer {
       StorageService copy,
       Revision revision,
       Instant createdAt,
+      Instant now,
       StoreId newId,
       long lastAssigned,
       @Nullable String replacedLog) {
@@ -54,8 +65,9 @@ public final class RestorePreparer {
     long ceiling =
         LongStream.of(lastAssigned, meta.ceiling().revision(), revision.value()).max().getAsLong();
     Revision upTo = new Revision(Math.min(ceiling, Revision.MAX_VALUE));
+    Hold hold = new Hold(newId.text(), revision, HOLD_LABEL, now, now.plus(HOLD_TTL));
     meta.resetForRestore(
-        newId, new LostRevisions(revision, upTo), createdAt.toEpochMilli(), replacedLog);
+        newId, new LostRevisions(revision, upTo), createdAt.toEpochMilli(), hold, replacedLog);
     return upTo;
   }
 

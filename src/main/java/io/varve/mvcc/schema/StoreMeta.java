@@ -10,6 +10,7 @@ import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * format                              | version, 4 bytes |
  * store-id                            | 16 hexadecimal digits, ASCII |
  * lineage-id                          | the store-id before the first restore; none before that |
+ * restored                            | revision of the last restore, 8 bytes; none before that |
  * ceiling                             | highest reserved revision, 8 bytes | 1 if commits become
  *                                       visible before they are durable, else 0; 1 byte |
  * pruned-to                           | highest safe point, 8 bytes |
@@ -59,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 public record StoreMeta(StorageService storage) {
   private static final byte[] STORE_ID_KEY = ascii("store-id");
   private static final byte[] LINEAGE_ID_KEY = ascii("lineage-id");
+  private static final byte[] RESTORED_KEY = ascii("restored");
   private static final byte[] SECRET_KEY = ascii("secret");
   private static final byte[] CEILING_KEY = ascii("ceiling");
   private static final byte[] PRUNED_TO_KEY = ascii("pruned-to");
@@ -122,6 +125,12 @@ public record StoreMeta(StorageService storage) {
   public StoreId lineageId() {
     byte[] first = get(LINEAGE_ID_KEY);
     return storeId(first == null ? Objects.requireNonNull(get(STORE_ID_KEY)) : first);
+  }
+
+  /** The revision that the last restore brought back, or null if the store was never restored. */
+  public @Nullable Revision restoredRevision() {
+    byte[] row = get(RESTORED_KEY);
+    return row == null ? null : revision("restored", fields("restored", row, Long.BYTES).getLong());
   }
 
   private static StoreId storeId(byte[] row) {
@@ -253,9 +262,11 @@ public record StoreMeta(StorageService storage) {
   /**
    * Makes these the rows of another store, which continues from an older state. The previous store
    * has committed revisions in {@code gone}, or may have. Writes one batch.
+   *
+   * @param hold the hold of the restored revision
    */
   public void resetForRestore(
-      StoreId id, LostRevisions gone, long sinceMs, @Nullable String replacedLog) {
+      StoreId id, LostRevisions gone, long sinceMs, Hold hold, @Nullable String replacedLog) {
     StorageBatch rows = putLog(new StorageBatch(), LogRow.FIRST);
     if (replacedLog == null) {
       rows.delete(ColumnFamily.META, REPLACED_LOG_KEY);
@@ -264,6 +275,8 @@ public record StoreMeta(StorageService storage) {
     }
     put(rows, LINEAGE_ID_KEY, ascii(lineageId().text()));
     put(rows, STORE_ID_KEY, ascii(id.text()));
+    put(rows, RESTORED_KEY, longs(gone.above().value()));
+    HoldCodec.put(rows, hold);
     putCeiling(rows, new Ceiling(gone.upTo().value(), false));
     rows.delete(ColumnFamily.META, SECRET_KEY); // what it signed was of another store
     rows.delete(ColumnFamily.META, POSITION_KEY); // the members of the cluster have that one

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,6 +43,7 @@ final class CheckpointRestorer {
   private final CheckpointEngine engine;
   private final CheckpointReader content;
   private final Supplier<StoreId> newIds;
+  private final InstantSource clock;
   private final FileOperations disk;
 
   CheckpointRestorer(
@@ -49,11 +51,13 @@ final class CheckpointRestorer {
       CheckpointEngine engine,
       CheckpointReader content,
       Supplier<StoreId> newIds,
+      InstantSource clock,
       FileOperations disk) {
     this.dataDirectory = dataDirectory;
     this.engine = engine;
     this.content = content;
     this.newIds = newIds;
+    this.clock = clock;
     this.disk = disk;
   }
 
@@ -145,7 +149,9 @@ final class CheckpointRestorer {
     Revision ceiling;
     disk.announce("prepare", staging);
     try (StorageService copy = engine.open(staging)) {
-      ceiling = RestorePreparer.prepare(copy, revision, staged.time(), newId, above, replacedLog());
+      ceiling =
+          RestorePreparer.prepare(
+              copy, revision, staged.time(), clock.instant(), newId, above, replacedLog());
     }
     if (mark != null) {
       disk.write(staging.resolve(RESTORED), (mark + "\n").getBytes(StandardCharsets.US_ASCII));

@@ -105,7 +105,8 @@ public final class CheckpointService {
     this.disk = disk;
     this.content = new CheckpointReader(engine);
     this.verifier = new CheckpointVerifier(content);
-    this.restorer = new CheckpointRestorer(settings.dataDirectory(), engine, content, newIds, disk);
+    this.restorer =
+        new CheckpointRestorer(settings.dataDirectory(), engine, content, newIds, clock, disk);
   }
 
   /**

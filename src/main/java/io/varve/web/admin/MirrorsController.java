@@ -63,7 +63,9 @@ final class MirrorsController {
 
   @Operation(
       summary = "Resume a mirror",
-      description = "Also continues a blocked mirror, once the cause is fixed.")
+      description =
+          "Also continues a blocked mirror, once the cause is fixed, and one that a restore of this"
+              + " store has paused.")
   @MirrorName
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/resume")

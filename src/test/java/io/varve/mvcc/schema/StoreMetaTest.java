@@ -9,6 +9,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
@@ -33,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests for {@link StoreMeta}. The bytes are on disk: never change an expected value. */
 final class StoreMetaTest {
   private static final StoreId ID = StoreId.of(0xABCDEF);
+  private static final Hold HOLD =
+      new Hold("0000000000000001", new Revision(5), null, Instant.EPOCH, Instant.EPOCH);
 
   private final StorageService storage = InMemoryStorageService.create();
   private final StoreMeta meta = new StoreMeta(storage);
@@ -105,11 +108,25 @@ final class StoreMetaTest {
     LostRevisions gone = new LostRevisions(new Revision(1), new Revision(1));
     assertThat(meta.lineageId()).isEqualTo(ID);
 
-    meta.resetForRestore(StoreId.of(1), gone, 0, null);
-    meta.resetForRestore(StoreId.of(2), gone, 0, null);
+    meta.resetForRestore(StoreId.of(1), gone, 0, HOLD, null);
+    meta.resetForRestore(StoreId.of(2), gone, 0, HOLD, null);
 
     assertThat(meta.lineageId()).isEqualTo(ID);
     assertThat(meta.openOrCreate(StoreId.of(3))).isEqualTo(StoreId.of(2));
+  }
+
+  @Test
+  void resetForRestore_recordsTheRestoredRevision() {
+    meta.openOrCreate(ID);
+    assertThat(meta.restoredRevision()).isNull();
+
+    var gone = new LostRevisions(new Revision(5), new Revision(9));
+    meta.resetForRestore(StoreId.of(1), gone, 0, HOLD, null);
+
+    assertThat(meta.restoredRevision()).isEqualTo(new Revision(5));
+    assertThat(storage.get(ColumnFamily.META, text("restored")))
+        .asHexString()
+        .isEqualTo("0000000000000005");
   }
 
   @Test
@@ -118,14 +135,14 @@ final class StoreMetaTest {
     meta.markLogCreated(new StoreMeta.LogRow(7, false));
     LostRevisions gone = new LostRevisions(new Revision(5), new Revision(5));
 
-    meta.resetForRestore(StoreId.of(1), gone, 0, "0000000000abcdef-0000000000000007");
+    meta.resetForRestore(StoreId.of(1), gone, 0, HOLD, "0000000000abcdef-0000000000000007");
 
     assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(1, false));
     assertThat(meta.replacedLog()).isEqualTo("0000000000abcdef-0000000000000007");
     meta.deleteReplacedLog();
     assertThat(meta.replacedLog()).isNull();
-    meta.resetForRestore(StoreId.of(2), gone, 0, "x");
-    meta.resetForRestore(StoreId.of(3), gone, 0, null);
+    meta.resetForRestore(StoreId.of(2), gone, 0, HOLD, "x");
+    meta.resetForRestore(StoreId.of(3), gone, 0, HOLD, null);
     assertThat(meta.replacedLog()).isNull();
   }
 

@@ -6,11 +6,14 @@ import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
+import io.varve.model.history.Hold;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.NoLeaks;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +111,27 @@ final class CheckpointRestoreTest {
     fixture.close();
     fixture.start();
     assertThat(fixture.open().visible().value()).isEqualTo(fixture.highest());
+  }
+
+  @Test
+  void restore_holdsItsRevisionForADayFromTheRestore() {
+    CheckpointService service = open(Durability.SYNC_ON_COMMIT);
+    fixture.put("a", "1");
+    CheckpointManifest made = service.create(CheckpointOrigin.MANUAL);
+    fixture.clock().advance(Duration.ofDays(30));
+    Instant now = fixture.clock().instant();
+
+    RestoredCheckpoint restored = service.restore(made.id(), () -> {}, fixture);
+    fixture.close();
+    fixture.start();
+    MvccStore store = fixture.open();
+
+    Instant end = now.plus(Duration.ofHours(24));
+    assertThat(store.holds().list())
+        .containsExactly(
+            new Hold(restored.storeId().text(), restored.revision(), "restore", now, end));
+    fixture.clock().advance(Duration.ofHours(24));
+    assertThat(store.holds().expireOverdue()).isEqualTo(1);
   }
 
   @Test

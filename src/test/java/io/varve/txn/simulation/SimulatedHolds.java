@@ -6,6 +6,7 @@ import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.model.StoreId;
 import io.varve.model.history.Hold;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +68,12 @@ final class SimulatedHolds {
       holds.clear();
       holds.putAll(saved);
     };
+  }
+
+  /** Expects the hold that a restore makes. */
+  void restored(StoreId store, long revision) {
+    Instant end = now().plus(Duration.ofHours(24));
+    holds.put(store.text(), new Hold(store.text(), new Revision(revision), "restore", now(), end));
   }
 
   private boolean isInForce(Hold hold) {
@@ -142,7 +149,7 @@ final class SimulatedHolds {
               hold.id(),
               hold.revision(),
               hold.exactKeys(),
-              null,
+              hold.label(),
               hold.createdAt(),
               now().plus(ttl)));
     }

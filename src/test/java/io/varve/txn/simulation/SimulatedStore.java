@@ -124,8 +124,9 @@ public final class SimulatedStore {
     return memory.copy();
   }
 
-  /** Replaces a store in the heap, which is closed, with a checkpoint of it. */
-  void restore(InMemoryStorageService.State checkpoint, long revision) {
+  /** Replaces a store in the heap, which is closed, with a checkpoint of it. Returns its new id. */
+  StoreId restore(InMemoryStorageService.State checkpoint, long revision) {
+    StoreId id = StoreId.of(-(++copies)); // negative: it also names a hold
     try (StorageService replaced = engine();
         StorageService copy = InMemoryStorageService.over(checkpoint)) {
       var _ =
@@ -133,11 +134,13 @@ public final class SimulatedStore {
               copy,
               new Revision(revision),
               Instant.EPOCH,
-              StoreId.of(++copies),
+              clock.instant(),
+              id,
               RestorePreparer.lastAssigned(replaced),
               RestorePreparer.logOf(replaced));
     }
     memory = checkpoint;
+    return id;
   }
 
   private StorageService engine() {

@@ -8,6 +8,7 @@ import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
+import io.varve.model.StoreId;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
@@ -190,7 +191,7 @@ final class SimulationRun {
     RetentionPolicy policy = sim.policy;
     Runnable holds = sim.holds.save();
     return () -> {
-      sim.store.restore(copy, revision);
+      StoreId id = sim.store.restore(copy, revision);
       model.loseAbove(revision);
       mustSurvive = revision;
       // The restore loses these again, until a later time.
@@ -199,6 +200,7 @@ final class SimulationRun {
       sim.policy = policy;
       sim.requestedPrunes.clear();
       holds.run();
+      sim.holds.restored(id, revision);
     };
   }
 

@@ -87,6 +87,41 @@ final class RestoreIT {
   }
 
   @Test
+  void keyThatExpiredSince_isDeleted_andStaysReadableUntilTheHoldIsReleased() {
+    assertThat(api().put("/v1/kv/restore/session", "kept", "Varve-Expires", "PT2S").status())
+        .isEqualTo(201);
+    String id = checkpoint();
+    await().until(() -> api().get("/v1/kv/restore/session").status() == 404);
+
+    long revision = restore(id, storeId()).json().get("revision").asLong();
+    String then = "/v1/kv/restore/session?revision=" + revision;
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(api().get("/v1/history?key=restore/session").json().get("versions"))
+                    .hasSize(2));
+    pruneEverything();
+
+    assertThat(api().get("/v1/kv/restore/session").status()).isEqualTo(404);
+    assertThat(api().get(then).body()).isEqualTo("kept");
+    JsonNode hold = api().get("/v1/admin/holds/" + storeId()).json();
+    assertThat(hold.get("revision").asLong()).isEqualTo(revision);
+    assertThat(api().delete("/v1/admin/holds/" + storeId()).status()).isEqualTo(204);
+    await()
+        .untilAsserted(
+            () -> {
+              pruneEverything();
+              expect(api().get(then), 410, "REVISION_PRUNED");
+            });
+  }
+
+  private void pruneEverything() {
+    api().post("/v1/admin/flush", "");
+    Response pruned = api().post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
+    assertThat(pruned.status()).as(pruned.body()).isEqualTo(200);
+  }
+
+  @Test
   void restore_keepsTheMessagesOfItsCheckpoint() {
     long kept = api().put("/v1/kv/restore/why", "1", "Varve-Message", "kept").revision();
     String id = checkpoint();
