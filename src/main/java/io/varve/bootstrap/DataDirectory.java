@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.varve.model.StoreErrors;
 import io.varve.session.checkpoint.CheckpointSettings;
+import io.varve.session.checkpoint.DataDirectoryRestore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -59,6 +60,19 @@ public final class DataDirectory {
       }
     } catch (IOException e) {
       throw StoreErrors.notWritable(directory.toString(), e);
+    }
+  }
+
+  /**
+   * Whether the directory has a store, even an empty or a damaged one. A restore that has failed
+   * leaves none. Throws {@code STORAGE_IO}.
+   */
+  public static boolean hasStore(Path directory) {
+    Path database = DataDirectoryRestore.nextDatabase(directory);
+    try {
+      return Files.exists(database) && !Set.of("LOCK").containsAll(names(database));
+    } catch (IOException e) {
+      throw StoreErrors.io("list the files in " + database, e.toString(), e);
     }
   }
 

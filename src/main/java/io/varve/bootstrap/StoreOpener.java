@@ -77,8 +77,8 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     }
   }
 
-  /** Returns an opener of the same store as a member of a cluster. */
-  public StoreOpener with(LogReplication replication) {
+  /** Returns an opener of the same store as a member of a cluster, or standalone for null. */
+  public StoreOpener with(@Nullable LogReplication replication) {
     return new StoreOpener(engine, settings.with(settings.logs().with(replication)), clock);
   }
 

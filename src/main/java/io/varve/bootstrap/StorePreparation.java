@@ -37,17 +37,19 @@ public record StorePreparation(
     boolean acceptDataLoss) {
 
   /**
-   * Prepares the store, which {@code opener} opens if it has to leave its cluster. Throws {@code
-   * STORE_LOCKED} if the store is open elsewhere, {@code UNKNOWN_FORMAT}, and {@code
-   * STORE_UNAVAILABLE} if it may not leave its cluster.
+   * Prepares the store, which {@code opener} opens if it has to leave its cluster, or was restored
+   * for a new one. Throws {@code STORE_LOCKED} if the store is open elsewhere, {@code
+   * UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if it may not leave its cluster.
    */
-  public void run(Function<LogReplication, MvccStore> opener) {
+  public void run(Function<@Nullable LogReplication, MvccStore> opener) {
     ForceStandalone forceStandalone =
         replication == null && Files.exists(raftDirectory)
             ? new ForceStandalone(raftDirectory, mayLeaveCluster)
             : null;
+    boolean restores;
     try (RocksDbLock _ = RocksDbLock.take(DataDirectory.database(dataDirectory))) {
-      if (!willRestore()) {
+      restores = willRestore();
+      if (!restores) {
         requireKnownFormat();
       }
       checkpoints.clearUnfinished();
@@ -61,7 +63,9 @@ public record StorePreparation(
       }
     }
     if (forceStandalone != null) {
-      forceStandalone.run(opener, acceptDataLoss);
+      forceStandalone.run(opener::apply, acceptDataLoss);
+    } else if (restores && replication != null) {
+      opener.apply(null).close(); // only a standalone start records when the lost revisions ended
     }
   }
 

@@ -4,6 +4,8 @@ import io.varve.backup.archive.ArchiveFile;
 import io.varve.bootstrap.DataDirectory;
 import io.varve.bootstrap.RocksDbCheckpointEngine;
 import io.varve.bootstrap.StorePreparation;
+import io.varve.cluster.BootstrapPreflight;
+import io.varve.cluster.model.ClusterSettings;
 import io.varve.config.properties.CheckpointProperties;
 import io.varve.config.properties.ClusterProperties;
 import io.varve.config.properties.StoreProperties;
@@ -24,6 +26,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
@@ -42,6 +46,8 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @EnableConfigurationProperties(CheckpointProperties.class)
 @Import(RocksDbCheckpointEngine.class)
 final class CheckpointConfiguration {
+  private static final Logger log = LoggerFactory.getLogger(CheckpointConfiguration.class);
+
   /** How long a stopping service waits for an interrupted checkpoint. */
   private static final int STOP_SECONDS = 5;
 
@@ -89,24 +95,40 @@ final class CheckpointConfiguration {
       CheckpointService checkpoints,
       @Nullable RestoreSource backup,
       @Nullable LogReplication cluster,
+      @Nullable ClusterSettings member,
+      InstantSource clock,
       @Value("${varve.cluster.dir:}") String clusterDirectory) {
-    if (cluster != null && store.checkpointToRestore() != null) {
+    if (cluster != null && store.checkpointToRestore() != null && !store.restoreIfEmpty()) {
       throw new InvalidConfigurationPropertyValueException(
           "varve.restore",
           store.checkpointToRestore(),
           "A node of a cluster cannot restore a checkpoint or a backup, since the other nodes would"
               + " have another store. Restore it with varve.cluster.enabled=false and"
-              + " varve.recovery.leave-cluster=true, then start a new cluster from it.");
+              + " varve.recovery.leave-cluster=true, then start a new cluster from it. For a new"
+              + " cluster, set varve.restore-if-empty=true.");
     }
+    boolean restores =
+        store.checkpointToRestore() != null
+            && (!store.restoreIfEmpty() || isNewStore(store.dataDir(), member, clock));
     return new StorePreparation(
         store.dataDir(),
         checkpoints,
-        backup == null ? store.checkpointToRestore() : null,
-        backup,
+        restores && backup == null ? store.checkpointToRestore() : null,
+        restores ? backup : null,
         cluster,
         ClusterProperties.directory(store, clusterDirectory),
         store.recovery().leaveCluster(),
         store.recovery().acceptDataLoss());
+  }
+
+  /** Whether this start would create a store that replaces no other, here or in a cluster. */
+  private static boolean isNewStore(
+      Path dataDirectory, @Nullable ClusterSettings member, InstantSource clock) {
+    if (DataDirectory.hasStore(dataDirectory)) {
+      log.info("Ignoring varve.restore, because {} already has a store", dataDirectory);
+      return false;
+    }
+    return member == null || BootstrapPreflight.awaitNewCluster(member, clock);
   }
 
   @Bean

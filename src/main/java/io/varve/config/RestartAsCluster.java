@@ -86,9 +86,10 @@ final class RestartAsCluster
   }
 
   private ClusterSettings settings() {
-    if (store.checkpointToRestore() != null) {
+    if (store.checkpointToRestore() != null && !store.restoreIfEmpty()) {
       throw new IllegalStateException(
-          "A node of a cluster cannot restore a checkpoint: remove varve.restore");
+          "A node of a cluster cannot restore a checkpoint: remove varve.restore, or set"
+              + " varve.restore-if-empty=true");
     }
     if (certificates == null) {
       certificates = cluster.certificates(bundles);

@@ -14,9 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -24,20 +25,30 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /** Servers whose settings never change, as in a StatefulSet: the members file decides the rest. */
+@ExtendWith(OutputCaptureExtension.class)
 @Tag("system")
 final class MembersFileIT {
   private static final int SIZE = 3;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** Settings that were left in place. They would fail the start if they were applied. */
+  private static final String[] RESTORE_OF_NOTHING = {
+    "--varve.restore=20270131T000000Z-r1", "--varve.restore-if-empty=true"
+  };
+
   @TempDir private Path temp;
 
   private final List<Integer> ports = FreePorts.find(2 * SIZE);
-  private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+  private final List<ConfigurableApplicationContext> started = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
 
   @AfterEach
@@ -72,8 +83,9 @@ final class MembersFileIT {
             "--varve.cluster.members-file=" + temp.resolve("members"),
             "--varve.cluster.election-timeout=300ms",
             "--varve.cluster.stop-timeout=60s");
-    started.add(application.run(Stream.concat(settings, Stream.of(more)).toArray(String[]::new)));
-    return started.getLast();
+    var context = application.run(Stream.concat(settings, Stream.of(more)).toArray(String[]::new));
+    started.add(context);
+    return context;
   }
 
   private void awaitValue(int node) {
@@ -98,14 +110,14 @@ final class MembersFileIT {
     await().atMost(PATIENCE).until(() -> Files.exists(temp.resolve("n0/STANDALONE")));
     list(3);
     single.close();
-    assertThat(start(0).getBeanNamesForType(ClusterNode.class))
+    assertThat(start(0, RESTORE_OF_NOTHING).getBeanNamesForType(ClusterNode.class))
         .as("a restart before the others run")
         .isEmpty();
     var second = start(1);
     assertThat(exitCode).as("it serves until all nodes respond").isNotDone();
     var third = start(2);
     assertThat(exitCode).succeedsWithin(PATIENCE).isEqualTo(RestartAsCluster.EXIT_CODE);
-    var first = start(0);
+    var first = start(0, RESTORE_OF_NOTHING);
     awaitMembers(third, 3);
     awaitValue(2);
 
@@ -119,8 +131,76 @@ final class MembersFileIT {
     awaitValue(0);
 
     first.close();
-    assertThat(start(0).getBeanNamesForType(ClusterNode.class)).isEmpty();
+    assertThat(start(0, RESTORE_OF_NOTHING).getBeanNamesForType(ClusterNode.class)).isEmpty();
     awaitValue(0);
+  }
+
+  @Test
+  void restoreIfEmpty_startsANewCluster_andNeverReplacesIt(CapturedOutput output) throws Exception {
+    String[] settings = {
+      "--varve.restore=" + checkpointOfValue(),
+      "--varve.restore-if-empty=true",
+      "--varve.checkpoint.dir=" + temp.resolve("checkpoints"),
+      "--varve.mirrors.m.url=http://localhost:1",
+      "--varve.mirrors.m.prefix=m/"
+    };
+    list(3);
+    assertThatThrownBy(() -> start(0, settings[0])).hasStackTraceContaining("restore-if-empty");
+    start(1, settings);
+    var waiting =
+        CompletableFuture.supplyAsync(() -> start(0, settings), Thread::startVirtualThread);
+    await().atMost(PATIENCE).until(() -> output.getAll().contains("The restore waits"));
+    assertThat(temp.resolve("n0/db/CURRENT")).as("before all nodes respond").doesNotExist();
+    var third = start(2, settings);
+    var first = waiting.join();
+    awaitMembers(third, 3);
+    awaitValue(2);
+    Api api = new Api(ports.get(1));
+    String storeId = api.get("/v1/status").storeId();
+    assertThat(api.get("/v1/kv/key?at=" + Instant.now()).body()).isEqualTo("value");
+    await().atMost(PATIENCE).until(() -> api.put("/v1/kv/later", "kept").status() / 100 == 2);
+
+    // The first node loses its disk, so another one leads.
+    await().atMost(PATIENCE).until(() -> Files.notExists(temp.resolve("n0/raft/FORMING")));
+    first.close();
+    FileSystemUtils.deleteRecursively(temp.resolve("n0"));
+    awaitMirror(api, "this store was restored");
+    assertThat(api.get("/v1/admin/holds/" + storeId).status()).isEqualTo(200);
+    assertThat(api.post("/v1/admin/mirrors/m/resume", "").status()).isEqualTo(204);
+    first = start(0, settings);
+    awaitMembers(first, 3);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> api.post("/v1/admin/cluster/transfer", "{\"to\":\"n0\"}").status() / 100 == 2);
+
+    Api again = new Api(ports.get(0));
+    assertThat(again.get("/v1/kv/later?consistency=local").body()).isEqualTo("kept");
+    assertThat(again.get("/v1/status").storeId()).isEqualTo(storeId);
+    assertThat(output.getAll()).containsOnlyOnce("Restored checkpoint");
+    awaitMirror(again, "the server cannot be reached");
+  }
+
+  /** Makes a checkpoint of a single store, and deletes that store. */
+  private String checkpointOfValue() throws IOException {
+    list(1);
+    String id;
+    try (var _ = start(0, "--varve.checkpoint.dir=" + temp.resolve("checkpoints"))) {
+      Api api = new Api(ports.get(0));
+      api.put("/v1/kv/key", "value");
+      id = api.post("/v1/admin/checkpoints", "").json().get("id").asString();
+    }
+    FileSystemUtils.deleteRecursively(temp.resolve("n0"));
+    return id;
+  }
+
+  private static void awaitMirror(Api node, String reason) {
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        node.get("/v1/admin/mirrors").json().at("/mirrors/0/reason").asString(""))
+                    .contains(reason));
   }
 
   @Test

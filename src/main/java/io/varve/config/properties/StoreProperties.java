@@ -50,6 +50,8 @@ import org.springframework.validation.annotation.Validated;
  * @param recovery what a start does after a crash
  * @param testing values that only tests change
  * @param restore checkpoint or backup that replaces the store once, at the start
+ * @param restoreIfEmpty whether varve.restore only fills a new store or cluster, and is otherwise
+ *     ignored
  */
 @Validated
 @ConfigurationProperties("varve")
@@ -68,7 +70,8 @@ public record StoreProperties(
     @Valid @DefaultValue Stall stall,
     @Valid @DefaultValue Recovery recovery,
     @Valid @DefaultValue Testing testing,
-    @Nullable String restore) {
+    @Nullable String restore,
+    @DefaultValue("false") boolean restoreIfEmpty) {
 
   /** When the commit log is synced. */
   public enum Sync {

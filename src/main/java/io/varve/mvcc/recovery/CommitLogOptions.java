@@ -21,8 +21,8 @@ public record CommitLogOptions(
     this(directory, segmentBytes, null);
   }
 
-  /** The log of a store in a cluster. */
-  public CommitLogOptions with(LogReplication cluster) {
+  /** The log of a store in a cluster, or of a standalone one for null. */
+  public CommitLogOptions with(@Nullable LogReplication cluster) {
     return new CommitLogOptions(directory, segmentBytes, cluster);
   }
 
