@@ -80,6 +80,7 @@ final class ArchitectureTest {
                   "session",
                   "admission",
                   "mirror",
+                  "backup",
                   "cluster",
                   "session.checkpoint",
                   "jobs")),

@@ -30,7 +30,14 @@ public final class DataDirectory {
 
   /** Left behind if a restore, or a copy from another node, was interrupted. */
   private static final Set<String> TEMPORARY_NAMES =
-      Set.of("db.old", "restore.ready", "restore.tmp", "group-copy", "group-copy.tmp", "repair");
+      Set.of(
+          "db.old",
+          "restore.ready",
+          "restore.tmp",
+          "upload.tmp",
+          "group-copy",
+          "group-copy.tmp",
+          "repair");
 
   /** Exists at the root of a dedicated file system. */
   private static final String LOST_AND_FOUND = "lost+found";

@@ -1,6 +1,5 @@
 package io.varve.config;
 
-import io.varve.backup.archive.ArchiveFile;
 import io.varve.bootstrap.DataDirectory;
 import io.varve.bootstrap.RocksDbCheckpointEngine;
 import io.varve.bootstrap.StorePreparation;
@@ -18,7 +17,6 @@ import io.varve.model.StoreId;
 import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointReader;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.session.checkpoint.RestoreSource;
@@ -78,15 +76,6 @@ final class CheckpointConfiguration {
         engine,
         clock,
         () -> StoreId.of(random.nextLong()));
-  }
-
-  /** The backup that {@code varve.restore} names; null for a checkpoint, or without the setting. */
-  @Bean
-  @Nullable RestoreSource restoreSource(StoreProperties store, CheckpointEngine engine) {
-    String name = store.checkpointToRestore();
-    return name != null && ArchiveFile.isPath(name)
-        ? new ArchiveFile(Path.of(name), new CheckpointReader(engine))
-        : null;
   }
 
   @Bean

@@ -13,6 +13,7 @@ import io.varve.config.properties.TransactionProperties;
 import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.FlushSignal;
+import io.varve.log.BackupPin;
 import io.varve.log.LogReplication;
 import io.varve.metrics.CommitLogMeters;
 import io.varve.metrics.TransactionMeters;
@@ -73,10 +74,14 @@ final class StoreConfiguration {
 
   @Bean
   MvccSettings mvccSettings(
-      StoreProperties store, LogProperties log, @Nullable LogReplication cluster) {
+      StoreProperties store,
+      LogProperties log,
+      @Nullable LogReplication cluster,
+      @Nullable BackupPin backup) {
     long diskBytes = DataDirectory.diskBytes(log.directory(store.dataDir()));
     long maxStoreBytes = store.disk().maxStoreBytes().toBytes();
     CommitLogOptions logs = log.toLogs(store.dataDir(), diskBytes, maxStoreBytes);
+    logs = backup == null ? logs : logs.with(backup);
     return store
         .toSettings(log.toSettings(diskBytes, maxStoreBytes))
         .with(cluster == null ? logs : logs.with(cluster));

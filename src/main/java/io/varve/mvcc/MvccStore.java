@@ -237,7 +237,13 @@ public final class MvccStore implements AutoCloseable {
             expiries,
             lost,
             garbage,
-            new LogTrimmer(commitLog, settings.log(), pins, holds::lowestFrom),
+            new LogTrimmer(
+                commitLog,
+                settings.log(),
+                pins,
+                holds::lowestFrom,
+                storeId,
+                settings.logs().backup()),
             flusher::flushed,
             settings.memTableLimits().flushBytes());
     maintenance =
@@ -468,6 +474,11 @@ public final class MvccStore implements AutoCloseable {
   /** The commits that survive any crash, in order. */
   public CommitReader commitReader() {
     return commitReader;
+  }
+
+  /** The durable records of all kinds, for a backup. */
+  public LogExport logExport() {
+    return new LogExport(this, commitLock, lost, format);
   }
 
   /** The newest revision that can be read. */

@@ -82,6 +82,7 @@ final class PropertiesTest {
     return beans.mvccSettings(
         bind(StoreProperties.class, "varve", set),
         bind(LogProperties.class, "varve.log", set),
+        null,
         null);
   }
 
@@ -451,7 +452,9 @@ final class PropertiesTest {
     var store =
         new Binder(ConfigurationPropertySources.from(sources))
             .bindOrCreate("varve", Bindable.of(StoreProperties.class));
-    return beans.mvccSettings(store, bind(LogProperties.class, "varve.log"), null).retention();
+    return beans
+        .mvccSettings(store, bind(LogProperties.class, "varve.log"), null, null)
+        .retention();
   }
 
   @Test

@@ -111,7 +111,8 @@ public record FuzzCall(String method, String path, JsonNode operation) {
     StringJoiner fields = new StringJoiner(",", "{", "}");
     for (String name : names) {
       if (known.containsKey(name)) {
-        fields.add("\"%s\":\"%s\"".formatted(name, known.get(name)));
+        boolean isNumber = schema.get("properties").get(name).path("example").isNumber();
+        fields.add((isNumber ? "\"%s\":%s" : "\"%s\":\"%s\"").formatted(name, known.get(name)));
       } else if (name.equals(chosen)
           || required.contains(name)
           || random.nextInt(names.size() + 1) == 0) {

@@ -48,9 +48,13 @@ public record LogProperties(
     return new LogRetention(
         keepAge,
         keepBytes == null
-            ? share(
-                MAX_DEFAULT_KEEP_BYTES, diskBytes / SHARE_OF_DISK, maxStoreBytes, SHARE_OF_STORE)
+            ? affordable(MAX_DEFAULT_KEEP_BYTES, diskBytes, maxStoreBytes)
             : keepBytes.toBytes());
+  }
+
+  /** Returns {@code maxBytes} of log, or less if the disk or the quota is small. */
+  static long affordable(long maxBytes, long diskBytes, long maxStoreBytes) {
+    return share(maxBytes, diskBytes / SHARE_OF_DISK, maxStoreBytes, SHARE_OF_STORE);
   }
 
   private static long share(long max, long ofDisk, long maxStoreBytes, int parts) {

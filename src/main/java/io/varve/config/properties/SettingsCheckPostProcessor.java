@@ -15,6 +15,7 @@ final class SettingsCheckPostProcessor implements EnvironmentPostProcessor {
   private static final List<Class<? extends Record>> RECORDS =
       List.of(
           AuditProperties.class,
+          BackupProperties.class,
           BatchProperties.class,
           CheckpointProperties.class,
           ClusterProperties.class,

@@ -49,7 +49,10 @@ import org.springframework.validation.annotation.Validated;
  * @param stall when writes are delayed or rejected because compaction is behind
  * @param recovery what a start does after a crash
  * @param testing values that only tests change
- * @param restore checkpoint or backup that replaces the store once, at the start
+ * @param restore checkpoint, backup file or URL of a backup that replaces the store once, at the
+ *     start
+ * @param restoreTo time or revision to which the URL in varve.restore is restored; the newest by
+ *     default
  * @param restoreIfEmpty whether varve.restore only fills a new store or cluster, and is otherwise
  *     ignored
  */
@@ -71,6 +74,7 @@ public record StoreProperties(
     @Valid @DefaultValue Recovery recovery,
     @Valid @DefaultValue Testing testing,
     @Nullable String restore,
+    @Nullable String restoreTo,
     @DefaultValue("false") boolean restoreIfEmpty) {
 
   /** When the commit log is synced. */

@@ -40,9 +40,9 @@ public final class LostRevisionTable {
    *
    * @param range the revisions
    * @param sinceMs up to here nothing is missing, in ms since 1970
-   * @param untilMs when the store was first opened without it, or {@link #NEVER_OPENED}
+   * @param untilMs when the store was first opened without it, or {@link Long#MAX_VALUE}
    */
-  private record Loss(LostRevisions range, long sinceMs, long untilMs) {}
+  public record Loss(LostRevisions range, long sinceMs, long untilMs) {}
 
   private final StorageService storage;
   private final InstantSource clock;
@@ -85,6 +85,15 @@ public final class LostRevisionTable {
     }
   }
 
+  /**
+   * Stores a loss of another store with the same history. It counts from the next {@link #load}.
+   */
+  public void copy(Loss loss) {
+    StorageBatch rows = put(new StorageBatch(), loss.range, loss.sinceMs);
+    putTimes(rows, loss);
+    storage.write(rows);
+  }
+
   /** Adds the rows of a loss. Nothing is missing up to {@code sinceMs}. */
   static StorageBatch put(StorageBatch rows, LostRevisions range, long sinceMs) {
     putTimes(rows, new Loss(range, sinceMs, NEVER_OPENED));
@@ -116,6 +125,11 @@ public final class LostRevisionTable {
       storage.write(rows);
       load();
     }
+  }
+
+  /** The losses, the oldest first. */
+  public List<Loss> losses() {
+    return losses;
   }
 
   public List<LostRevisions> ranges() {

@@ -433,6 +433,7 @@ public final class CheckpointService {
    */
   public void clearUnfinished() {
     DataDirectoryRestore.finish(settings.dataDirectory(), disk);
+    disk.deleteTree(settings.uploadDirectory());
     for (Path entry : FileOperations.list(settings.directory())) {
       String name = FileOperations.name(entry);
       if (isUnfinished(name)) {

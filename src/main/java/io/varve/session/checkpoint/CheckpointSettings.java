@@ -8,4 +8,9 @@ import java.nio.file.Path;
  * @param directory the directory of checkpoints; created if missing
  * @param varveVersion the version of Varve to write into manifests
  */
-public record CheckpointSettings(Path dataDirectory, Path directory, String varveVersion) {}
+public record CheckpointSettings(Path dataDirectory, Path directory, String varveVersion) {
+  /** The directory of a checkpoint that a continuous backup is uploading. A start deletes it. */
+  public Path uploadDirectory() {
+    return dataDirectory.resolve("upload.tmp");
+  }
+}

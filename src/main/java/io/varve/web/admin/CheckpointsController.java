@@ -161,18 +161,23 @@ final class CheckpointsController {
       HttpServletRequest request,
       @PathVariable String id,
       @RequestBody(required = false) RestorePrecondition.@Nullable Body body) {
-    if (clusterRouting.getIfAvailable() != null) {
-      throw StoreErrors.of(
-          ErrorCode.FORBIDDEN,
-          "A node of a cluster cannot restore a checkpoint, since the other nodes would keep the"
-              + " old store. Restore it on a standalone node, and start a new cluster there: see"
-              + " docs/operate/cluster.md.");
-    }
+    requireStandalone(clusterRouting);
     RestorePrecondition replaced = RestorePrecondition.of(request, body);
     return CheckpointJson.Restored.of(
         pools.job(
             () ->
                 checkpoints.restore(
                     id, () -> replaced.check(stores.storeId()), stores::whileClosed)));
+  }
+
+  /** Throws FORBIDDEN on a node of a cluster. */
+  static void requireStandalone(ObjectProvider<LeaderRoutingFilter> clusterRouting) {
+    if (clusterRouting.getIfAvailable() != null) {
+      throw StoreErrors.of(
+          ErrorCode.FORBIDDEN,
+          "A node of a cluster cannot restore a checkpoint or a backup, since the other nodes would"
+              + " keep the old store. Restore it on a standalone node, and start a new cluster"
+              + " there: see docs/operate/cluster.md.");
+    }
   }
 }

@@ -19,14 +19,14 @@ record RestorePrecondition(@Nullable EntityTags ifMatch, @Nullable StoreId store
   static RestorePrecondition of(HttpServletRequest request, @Nullable Body body) {
     return new RestorePrecondition(
         EntityTags.parse("If-Match", request.getHeaders("If-Match")),
-        body == null || body.storeId() == null ? null : storeId(body.storeId()));
+        body == null || body.storeId() == null ? null : storeId("storeId", body.storeId()));
   }
 
-  private static StoreId storeId(String text) {
+  static StoreId storeId(String field, String text) {
     try {
       return new StoreId(text);
     } catch (IllegalArgumentException _) {
-      throw StoreErrors.malformed("storeId", "This must be 16 lower-case hexadecimal digits.");
+      throw StoreErrors.malformed(field, "This must be 16 lower-case hexadecimal digits.");
     }
   }
 

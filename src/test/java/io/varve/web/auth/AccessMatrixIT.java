@@ -259,6 +259,8 @@ final class AccessMatrixIT {
         new Endpoint("POST", CHECKPOINT + "/{id}/restore", unknown + "/restore", "", ADMIN),
         Endpoint.of("GET", "/v1/admin/backup", "", NO_SINGLE_ROLE),
         Endpoint.of("POST", "/v1/admin/restore", "x", NO_SINGLE_ROLE),
+        Endpoint.of("GET", "/v1/admin/backups", "", OPERATE),
+        Endpoint.of("POST", "/v1/admin/backups/restore", "{}", ADMIN),
         Endpoint.of("GET", holds, "", OPERATE),
         Endpoint.of("POST", holds, "{\"ttl\":\"PT1S\"}", OPERATE),
         new Endpoint("GET", holds + "/{id}", holds + "/unknown", "", OPERATE),

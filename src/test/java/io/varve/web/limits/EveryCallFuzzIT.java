@@ -62,6 +62,8 @@ final class EveryCallFuzzIT {
             VarveApplication.class,
             "--varve.data-dir=" + temp.resolve("single"),
             "--server.port=" + ports.get(0),
+            "--varve.backup.url=file:" + temp.resolve("backup"),
+            "--varve.backup.log-interval=200ms",
             "--varve.transaction.timeout=5m"));
     String source = "http://127.0.0.1:" + ports.get(0);
     servers.add(
@@ -151,6 +153,9 @@ final class EveryCallFuzzIT {
       return Map.of("id", "n1", "to", "n1", "address", closed, "http", closed);
     } else if (path.endsWith("/detach")) {
       return Map.of("name", "leaving");
+    } else if (path.equals("/v1/admin/backups/restore")) {
+      await().atMost(Duration.ofMinutes(1)).until(this::hasBackup);
+      return Map.of("storeId", written.storeId(), "from", written.storeId());
     } else if (path.equals("/v1/revert")) {
       // The examples name revisions and times that this store has only after many other calls.
       return Map.of("prefix", "users/", "revision", Long.toString(written.revision()));
@@ -160,6 +165,14 @@ final class EveryCallFuzzIT {
         ? Map.of()
         : Map.of(
             "revision", revision, "atLeast", revision, "after", revision, "changedSince", revision);
+  }
+
+  private boolean hasBackup() {
+    return api.get("/v1/admin/backups")
+        .json()
+        .get("stores")
+        .valueStream()
+        .anyMatch(store -> store.get("current").asBoolean() && !store.get("ranges").isEmpty());
   }
 
   private String create(String path, String body) {

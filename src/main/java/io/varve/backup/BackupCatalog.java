@@ -1,0 +1,195 @@
+package io.varve.backup;
+
+import io.varve.model.Revision;
+import io.varve.model.StoreId;
+import io.varve.model.status.LostRevisions;
+import io.varve.mvcc.schema.LostRevisionTable;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a backup has of one store, as the names of its objects tell. Immutable. */
+public final class BackupCatalog {
+  /**
+   * The directory with an empty object for each part of the log that was trimmed before its upload.
+   */
+  static final String GAPS = "gaps";
+
+  /** The directory with an empty object for each range of revisions that the store has lost. */
+  static final String LOSSES = "lost";
+
+  private final StoreId storeId;
+  private final List<BackupCheckpoint> checkpoints;
+  private final List<LogObject> log;
+  private final List<Chain> chains;
+
+  /** Moments that can all be restored; the bounds are included. */
+  public record Range(long fromRevision, Instant fromTime, long toRevision, Instant toTime) {
+    @Override
+    public String toString() {
+      return "revisions %s to %s (%s to %s)".formatted(fromRevision, toRevision, fromTime, toTime);
+    }
+  }
+
+  /**
+   * Log objects without a break: they have every record after {@code previous} up to {@code last}.
+   */
+  record Chain(long previous, long last, long upToMs) {
+    boolean continues(BackupCheckpoint checkpoint) {
+      return previous <= checkpoint.revision() && checkpoint.revision() <= last;
+    }
+  }
+
+  /** Both lists are sorted by name. */
+  BackupCatalog(StoreId storeId, List<BackupCheckpoint> checkpoints, List<LogObject> log) {
+    this.storeId = storeId;
+    this.checkpoints = List.copyOf(checkpoints);
+    this.log = List.copyOf(log);
+    List<Chain> found = new ArrayList<>();
+    for (LogObject object : log) {
+      if (found.isEmpty() || object.previous() > found.getLast().last) {
+        found.add(new Chain(object.previous(), object.last(), object.upToMs()));
+      } else {
+        Chain chain = found.removeLast();
+        found.add(
+            new Chain(
+                chain.previous,
+                Math.max(chain.last, object.last()),
+                Math.max(chain.upToMs, object.upToMs())));
+      }
+    }
+    this.chains = List.copyOf(found);
+  }
+
+  static BackupCatalog read(ObjectStore objects, StoreId storeId) {
+    // In this order: the log reaches a checkpoint before its manifest is written.
+    List<BackupCheckpoint> checkpoints =
+        BackupCheckpoint.list(objects, storeId, BackupCheckpoint.COMPLETE);
+    return new BackupCatalog(storeId, checkpoints, LogObject.list(objects, storeId, 0));
+  }
+
+  /** Reads the checkpoints and the end of the log again; all of the log if that end is gone. */
+  BackupCatalog refresh(ObjectStore objects) {
+    LogObject tail = tail();
+    if (tail == null) {
+      return read(objects, storeId);
+    }
+    List<BackupCheckpoint> complete =
+        BackupCheckpoint.list(objects, storeId, BackupCheckpoint.COMPLETE);
+    List<LogObject> end = LogObject.list(objects, storeId, tail.previous());
+    if (end.isEmpty() || end.getFirst().previous() != tail.previous()) {
+      return read(objects, storeId);
+    }
+    long oldest = complete.isEmpty() ? 0 : complete.getFirst().revision();
+    Stream<LogObject> known =
+        log.stream()
+            .filter(object -> object.previous() < tail.previous() && object.last() >= oldest);
+    return new BackupCatalog(storeId, complete, Stream.concat(known, end.stream()).toList());
+  }
+
+  BackupCatalog with(LogObject added) {
+    return new BackupCatalog(
+        storeId, checkpoints, Stream.concat(log.stream(), Stream.of(added)).sorted().toList());
+  }
+
+  BackupCatalog without(LogObject deleted) {
+    return new BackupCatalog(
+        storeId, checkpoints, log.stream().filter(object -> !object.equals(deleted)).toList());
+  }
+
+  public StoreId storeId() {
+    return storeId;
+  }
+
+  /** The complete checkpoints, the oldest first. */
+  public List<BackupCheckpoint> checkpoints() {
+    return checkpoints;
+  }
+
+  List<LogObject> log() {
+    return log;
+  }
+
+  List<Chain> chains() {
+    return chains;
+  }
+
+  /**
+   * The object with the newest record of the last chain, or else its heartbeat; null without a log.
+   */
+  @Nullable LogObject tail() {
+    for (LogObject object : log.reversed()) {
+      if (!object.isHeartbeat() && object.last() == chains.getLast().last) {
+        return object;
+      } else if (object.previous() < chains.getLast().previous) {
+        break;
+      }
+    }
+    return log.isEmpty() ? null : log.getLast();
+  }
+
+  /** The highest revision in the backup; 0 if it is empty. */
+  long lastRevision() {
+    return Math.max(
+        chains.isEmpty() ? 0 : chains.getLast().last,
+        checkpoints.isEmpty() ? 0 : checkpoints.getLast().revision());
+  }
+
+  /** The chain that continues a checkpoint, or null. */
+  @Nullable Chain chainOf(BackupCheckpoint checkpoint) {
+    return chains.stream().filter(chain -> chain.continues(checkpoint)).findFirst().orElse(null);
+  }
+
+  /** What can be restored, the oldest first; empty until the first checkpoint is complete. */
+  public List<Range> ranges() {
+    List<Range> ranges = new ArrayList<>();
+    for (BackupCheckpoint first : checkpoints) {
+      if (ranges.isEmpty() || first.revision() > ranges.getLast().toRevision) {
+        Chain chain = chainOf(first);
+        long upToMs = Math.max(first.createdAt().toEpochMilli(), chain == null ? 0 : chain.upToMs);
+        ranges.add(
+            new Range(
+                first.revision(),
+                first.createdAt(),
+                chain == null ? first.revision() : chain.last,
+                Instant.ofEpochMilli(upToMs)));
+      }
+    }
+    return ranges;
+  }
+
+  /** Reads the losses that the writer has recorded, the oldest first. */
+  List<LostRevisionTable.Loss> readLosses(ObjectStore objects) {
+    return ObjectNames.parse(objects.list(storeId + "/" + LOSSES, "").keySet(), 4)
+        .filter(name -> name[0] < name[1] && name[1] <= Revision.MAX_VALUE)
+        .map(
+            name ->
+                new LostRevisionTable.Loss(
+                    new LostRevisions(new Revision(name[0]), new Revision(name[1])),
+                    name[2],
+                    name[3]))
+        .toList();
+  }
+
+  /**
+   * Throws {@code BACKUP_DAMAGED} if the log has a break after {@code revision} that no writer has
+   * recorded as a gap.
+   */
+  void requireNoBreakAfter(long revision, ObjectStore objects) {
+    Set<Long> resumed =
+        ObjectNames.parse(objects.list(storeId + "/" + GAPS, "").keySet(), 2)
+            .map(gap -> gap[1])
+            .collect(Collectors.toSet());
+    long last = revision;
+    for (Chain chain : chains) {
+      if (chain.previous > last && !resumed.contains(chain.previous)) {
+        throw BackupErrors.brokenChain(last, chain.previous);
+      }
+      last = Math.max(last, chain.last);
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package io.varve.backup;
+
+import io.varve.log.codec.BatchCodec;
+import io.varve.model.StoreId;
+import io.varve.session.checkpoint.CheckpointEngine;
+import io.varve.session.checkpoint.RestoreSource;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where continuous backups are: a bucket and a path, or a directory, with a subdirectory for each
+ * store. It may name one of these stores. Reading needs no running store. Immutable; each call
+ * opens its own connections.
+ */
+public final class BackupLocation {
+  private static final Pattern S3_URL =
+      Pattern.compile("s3://([a-z0-9][a-z0-9._-]*)(?:/([^?#@\\s]*))?");
+  private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
+
+  /** Without a store id, and without a slash at its end. */
+  private final String url;
+
+  private final @Nullable StoreId storeId;
+  private final Supplier<ObjectStore> connections;
+
+  BackupLocation(String url, @Nullable StoreId storeId, Supplier<ObjectStore> connections) {
+    this.url = url;
+    this.storeId = storeId;
+    this.connections = connections;
+  }
+
+  /** Whether {@code text} is meant as the URL of a continuous backup, valid or not. */
+  public static boolean isUrl(String text) {
+    return text.startsWith("s3:") || text.startsWith("file:");
+  }
+
+  /**
+   * Parses a location, and sends no request. Throws {@link IllegalArgumentException} with a remedy,
+   * which quotes no argument: a wrong one may contain a secret.
+   *
+   * @param url {@code s3://bucket/path} or {@code file:/directory}, and optionally a slash and a
+   *     store id
+   * @param endpoint the URL of an S3 server, or null for AWS
+   * @param region the region of the bucket, or null for that of the environment
+   */
+  public static BackupLocation of(String url, @Nullable String endpoint, @Nullable String region) {
+    String whole = url.strip().replaceFirst("/+$", "");
+    int slash = whole.lastIndexOf('/');
+    boolean hasStoreId =
+        slash > "s3://".length() && STORE_ID.matcher(whole.substring(slash + 1)).matches();
+    String base = hasStoreId ? whole.substring(0, slash) : whole;
+    StoreId storeId = hasStoreId ? new StoreId(whole.substring(slash + 1)) : null;
+    if (base.matches("file:(//)?/[^/].*|file:[^/].*")) {
+      Path root = Path.of(base.replaceFirst("^file:(//)?", "")).normalize();
+      return new BackupLocation("file:" + root, storeId, () -> new DirectoryObjectStore(root));
+    }
+    Matcher s3 = S3_URL.matcher(base);
+    if (!s3.matches()) {
+      throw new IllegalArgumentException(
+          "The URL of a backup must be s3://bucket/path or file:/directory, without credentials or"
+              + " a query.");
+    }
+    String bucket = s3.group(1);
+    String path = Objects.requireNonNullElse(s3.group(2), "");
+    URI server = endpoint == null || endpoint.isBlank() ? null : server(endpoint.strip());
+    String named = region == null || region.isBlank() ? null : region.strip();
+    return new BackupLocation(base, storeId, () -> new S3ObjectStore(bucket, path, server, named));
+  }
+
+  private static URI server(String endpoint) {
+    try {
+      URI server = new URI(endpoint);
+      if (endpoint.matches("https?://[^@?#]+") && server.getHost() != null) {
+        return server;
+      }
+    } catch (URISyntaxException _) {
+      // Its message quotes the text.
+    }
+    throw new IllegalArgumentException(
+        "The endpoint must be a URL such as https://s3.example.com:9000, without credentials or a"
+            + " query.");
+  }
+
+  /** Returns this location, narrowed to one store. */
+  public BackupLocation ofStore(StoreId store) {
+    return new BackupLocation(url, store, connections);
+  }
+
+  public boolean namesStore() {
+    return storeId != null;
+  }
+
+  ObjectStore connect() {
+    return connections.get();
+  }
+
+  /**
+   * Lists what the backup has of each store, or of the named one; the store with the lowest
+   * revisions first. Throws {@code BACKUP_UNAVAILABLE}.
+   */
+  public List<BackupCatalog> list() {
+    try (ObjectStore objects = connect()) {
+      return storeId == null ? catalogs(objects) : List.of(BackupCatalog.read(objects, storeId));
+    }
+  }
+
+  static List<BackupCatalog> catalogs(ObjectStore objects) {
+    return objects.directories().stream()
+        .filter(name -> STORE_ID.matcher(name).matches())
+        .map(name -> BackupCatalog.read(objects, new StoreId(name)))
+        .filter(catalog -> !catalog.checkpoints().isEmpty() || !catalog.log().isEmpty())
+        .sorted(Comparator.comparingLong(BackupCatalog::lastRevision))
+        .toList();
+  }
+
+  /** Returns the named store, or the only one. Throws {@code BACKUP_NOT_FOUND}. */
+  BackupCatalog select(List<BackupCatalog> all) {
+    List<BackupCatalog> found =
+        all.stream()
+            .filter(catalog -> storeId == null || storeId.equals(catalog.storeId()))
+            .toList();
+    if (found.size() > 1) {
+      throw BackupErrors.severalStores(url, found.stream().map(BackupCatalog::storeId).toList());
+    }
+    return found.stream().findFirst().orElseThrow(() -> BackupErrors.noStore(toString()));
+  }
+
+  /**
+   * Downloads every object that a restore of a store here could need, and compares it with its
+   * checksum. Returns what was verified. Throws {@code BACKUP_DAMAGED} at the first fault, {@code
+   * BACKUP_NOT_FOUND} if nothing can be restored, and {@code BACKUP_UNAVAILABLE}.
+   *
+   * @param progress is told the bytes of each part that was read
+   */
+  public List<BackupCatalog> verify(LongConsumer progress) {
+    List<BackupCatalog> restorable =
+        list().stream().filter(catalog -> !catalog.ranges().isEmpty()).toList();
+    if (restorable.isEmpty()) {
+      throw BackupErrors.noStore(toString());
+    }
+    try (ObjectStore objects = connect()) {
+      restorable.forEach(catalog -> verify(objects, catalog, progress));
+    }
+    return restorable;
+  }
+
+  private static void verify(ObjectStore objects, BackupCatalog catalog, LongConsumer progress) {
+    StoreId store = catalog.storeId();
+    catalog.requireNoBreakAfter(catalog.checkpoints().getFirst().revision(), objects);
+    Set<String> verified = new HashSet<>();
+    long replayed = -1;
+    for (BackupCheckpoint checkpoint : catalog.checkpoints()) {
+      for (var file :
+          BackupManifest.read(objects, store, checkpoint, BackupCheckpoint.COMPLETE).files()) {
+        if (verified.add(file.sha256())) {
+          file.read(objects, store, () -> part -> progress.accept(part.remaining()));
+        }
+      }
+      if (checkpoint.revision() > replayed) {
+        replayed =
+            new LogReader(objects, catalog)
+                .replay(
+                    checkpoint,
+                    new RestoreTarget.Newest(),
+                    logged -> progress.accept(BatchCodec.recordBytes(logged)));
+      }
+    }
+  }
+
+  /** Returns the source of a restore of the named store, or of the only one. Reads nothing yet. */
+  public RestoreSource at(RestoreTarget target, CheckpointEngine engine, InstantSource clock) {
+    return new BackupRestore(this, target, engine, clock);
+  }
+
+  /** The URL, which has no credentials. */
+  @Override
+  public String toString() {
+    return storeId == null ? url : url + "/" + storeId;
+  }
+}

@@ -1,0 +1,110 @@
+package io.varve.backup;
+
+import io.varve.model.StoreId;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The files of a checkpoint in a backup. Stored as JSON; later versions may add fields.
+ *
+ * @param ceiling the highest revision that the store had reserved
+ * @param formatVersion the version of the on-disk format
+ */
+record BackupManifest(
+    String storeId, long revision, long ceiling, int formatVersion, List<File> files) {
+  /** The directory of the files, which are named by their hashes. */
+  static final String FILES = "files";
+
+  /** Enough for a million files. */
+  private static final int MAX_BYTES = 128 << 20;
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(
+              DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+          .build();
+
+  /** A file of the database. The components are checked, since they become parts of paths. */
+  record File(String name, long bytes, String sha256) {
+    File {
+      if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,63}")
+          || !sha256.matches("[0-9a-f]{64}")
+          || bytes < 0) {
+        throw new IllegalArgumentException("A file has an invalid name, size or hash.");
+      }
+    }
+
+    String path(StoreId storeId) {
+      return storeId + "/" + FILES + "/" + sha256;
+    }
+
+    /**
+     * Downloads the file, and passes its parts to a sink, which is requested anew for each attempt.
+     * Throws {@code BACKUP_DAMAGED} if it is not what was uploaded.
+     */
+    void read(ObjectStore objects, StoreId storeId, Supplier<Consumer<ByteBuffer>> sinks) {
+      String found =
+          objects.read(path(storeId), content -> Sha256.of(content, bounded(storeId, sinks.get())));
+      if (!found.equals(sha256)) {
+        throw BackupErrors.damaged(path(storeId), "was cut or changed");
+      }
+    }
+
+    private Consumer<ByteBuffer> bounded(StoreId storeId, Consumer<ByteBuffer> sink) {
+      AtomicLong left = new AtomicLong(bytes);
+      return part -> {
+        if (left.addAndGet(-part.remaining()) < 0) {
+          throw BackupErrors.damaged(path(storeId), "is longer than its manifest says");
+        }
+        sink.accept(part);
+      };
+    }
+  }
+
+  /**
+   * Downloads a manifest. Throws {@code BACKUP_DAMAGED} unless it is the one that its name
+   * describes.
+   */
+  static BackupManifest read(
+      ObjectStore objects, StoreId storeId, BackupCheckpoint checkpoint, String directory) {
+    String path = checkpoint.path(storeId, directory);
+    byte[] json = objects.read(path, content -> content.readNBytes(MAX_BYTES));
+    if (!Sha256.of(json).startsWith(checkpoint.manifestHash())) {
+      throw BackupErrors.damaged(path, "was cut or changed");
+    }
+    BackupManifest manifest;
+    try {
+      manifest = JSON.readValue(json, BackupManifest.class);
+    } catch (JacksonException _) {
+      throw BackupErrors.damaged(path, "is not a valid manifest");
+    }
+    if (!manifest.storeId.equals(storeId.text()) || manifest.revision != checkpoint.revision()) {
+      throw BackupErrors.damaged(path, "is from another backup");
+    }
+    return manifest;
+  }
+
+  long totalBytes() {
+    return files.stream().mapToLong(File::bytes).sum();
+  }
+
+  byte[] encode() {
+    return JSON.writeValueAsBytes(this);
+  }
+
+  BackupCheckpoint describe(Instant createdAt) {
+    return new BackupCheckpoint(
+        revision,
+        createdAt,
+        totalBytes(),
+        Sha256.of(encode()).substring(0, BackupCheckpoint.HASH_DIGITS));
+  }
+}

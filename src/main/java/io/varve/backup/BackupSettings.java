@@ -1,0 +1,15 @@
+package io.varve.backup;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The settings of a {@link ContinuousBackup}.
+ *
+ * @param location where the backup is; it names no store
+ * @param interval the time between two checkpoints
+ * @param keepAge how far back a restore must reach
+ * @param uploadDirectory holds a checkpoint during its upload; on the disk of the store
+ */
+public record BackupSettings(
+    BackupLocation location, Duration interval, Duration keepAge, Path uploadDirectory) {}

@@ -1,0 +1,220 @@
+package io.varve.backup;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.mvcc.CheckpointDescriptor;
+import io.varve.mvcc.MvccStore;
+import io.varve.session.checkpoint.CheckpointEngine;
+import io.varve.storage.StorageFile;
+import io.varve.storage.StorageService;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Creates a checkpoint and uploads those of its files that the backup lacks. The checkpoint is
+ * deleted after each attempt, so none waits for a bucket; the next attempt finds the files that
+ * have arrived. Used by one thread, except for {@link #drop}.
+ */
+final class CheckpointUploader {
+  private static final Logger log = LoggerFactory.getLogger(CheckpointUploader.class);
+
+  private final ObjectStore objects;
+  private final CheckpointEngine engine;
+  private final Path directory;
+  private final BackupCounters counters;
+
+  /** The hashes of the SST files of the last attempt, so that only new ones are read. */
+  private Map<FileIdentity, String> hashes = Map.of();
+
+  private volatile boolean isDropped;
+
+  /** A name alone would not do: a restore or a copy from another node uses it again. */
+  private record FileIdentity(String name, @Nullable Object key, long bytes, FileTime modified) {}
+
+  /** Is called between the last file and the manifest. */
+  interface Completion {
+    /** Returns whether the manifest may be written. */
+    boolean prepare() throws InterruptedException;
+  }
+
+  CheckpointUploader(
+      ObjectStore objects, CheckpointEngine engine, Path directory, BackupCounters counters) {
+    this.objects = objects;
+    this.engine = engine;
+    this.directory = directory;
+    this.counters = counters;
+  }
+
+  /**
+   * Returns whether the checkpoint is complete. Throws {@code BACKUP_DAMAGED} if the backup has
+   * other content.
+   */
+  boolean upload(MvccStore store, Completion completion) throws InterruptedException {
+    deleteDirectory();
+    isDropped = false;
+    try {
+      Path database = Files.createDirectories(directory).resolve("db");
+      CheckpointDescriptor created = store.checkpoint(database);
+      Instant createdAt =
+          Instant.ofEpochMilli(Math.max(store.clock().millis(), store.logExport().lastTimeMs()));
+      var manifest =
+          new BackupManifest(
+              created.storeId().text(),
+              created.revision().value(),
+              created.ceiling().value(),
+              created.formatVersion(),
+              hash(database));
+      return upload(store, manifest, createdAt, database, completion);
+    } catch (IOException e) {
+      throw isDropped
+          ? dropped()
+          : StoreErrors.io("read a checkpoint for the backup", e.toString(), e);
+    } catch (StoreException e) {
+      if (!isDropped && e.code() == ErrorCode.STORAGE_CORRUPTED) {
+        store.verifyFiles(); // the store must learn of corruption in its own files
+      }
+      throw isDropped ? dropped() : e;
+    } finally {
+      deleteDirectory();
+    }
+  }
+
+  private boolean upload(
+      MvccStore store,
+      BackupManifest manifest,
+      Instant createdAt,
+      Path database,
+      Completion completion)
+      throws InterruptedException {
+    StoreId storeId = store.storeId();
+    BackupCheckpoint checkpoint = manifest.describe(createdAt);
+    var content = ObjectStore.Content.of(manifest.encode());
+    // First, so that retention on another node leaves the files alone.
+    objects.create(checkpoint.path(storeId, BackupCheckpoint.UPLOADING), content);
+    long bytes = uploadMissing(storeId, manifest, database);
+    if (!completion.prepare()) {
+      return false;
+    }
+    bytes += uploadMissing(storeId, manifest, database); // a deletion may have been under way
+    objects.create(checkpoint.path(storeId, BackupCheckpoint.COMPLETE), content);
+    objects.delete(checkpoint.path(storeId, BackupCheckpoint.UPLOADING));
+    log.info(
+        "Backed up checkpoint {} of store {}: uploaded {} of its {} bytes",
+        checkpoint.id(),
+        storeId,
+        bytes,
+        checkpoint.bytes());
+    return true;
+  }
+
+  private List<BackupManifest.File> hash(Path database) throws IOException {
+    List<Path> paths;
+    try (Stream<Path> entries = Files.list(database)) {
+      paths = entries.sorted().toList();
+    }
+    Map<FileIdentity, String> next = new HashMap<>();
+    List<BackupManifest.File> files = new ArrayList<>();
+    for (Path path : paths) {
+      String name = String.valueOf(path.getFileName());
+      BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
+      var identity = new FileIdentity(name, file.fileKey(), file.size(), file.lastModifiedTime());
+      String sha256 = name.endsWith(".sst") ? hashes.get(identity) : null;
+      if (sha256 == null) {
+        try (InputStream content = Files.newInputStream(path)) {
+          sha256 = Sha256.of(content, _ -> requireNotDropped());
+        }
+      }
+      next.put(identity, sha256);
+      files.add(new BackupManifest.File(name, file.size(), sha256));
+    }
+    hashes = next;
+    return files;
+  }
+
+  /** Returns the bytes that it has uploaded. */
+  private long uploadMissing(StoreId storeId, BackupManifest manifest, Path database) {
+    Map<String, Long> stored = objects.list(storeId + "/" + BackupManifest.FILES, "");
+    List<BackupManifest.File> missing = new ArrayList<>();
+    for (BackupManifest.File file : manifest.files()) {
+      Long bytes = stored.putIfAbsent(file.sha256(), file.bytes());
+      if (bytes == null) {
+        missing.add(file);
+      } else if (bytes != file.bytes()) {
+        throw BackupErrors.foreign(
+            storeId,
+            "object %s has %s bytes, not %s".formatted(file.path(storeId), bytes, file.bytes()));
+      }
+    }
+    verify(database, missing.stream().map(BackupManifest.File::name).collect(Collectors.toSet()));
+    for (BackupManifest.File file : missing) {
+      requireNotDropped();
+      Path path = database.resolve(file.name());
+      objects.create(
+          file.path(storeId),
+          new ObjectStore.Content(() -> Files.newInputStream(path), file.bytes(), file.sha256()));
+      counters.uploadedBytes.add(file.bytes());
+    }
+    return missing.stream().mapToLong(BackupManifest.File::bytes).sum();
+  }
+
+  /** Reads every block of some files: a corrupt checkpoint must not displace the intact ones. */
+  private void verify(Path database, Set<String> names) {
+    if (names.isEmpty()) {
+      return;
+    }
+    try (StorageService copy = engine.openReadOnly(database, directory)) {
+      for (StorageFile file : copy.files()) {
+        requireNotDropped();
+        if (names.contains(file.name())) {
+          copy.verify(file);
+        }
+      }
+    }
+  }
+
+  /**
+   * Deletes the checkpoint that is being uploaded, whose links may keep replaced files on the disk.
+   */
+  void drop() {
+    isDropped = true;
+    deleteDirectory();
+  }
+
+  private void requireNotDropped() {
+    if (isDropped) {
+      throw dropped();
+    }
+  }
+
+  private static StoreException dropped() {
+    return StoreErrors.of(
+        ErrorCode.DISK_FULL,
+        "The checkpoint was dropped, because the disk is full or the service stops.");
+  }
+
+  private synchronized void deleteDirectory() {
+    try {
+      FileSystemUtils.deleteRecursively(directory);
+    } catch (IOException e) {
+      log.warn("Cannot delete {}; the next checkpoint or start tries again", directory, e);
+    }
+  }
+}

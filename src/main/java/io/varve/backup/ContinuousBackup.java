@@ -1,0 +1,308 @@
+package io.varve.backup;
+
+import io.varve.log.BackupPin;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.model.status.StoreState;
+import io.varve.mvcc.MvccStore;
+import io.varve.session.checkpoint.CheckpointEngine;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Backs up the store in use: its log in small steps, and a checkpoint from time to time. Its owner
+ * calls {@link #uploadLog} and {@link #uploadCheckpointIfDue} on a thread each, so that a long
+ * checkpoint never delays the log. No call throws for a failure: it is logged and counted, and the
+ * next call tries again. Thread-safe.
+ */
+public final class ContinuousBackup implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ContinuousBackup.class);
+
+  /** Each failed checkpoint costs a flush, so the pause before the next one doubles up to this. */
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+
+  private static final Duration MIN_PAUSE = Duration.ofMillis(500);
+
+  private final BackupSettings settings;
+  private final Supplier<MvccStore> stores;
+  private final Leadership leadership;
+  private final BackupPin pin;
+  private final InstantSource clock;
+  private final Instant begunAt;
+  private final ObjectStore objects;
+  private final BackupCounters counters = new BackupCounters();
+  private final CheckpointUploader checkpoints;
+  private final Step logStep = new Step("log");
+  private final Step checkpointStep = new Step("checkpoint");
+
+  private volatile @Nullable StoreBackup current;
+  private volatile boolean isDiskFull;
+  private volatile boolean isClosed;
+
+  /** Used by the thread of checkpoints, as is the next field. */
+  private Duration pause = Duration.ZERO;
+
+  private Instant failedAt = Instant.EPOCH;
+
+  /** The backup of one store id. A restore begins another. */
+  private final class StoreBackup {
+    final StoreId storeId;
+    final LogUploader uploader;
+    final Instant begunAt = clock.instant();
+
+    /** Whether the last round of the log has reached the bucket, as the leader. */
+    volatile boolean isWriting;
+
+    /** Why nothing is written any more, or null. */
+    volatile @Nullable String stopReason;
+
+    StoreBackup(StoreId storeId) {
+      this.storeId = storeId;
+      this.uploader = new LogUploader(objects, storeId, pin, counters);
+    }
+  }
+
+  /**
+   * Creates the backup, and sends no request.
+   *
+   * @param stores returns the store in use; may throw {@code STORE_UNAVAILABLE}
+   * @param pin the pin that the store was opened with
+   */
+  public ContinuousBackup(
+      BackupSettings settings,
+      Supplier<MvccStore> stores,
+      Leadership leadership,
+      BackupPin pin,
+      CheckpointEngine engine,
+      InstantSource clock) {
+    this.settings = settings;
+    this.stores = stores;
+    this.leadership = leadership;
+    this.pin = pin;
+    this.clock = clock;
+    this.objects = settings.location().connect();
+    this.checkpoints =
+        new CheckpointUploader(objects, engine, settings.uploadDirectory(), counters);
+    this.begunAt = clock.instant();
+  }
+
+  /**
+   * Uploads every commit that was acknowledged before this call, unless that fails. A follower only
+   * learns how far the backup reaches.
+   */
+  public void uploadLog() {
+    var _ =
+        logStep.run(
+            (store, backup) -> {
+              boolean isWriting = false;
+              try {
+                if (store.state() == StoreState.FOLLOWING) {
+                  backup.uploader.refresh();
+                } else {
+                  isWriting = backup.uploader.upload(store, leadership);
+                }
+              } finally {
+                backup.isWriting = isWriting;
+              }
+            });
+  }
+
+  /**
+   * Uploads a checkpoint and applies the retention, if the newest one is too old or the log does
+   * not continue it. Costs nothing otherwise. Called by one thread at a time.
+   */
+  public void uploadCheckpointIfDue() {
+    StoreBackup backup = current;
+    Instant now = clock.instant();
+    boolean isPaused = !now.isBefore(failedAt) && now.isBefore(failedAt.plus(pause));
+    if (backup == null
+        || !backup.isWriting
+        || isDiskFull
+        || isPaused
+        || !isDue(backup.uploader.catalog(), now)) {
+      return;
+    }
+    if (checkpointStep.run(this::uploadCheckpoint)) {
+      pause = Duration.ZERO;
+    } else {
+      pause = Collections.min(List.of(pause.multipliedBy(2).plus(MIN_PAUSE), MAX_PAUSE));
+      failedAt = clock.instant();
+    }
+  }
+
+  private boolean isDue(BackupCatalog catalog, Instant now) {
+    if (catalog.checkpoints().isEmpty() || catalog.chains().isEmpty()) {
+      return true;
+    }
+    BackupCheckpoint newest = catalog.checkpoints().getLast();
+    // A time in the future comes from a clock that was wrong.
+    return !catalog.chains().getLast().continues(newest)
+        || Duration.between(newest.createdAt(), now).abs().compareTo(settings.interval()) >= 0;
+  }
+
+  private void uploadCheckpoint(MvccStore store, StoreBackup backup) throws InterruptedException {
+    // The log goes first, so that it reaches every complete checkpoint, and shows other content.
+    if (store.state() == StoreState.OPEN
+        && checkpoints.upload(
+            store, () -> backup.stopReason == null && backup.uploader.upload(store, leadership))) {
+      backup.uploader.refresh();
+      try {
+        new BackupRetention(objects, backup.storeId, settings.keepAge())
+            .apply(clock.instant(), () -> isLeader(store));
+      } catch (StoreException e) {
+        counters.failures.increment();
+        log.warn("Cannot delete old backups; the next checkpoint tries again. {}", e.getMessage());
+      }
+    }
+  }
+
+  private boolean isLeader(MvccStore store) {
+    try {
+      return leadership.confirm(store);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private synchronized StoreBackup backupOf(MvccStore store) {
+    StoreBackup backup = current;
+    if (backup == null || !backup.storeId.equals(store.storeId())) {
+      backup = new StoreBackup(store.storeId());
+      current = backup;
+    }
+    return backup;
+  }
+
+  private interface Work {
+    void run(MvccStore store, StoreBackup backup) throws InterruptedException;
+  }
+
+  /** A kind of upload. Its failures are logged when they begin, change and end. */
+  private final class Step {
+    private final String name;
+    private volatile @Nullable String failure;
+
+    Step(String name) {
+      this.name = name;
+    }
+
+    /** Returns whether the work was done. */
+    boolean run(Work work) {
+      MvccStore store;
+      try {
+        store = stores.get();
+      } catch (StoreException _) {
+        return false; // it is being reopened or replaced
+      }
+      StoreBackup backup = backupOf(store);
+      if (isClosed || backup.stopReason != null) {
+        return false;
+      }
+      try {
+        work.run(store, backup);
+        if (failure != null) {
+          failure = null;
+          log.info("The backup of the {} works again", name);
+        }
+        return true;
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      } catch (RuntimeException e) {
+        if (!isClosed && store.state() != StoreState.CLOSED) {
+          failed(e, backup);
+        }
+      }
+      return false;
+    }
+
+    private void failed(RuntimeException e, StoreBackup backup) {
+      counters.failures.increment();
+      if (!(e instanceof StoreException ours)) {
+        failure =
+            "The upload failed with "
+                + e.getClass().getSimpleName()
+                + "; see the log of the server.";
+        log.error("The backup of the {} failed unexpectedly; retrying", name, e);
+      } else if (ours.code() == ErrorCode.BACKUP_DAMAGED) {
+        backup.stopReason = ours.detail();
+        log.error("The backup has stopped. {}", ours.getMessage());
+      } else if (!ours.detail().equals(failure)) {
+        failure = ours.detail();
+        log.warn("The backup of the {} failed; retrying. {}", name, ours.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Makes the backup give way to the store.
+   *
+   * @param isShort whether space is short: the log is then not kept for the backup
+   * @param isFull whether writes are refused for space: no checkpoint is then kept or created
+   */
+  public void setDiskState(boolean isShort, boolean isFull) {
+    pin.setSuspended(isShort || isFull);
+    isDiskFull = isFull;
+    if (isFull) {
+      checkpoints.drop();
+    }
+  }
+
+  public BackupLocation location() {
+    return settings.location();
+  }
+
+  public BackupCounters counters() {
+    return counters;
+  }
+
+  /**
+   * The age of the newest moment that is known to be restorable; without one, the time that this
+   * store has been in use.
+   */
+  public Duration age() {
+    StoreBackup backup = current;
+    List<BackupCatalog.Range> ranges =
+        backup == null ? List.of() : backup.uploader.catalog().ranges();
+    Instant since = backup == null ? begunAt : backup.begunAt;
+    Duration age =
+        Duration.between(ranges.isEmpty() ? since : ranges.getLast().toTime(), clock.instant());
+    return age.isNegative() ? Duration.ZERO : age;
+  }
+
+  /** Whether the backup has found other content under the id of this store, and writes no more. */
+  public boolean isStopped() {
+    StoreBackup backup = current;
+    return backup != null && backup.stopReason != null;
+  }
+
+  /** Why the backup has stopped or its last attempt has failed, with a remedy; otherwise null. */
+  public @Nullable String error() {
+    StoreBackup backup = current;
+    return Stream.of(
+            backup == null ? null : backup.stopReason,
+            logStep.failure,
+            backup != null && backup.isWriting ? checkpointStep.failure : null)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Ends running uploads, and deletes their checkpoint. */
+  @Override
+  public void close() {
+    isClosed = true;
+    objects.close();
+    checkpoints.drop();
+  }
+}

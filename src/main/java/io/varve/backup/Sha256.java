@@ -1,0 +1,41 @@
+package io.varve.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.function.Consumer;
+
+/** Computes SHA-256 hashes, as 64 lower-case hexadecimal digits. */
+final class Sha256 {
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  private Sha256() {}
+
+  static String of(byte[] bytes) {
+    return HexFormat.of().formatHex(newDigest().digest(bytes));
+  }
+
+  /** Reads {@code content} to its end, and passes each part of it to {@code sink}. */
+  static String of(InputStream content, Consumer<ByteBuffer> sink) throws IOException {
+    MessageDigest digest = newDigest();
+    byte[] buffer = new byte[BUFFER_BYTES];
+    int length;
+    while ((length = content.readNBytes(buffer, 0, buffer.length)) > 0) {
+      digest.update(buffer, 0, length);
+      sink.accept(ByteBuffer.wrap(buffer, 0, length));
+    }
+    return HexFormat.of().formatHex(digest.digest());
+  }
+
+  static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(
+          "This Java runtime lacks SHA-256, which every runtime must have.", e);
+    }
+  }
+}

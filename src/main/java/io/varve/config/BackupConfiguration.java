@@ -1,0 +1,112 @@
+package io.varve.config;
+
+import io.varve.backup.BackupLocation;
+import io.varve.backup.ContinuousBackup;
+import io.varve.backup.Leadership;
+import io.varve.backup.RestoreTarget;
+import io.varve.backup.archive.ArchiveFile;
+import io.varve.bootstrap.DataDirectory;
+import io.varve.cluster.ClusterNode;
+import io.varve.config.properties.BackupProperties;
+import io.varve.config.properties.LogProperties;
+import io.varve.config.properties.StoreProperties;
+import io.varve.jobs.WriteMonitor;
+import io.varve.log.BackupPin;
+import io.varve.metrics.BackupMeters;
+import io.varve.model.status.StoreState;
+import io.varve.session.StoreManager;
+import io.varve.session.checkpoint.CheckpointEngine;
+import io.varve.session.checkpoint.CheckpointReader;
+import io.varve.session.checkpoint.CheckpointSettings;
+import io.varve.session.checkpoint.RestoreSource;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures the continuous backup if it has a URL, and the restore of a backup at the start. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(BackupProperties.class)
+final class BackupConfiguration {
+  /** The backup that {@code varve.restore} names; null for a checkpoint, or without the setting. */
+  @Bean
+  @Nullable RestoreSource restoreSource(
+      StoreProperties store,
+      BackupProperties backup,
+      CheckpointEngine engine,
+      InstantSource clock) {
+    String source = store.checkpointToRestore();
+    RestoreTarget target = target(store.restoreTo());
+    if (source != null && BackupLocation.isUrl(source)) {
+      return backup.location("varve.restore", source).at(target, engine, clock);
+    }
+    if (!(target instanceof RestoreTarget.Newest)) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.restore-to",
+          store.restoreTo(),
+          "It needs the URL of a continuous backup in varve.restore. Set that, or remove this.");
+    }
+    return source != null && ArchiveFile.isPath(source)
+        ? new ArchiveFile(Path.of(source), new CheckpointReader(engine))
+        : null;
+  }
+
+  private static RestoreTarget target(@Nullable String text) {
+    try {
+      return RestoreTarget.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.restore-to", text, e.getMessage());
+    }
+  }
+
+  @Bean
+  @Nullable BackupPin backupPin(BackupProperties backup, StoreProperties store, LogProperties log) {
+    return backup.isEnabled()
+        ? backup.toPin(
+            DataDirectory.diskBytes(log.directory(store.dataDir())),
+            store.disk().maxStoreBytes().toBytes())
+        : null;
+  }
+
+  @Bean
+  @Nullable ContinuousBackup continuousBackup(
+      BackupProperties backup,
+      @Nullable BackupPin pin,
+      CheckpointSettings checkpoints,
+      StoreManager stores,
+      @Nullable ClusterNode cluster,
+      CheckpointEngine engine,
+      InstantSource clock) {
+    if (pin == null) {
+      return null;
+    }
+    // A leader that has stepped down reopens its store, so the state is checked last.
+    Leadership leadership =
+        cluster == null
+            ? Leadership.STANDALONE
+            : store ->
+                cluster.isLeader() && cluster.awaitCurrent() && store.state() == StoreState.OPEN;
+    return new ContinuousBackup(
+        backup.toSettings(checkpoints.uploadDirectory()),
+        stores::store,
+        leadership,
+        pin,
+        engine,
+        clock);
+  }
+
+  @Bean
+  @Nullable BackupLifecycle backupLifecycle(
+      @Nullable ContinuousBackup backup, BackupProperties properties, WriteMonitor monitor) {
+    return backup == null ? null : new BackupLifecycle(backup, properties.logInterval(), monitor);
+  }
+
+  @Bean
+  @Nullable BackupMeters backupMeters(@Nullable ContinuousBackup backup) {
+    return backup == null ? null : new BackupMeters(backup);
+  }
+}

@@ -1,0 +1,116 @@
+package io.varve.config;
+
+import io.varve.admission.WriteMonitorStats;
+import io.varve.backup.ContinuousBackup;
+import io.varve.jobs.WriteMonitor;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+
+/** Runs the continuous backup, and uploads the last commits once the web server has stopped. */
+final class BackupLifecycle implements SmartLifecycle {
+  private static final Logger log = LoggerFactory.getLogger(BackupLifecycle.class);
+
+  /** Starts after the store and the cluster, and stops before them. */
+  private static final int PHASE = Integer.MIN_VALUE + 3000;
+
+  /** How often it is checked whether a checkpoint is due, and whether the disk is full. */
+  private static final long CHECK_MS = 250;
+
+  /** How long a stopping service waits for the bucket. */
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+  /** One each for the log, checkpoints and the disk. */
+  private static final int THREADS = 3;
+
+  private final ContinuousBackup backup;
+  private final Duration logInterval;
+  private final WriteMonitor monitor;
+  private final ScheduledThreadPoolExecutor threads =
+      new ScheduledThreadPoolExecutor(
+          THREADS, Thread.ofPlatform().name("varve-backup-", 1).daemon().factory());
+  private volatile boolean isRunning;
+
+  BackupLifecycle(ContinuousBackup backup, Duration logInterval, WriteMonitor monitor) {
+    this.backup = backup;
+    this.logInterval = logInterval;
+    this.monitor = monitor;
+  }
+
+  @Override
+  public int getPhase() {
+    return PHASE;
+  }
+
+  @Override
+  public boolean isPauseable() {
+    return false;
+  }
+
+  @Override
+  public void start() {
+    log.info("Backing up to {} every {} ms", backup.location(), logInterval.toMillis());
+    repeat(backup::uploadLog, logInterval.toMillis());
+    repeat(backup::uploadCheckpointIfDue, CHECK_MS);
+    repeat(this::checkDisk, CHECK_MS);
+    isRunning = true;
+  }
+
+  /**
+   * Starts each run one period after the start of the last. Unlike a fixed rate, it makes up for
+   * none.
+   */
+  private void repeat(Runnable task, long periodMs) {
+    threads.execute(
+        () -> {
+          long beganNanos = System.nanoTime();
+          try {
+            task.run();
+          } finally {
+            long leftNanos =
+                TimeUnit.MILLISECONDS.toNanos(periodMs) - (System.nanoTime() - beganNanos);
+            try {
+              var _ =
+                  threads.schedule(() -> repeat(task, periodMs), leftNanos, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException _) {
+              // The service stops.
+            }
+          }
+        });
+  }
+
+  private void checkDisk() {
+    WriteMonitorStats disk = monitor.stats();
+    backup.setDiskState(disk.excessBytes() > 0, disk.verdict().alarm().isFull());
+  }
+
+  @Override
+  public void stop() {
+    isRunning = false;
+    try {
+      if (!Thread.ofPlatform()
+          .name("varve-backup-last")
+          .daemon()
+          .start(backup::uploadLog)
+          .join(STOP_TIMEOUT)) {
+        log.warn("Stopping before the last commits are in the backup; the next start uploads them");
+      }
+      // No interrupt: it would close the files of the store that a thread is reading or syncing.
+      threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+      threads.shutdown();
+      backup.close();
+      var _ = threads.awaitTermination(1, TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return isRunning;
+  }
+}

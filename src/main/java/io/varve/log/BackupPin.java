@@ -1,0 +1,41 @@
+package io.varve.log;
+
+import io.varve.model.StoreId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the part of the log that a backup does not have yet from being trimmed, up to a size. It
+ * outlasts the reopening of the store. Until the backup reports its position, all of the log counts
+ * as missing there. Thread-safe.
+ */
+public final class BackupPin {
+  private record Position(StoreId storeId, long revision) {}
+
+  private final long maxBytes;
+  private volatile @Nullable Position position;
+  private volatile boolean isSuspended;
+
+  /** Creates a pin that does not keep a log of more than {@code maxBytes}. */
+  public BackupPin(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Lets the log of a store be trimmed up to {@code revision}. */
+  public void moveTo(StoreId storeId, long revision) {
+    position = new Position(storeId, revision);
+  }
+
+  /** Sets whether the pin keeps nothing for now, as when disk space is short. */
+  public void setSuspended(boolean suspended) {
+    isSuspended = suspended;
+  }
+
+  /** Trims as {@link CommitLog#trimBelow} does, but keeps what the backup needs. */
+  public void trim(StoreId storeId, CommitLog log, long revision, LogRetention keep) {
+    Position now = position;
+    long uploaded = now == null || !now.storeId.equals(storeId) ? 0 : now.revision;
+    log.trimBelow(isSuspended ? revision : Math.min(revision, uploaded), keep);
+    long keepBytes = Math.max(maxBytes, keep.keepBytes());
+    log.trimBelow(revision, new LogRetention(keep.keepAge(), keepBytes).atAnyAge());
+  }
+}

@@ -1,0 +1,81 @@
+package io.varve.mvcc;
+
+import io.varve.log.LogCursor;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.StoreFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The log of an open store as a backup needs it: all kinds of records, and only durable ones.
+ * Thread-safe.
+ */
+public final class LogExport {
+  private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
+
+  private final MvccStore store;
+  private final ReentrantLock commitLock;
+  private final LostRevisionTable lost;
+  private final StoreFormat format;
+
+  LogExport(MvccStore store, ReentrantLock commitLock, LostRevisionTable lost, StoreFormat format) {
+    this.store = store;
+    this.commitLock = commitLock;
+    this.lost = lost;
+    this.format = format;
+  }
+
+  /**
+   * Makes every record that was ordered before this call durable, also with the log off. Returns
+   * the time in ms since 1970 up to which {@link #newest} then includes all records. Throws {@code
+   * STORE_UNAVAILABLE} if the store takes no writes, or the records do not become visible in time.
+   */
+  public long sync() throws InterruptedException {
+    long upToMs = store.clock().millis() - 1; // a later record may share this millisecond
+    long ordered;
+    commitLock.lock(); // a record gets its time before it counts as ordered
+    try {
+      ordered = store.commits().lastOrdered();
+    } finally {
+      commitLock.unlock();
+    }
+    if (!store.awaitVisible(new Revision(ordered), VISIBLE_TIMEOUT)) {
+      throw StoreErrors.unavailable("Revision " + ordered + " has not become visible.");
+    }
+    store.syncLog();
+    return upToMs;
+  }
+
+  /** The newest revision that is durable; in a cluster, committed. */
+  public long newest() {
+    return store.commitReader().newest();
+  }
+
+  /** The time of the newest record, durable or not, in ms since 1970. */
+  public long lastTimeMs() {
+    return store.commitLog().bounds().lastTimeMs();
+  }
+
+  /** The revision above which the log has all records. */
+  public long base() {
+    return store.commitReader().base();
+  }
+
+  /** Reads as {@link CommitLog#readAfter} does. The caller must stop at {@link #newest}. */
+  public LogCursor readAfter(long revision) {
+    return store.commitLog().readAfter(revision);
+  }
+
+  /** The revisions that a crash or a restore has taken back; no record tells of them. */
+  public List<LostRevisionTable.Loss> losses() {
+    return lost.losses();
+  }
+
+  /** The version of the on-disk format that a reader of the records so far must know. */
+  public int formatVersion() {
+    return format.version();
+  }
+}

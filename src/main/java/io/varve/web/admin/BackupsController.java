@@ -1,0 +1,143 @@
+package io.varve.web.admin;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.backup.ContinuousBackup;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreId;
+import io.varve.session.StoreManager;
+import io.varve.session.checkpoint.CheckpointEngine;
+import io.varve.session.checkpoint.CheckpointService;
+import io.varve.session.checkpoint.RestoreSource;
+import io.varve.session.checkpoint.StoreRestarter;
+import io.varve.web.auth.Requires;
+import io.varve.web.forward.LeaderRoutingFilter;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import jakarta.servlet.http.HttpServletRequest;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * Lists and restores the continuous backup of this server. No request can name another location.
+ */
+@RestController
+@Requires(Requires.Permission.ADMINISTER)
+@Tag(name = "Admin")
+final class BackupsController {
+  private static final String PATH = "/v1/admin/backups";
+
+  private final @Nullable ContinuousBackup backup;
+  private final CheckpointService checkpoints;
+  private final CheckpointEngine engine;
+  private final StoreManager stores;
+  private final WorkPools pools;
+  private final InstantSource clock;
+  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
+
+  BackupsController(
+      @Nullable ContinuousBackup backup,
+      CheckpointService checkpoints,
+      CheckpointEngine engine,
+      StoreManager stores,
+      WorkPools pools,
+      InstantSource clock,
+      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
+    this.backup = backup;
+    this.checkpoints = checkpoints;
+    this.engine = engine;
+    this.stores = stores;
+    this.pools = pools;
+    this.clock = clock;
+    this.clusterRouting = clusterRouting;
+  }
+
+  @Operation(
+      summary = "List the continuous backup",
+      description =
+          "Asks the storage at `varve.backup.url` which moments of which stores it can restore.")
+  @ApiErrors({ErrorCode.BACKUP_NOT_FOUND, ErrorCode.BACKUP_UNAVAILABLE})
+  @ApiResponse(responseCode = "200", description = "What can be restored.")
+  @Requires(Requires.Permission.OPERATE)
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  BackupsJson listBackups() {
+    ContinuousBackup enabled = requireEnabled();
+    StoreId open = stores.storeId();
+    List<BackupsJson.Store> found =
+        enabled.location().list().stream()
+            .map(catalog -> BackupsJson.Store.of(catalog, open))
+            .toList();
+    return new BackupsJson(enabled.location().toString(), enabled.error(), found);
+  }
+
+  @Operation(
+      summary = "Restore the continuous backup to a moment",
+      description =
+          "Builds the state of a time or a revision beside the store, and then replaces the store"
+              + " with it. The store gets a new id, and its next revision is above all earlier"
+              + " ones. The backup of the replaced store stays. The request must name the store"
+              + " that it replaces, by `If-Match` or in the body.")
+  @Parameter(
+      name = "If-Match",
+      in = ParameterIn.HEADER,
+      description =
+          "The id of the open store, in quotes. Required unless the body contains the id.",
+      example = "\"\\\"3f2a9c01d4e5b678\\\"\"")
+  @ApiErrors({
+    ErrorCode.BACKUP_NOT_FOUND,
+    ErrorCode.BACKUP_DAMAGED,
+    ErrorCode.BACKUP_UNAVAILABLE,
+    ErrorCode.UNKNOWN_FORMAT,
+    ErrorCode.JOB_RUNNING,
+    ErrorCode.PRECONDITION_FAILED,
+    ErrorCode.PRECONDITION_REQUIRED,
+    ErrorCode.DISK_FULL
+  })
+  @ApiResponse(responseCode = "200", description = "The moment was restored.")
+  @PostMapping(
+      path = PATH + "/restore",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  CheckpointJson.Restored restoreBackup(
+      HttpServletRequest request, @RequestBody BackupsJson.Restore body) {
+    CheckpointsController.requireStandalone(clusterRouting);
+    ContinuousBackup enabled = requireEnabled();
+    var replaced = RestorePrecondition.of(request, new RestorePrecondition.Body(body.storeId()));
+    RestoreSource source =
+        enabled.location().ofStore(body.source(stores.storeId())).at(body.target(), engine, clock);
+    // The log is uploaded first, so that any past moment can be the target, and again before the
+    // swap, so that the restore can be undone.
+    Runnable precondition =
+        () -> {
+          replaced.check(stores.storeId());
+          enabled.uploadLog();
+        };
+    StoreRestarter swap =
+        work -> {
+          enabled.uploadLog();
+          return stores.whileClosed(work);
+        };
+    return CheckpointJson.Restored.of(
+        pools.job(() -> checkpoints.restore(source, precondition, swap)));
+  }
+
+  private ContinuousBackup requireEnabled() {
+    if (backup == null) {
+      throw StoreErrors.of(
+          ErrorCode.BACKUP_NOT_FOUND,
+          "This server has no continuous backup. Set varve.backup.url to begin one.");
+    }
+    return backup;
+  }
+}
