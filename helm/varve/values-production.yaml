@@ -41,8 +41,8 @@ resources:
     # As much as is requested: the service sizes its heap by it, and is never the first to be evicted for memory.
     memory: 4Gi
 
+# Yours: backup.url, and backup.existingSecret or serviceAccount.annotations. Without them no copy leaves the volumes.
 checkpoints:
-  # Copy them elsewhere: see docs/operate/operations.md, "Backup and restore".
   interval: 6h
   keep: 8
 

@@ -86,8 +86,7 @@ tls:
   # See "Certificates".
   existingSecret: ""
   ca:
-    # -- Secret with the certificate authority, for the pods of `helm test` and of the CronJob, and for the
-    # nodes; the one of TLS if it is empty.
+    # -- Secret with the certificate authority, for the nodes and the pod of `helm test`; the one of TLS if it is empty.
     existingSecret: ""
     # -- Key of the certificate authority in it.
     key: ca.crt
@@ -199,6 +198,33 @@ scrub:
   # -- What the scrub reads in a second, such as `32MB`; empty for the service's own default.
   rate: ""
 
+backup:
+  # -- Where the store is backed up continuously: `s3://bucket/path`, or `file:/path` on one of `extraVolumes`; empty for no backup.
+  # See "Backups".
+  url: ""
+  # -- URL of an S3 server other than Amazon's, such as `https://s3.example.com`. Also used by `restore`.
+  endpoint: ""
+  # -- Region of the bucket. Also used by `restore`.
+  region: ""
+  # -- Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`; empty for the identity of the ServiceAccount. Also used by
+  # `restore`.
+  existingSecret: ""
+  # -- Time between two uploaded checkpoints, such as `6h`. Empty, here and below: the service's own default.
+  interval: ""
+  # -- Longest time between two uploads of the commit log, such as `10s`.
+  logInterval: ""
+  # -- How far back a restore can go, such as `7d`.
+  keepAge: ""
+  # -- How much of the commit log each pod keeps while the bucket is unreachable, such as `2GB`.
+  maxLogBytes: ""
+restore:
+  # -- Backup from which a new release starts, such as `s3://bucket/path/STORE_ID`. It never replaces a store. See "Start from a backup".
+  from: ""
+  # -- Time in RFC 3339 or revision to restore; empty for the newest that the backup has.
+  to: ""
+  # -- Seconds that the startup probe waits longer while `restore.from` is set.
+  timeoutSeconds: 86400
+
 checkpoints:
   # -- The service makes a checkpoint so often by itself, such as `6h`; empty for never.
   interval: ""
@@ -220,36 +246,6 @@ checkpoints:
     size: 20Gi
     # -- Annotations of the new claim. It stays when the release is deleted.
     annotations: {}
-  cronJob:
-    # -- Make checkpoints by a CronJob, through the API. They count as made by hand, so the service deletes none of
-    # them.
-    enabled: false
-    # -- When, in the format of cron.
-    schedule: "15 3 * * *"
-    # -- Time zone of the schedule, such as `Europe/Berlin`; empty for that of the cluster.
-    timeZone: ""
-    # -- How many checkpoints made by hand stay, the newest; all others are deleted, including those that people made. 0 deletes none.
-    keep: 0
-    # -- Seconds after which a run is given up.
-    activeDeadlineSeconds: 3600
-    # -- How often a run that failed is tried again.
-    backoffLimit: 1
-    # -- Successful runs that are remembered.
-    successfulJobsHistoryLimit: 3
-    # -- Failed runs that are remembered.
-    failedJobsHistoryLimit: 3
-    tokenSecret:
-      # -- Secret with a token of the role `admin`; empty for the generated admin token.
-      name: ""
-      # -- Key of the token in it.
-      key: token
-    # -- Resources of its pods.
-    resources:
-      requests:
-        cpu: 10m
-        memory: 32Mi
-      limits:
-        memory: 64Mi
 
 persistence:
   # -- Off: data lives in an `emptyDir` and goes with the pod.
@@ -372,6 +368,8 @@ networkPolicy:
   tracing: []
   # -- Where the sources of `mirrors` are; everywhere, on the ports of their URLs, if it is empty.
   sources: []
+  # -- Where the S3 server is, and without `backup.existingSecret` the token service; everywhere, on their ports, if it is empty.
+  backup: []
   # -- In mode `jwt`: where the OAuth 2 server is; everywhere, on the port of its URI, if it is empty.
   issuer: []
   # -- More rules for what comes in.
@@ -388,7 +386,7 @@ serviceAccount:
   create: true
   # -- Its name; made from that of the release if it is empty, `default` if none is created.
   name: ""
-  # -- Its annotations.
+  # -- Its annotations, such as `eks.amazonaws.com/role-arn` for the bucket of `backup`.
   annotations: {}
 
 # -- Resources. The service sizes its heap and caches by the memory limit; 512Mi is the smallest that works.

@@ -96,12 +96,19 @@ checkpoints:
     size: 50Gi
     annotations:
       example.com/backup: "true"
-  cronJob:
-    enabled: true
-    timeZone: Europe/Berlin
-    keep: 3
-    tokenSecret:
-      name: varve-client
+backup:
+  url: s3://backups/varve
+  endpoint: https://s3.example.com:9000
+  region: eu-central-1
+  existingSecret: varve-s3
+  interval: 12h
+  logInterval: 5s
+  keepAge: 30d
+  maxLogBytes: 2GB
+restore:
+  from: s3://backups/varve/3f2a9c01d4e5b678
+  to: 4294967301
+  timeoutSeconds: 7205
 persistence:
   storageClass: fast
   accessModes:
@@ -170,6 +177,9 @@ networkPolicy:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: tracing
+  backup:
+    - ipBlock:
+        cidr: 198.51.100.0/24
   extraIngress:
     - from:
         - podSelector:

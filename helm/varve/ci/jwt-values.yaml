@@ -22,12 +22,6 @@ metrics:
     tokenSecret:
       name: varve-client
       key: prometheus
-checkpoints:
-  cronJob:
-    enabled: true
-    tokenSecret:
-      name: varve-client
-      key: checkpoints
 networkPolicy:
   enabled: true
   issuer:

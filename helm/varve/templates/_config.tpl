@@ -137,6 +137,22 @@ watch:
 scrub:
   {{- include "varve.setting" (dict "name" "interval" "value" .Values.scrub.interval) | indent 2 }}
   {{- include "varve.setting" (dict "name" "rate" "value" .Values.scrub.rate) | indent 2 }}
+backup:
+  {{- include "varve.setting" (dict "name" "url" "value" .Values.backup.url) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "endpoint" "value" .Values.backup.endpoint) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "region" "value" .Values.backup.region) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "interval" "value" .Values.backup.interval) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "log-interval" "value" .Values.backup.logInterval) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "keep-age" "value" .Values.backup.keepAge) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "max-log-bytes" "value" .Values.backup.maxLogBytes) | indent 2 }}
+{{- with .Values.restore }}
+{{- if .from }}
+restore: {{ toJson .from }}
+{{- /* All pods have the same settings for as long as the values stay, so the service decides which one restores, and when. */}}
+restore-if-empty: true
+{{- include "varve.setting" (dict "name" "restore-to" "value" (ternary .to (toString (int64 .to)) (kindIs "string" .to))) }}
+{{- end }}
+{{- end }}
 checkpoint:
   verify: {{ .Values.checkpoints.verify }}
   {{- include "varve.setting" (dict "name" "interval" "value" .Values.checkpoints.interval) | indent 2 }}

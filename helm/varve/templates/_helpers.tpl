@@ -1,4 +1,4 @@
-{{/* Names. 40 characters leave room for what controllers append: a CronJob has 52, a StatefulSet with its revision 63. */}}
+{{/* Names. 40 characters leave room for what controllers append: a StatefulSet with its revision has 63. */}}
 {{- define "varve.name" -}}
 {{- default .Chart.Name .Values.nameOverride | trunc 40 | trimSuffix "-" -}}
 {{- end -}}
@@ -202,10 +202,6 @@ that has the role. Nothing if there is neither. Arguments: root, given, token, r
 {{- include "varve.clientToken" (dict "root" . "given" .Values.security.testTokenSecret "token" "admin" "role" "writer") -}}
 {{- end -}}
 
-{{- define "varve.checkpointToken" -}}
-{{- include "varve.clientToken" (dict "root" . "given" .Values.checkpoints.cronJob.tokenSecret "token" "admin" "role" "admin") -}}
-{{- end -}}
-
 {{/* A ServiceMonitor reads Secrets only in its own namespace. */}}
 {{- define "varve.metricsToken" -}}
 {{- $monitor := .Values.metrics.serviceMonitor -}}
@@ -291,6 +287,22 @@ httpGet:
   path: {{ .path }}
   port: metrics
 {{ toYaml .times }}
+{{- end -}}
+
+{{/* The times of the startup probe. Nothing listens during a restore, and a killed one starts over. */}}
+{{- define "varve.startupTimes" -}}
+{{- $times := deepCopy .Values.startupProbe -}}
+{{- if .Values.restore.from -}}
+{{- $more := divf .Values.restore.timeoutSeconds (default 10 $times.periodSeconds) | ceil -}}
+{{- $_ := set $times "failureThreshold" (add (default 3 $times.failureThreshold) $more) -}}
+{{- end -}}
+{{- toYaml $times -}}
+{{- end -}}
+
+{{/* The port of an HTTP URL. */}}
+{{- define "varve.port" -}}
+{{- $url := urlParse . -}}
+{{- regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) | default (ternary "443" "80" (eq $url.scheme "https")) -}}
 {{- end -}}
 
 {{/* The mirrors by name, as YAML, with those under the deprecated value `followers`. For one name, `mirrors` wins as a whole. */}}

@@ -88,6 +88,15 @@ containers:
       - name: SPRING_CONFIG_IMPORT
         value: configtree:/etc/varve-tokens/
       {{- end }}
+      {{- with .Values.backup.existingSecret }}
+      {{- range $key := list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+      - name: {{ $key }}
+        valueFrom:
+          secretKeyRef:
+            name: {{ $.Values.backup.existingSecret }}
+            key: {{ $key }}
+      {{- end }}
+      {{- end }}
       {{- with .Values.extraEnv }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
@@ -108,7 +117,7 @@ containers:
       {{- include "varve.probe" (dict "path" "/readyz" "times" .Values.readinessProbe) | nindent 6 }}
     {{- if not .Values.diagnosticMode }}
     startupProbe:
-      {{- include "varve.probe" (dict "path" "/startupz" "times" .Values.startupProbe) | nindent 6 }}
+      {{- include "varve.probe" (dict "path" "/startupz" "times" (include "varve.startupTimes" . | fromYaml)) | nindent 6 }}
     livenessProbe:
       {{- include "varve.probe" (dict "path" "/livez" "times" .Values.livenessProbe) | nindent 6 }}
     {{- if .Values.shutdown.preStopSleepSeconds }}

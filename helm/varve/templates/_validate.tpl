@@ -1,5 +1,6 @@
 {{/* What no schema can say: values that do not go together. Each message names the ways out. */}}
 {{- define "varve.validate" -}}
+{{- include "varve.validate.backup" . -}}
 {{- include "varve.validate.security" . -}}
 {{- include "varve.validate.tls" . -}}
 {{- include "varve.validate.shutdown" . -}}
@@ -17,6 +18,26 @@
 {{- end -}}
 {{- end -}}
 
+{{- define "varve.validate.backup" -}}
+{{- if not (and .Values.backup .Values.restore) -}}
+{{- fail "The values backup and restore are not set. After --reuse-values the defaults of this chart are missing: use --reset-then-reuse-values." -}}
+{{- end -}}
+{{- if .Values.checkpoints.cronJob -}}
+{{- fail "checkpoints.cronJob was removed. Delete it from your values. Set backup.url for a continuous backup, or checkpoints.interval for checkpoints on the volume." -}}
+{{- end -}}
+{{- range $name, $url := dict "backup.url" .Values.backup.url "backup.endpoint" .Values.backup.endpoint "restore.from" .Values.restore.from -}}
+{{- if regexMatch "^(s3|https?)://.*[@?]" $url -}}
+{{- fail (printf "%s must have no credentials and no query, because it becomes an annotation of the pod. Put the credentials into the Secret of backup.existingSecret." $name) -}}
+{{- end -}}
+{{- end -}}
+{{- if and (toString .Values.restore.to) (not .Values.restore.from) -}}
+{{- fail "restore.to needs restore.from, the backup to start from." -}}
+{{- end -}}
+{{- if and .Values.restore.from (dig "varve" "restore" (get .Values.config "varve.restore") .Values.config) -}}
+{{- fail "restore.from fills a new release, and config.varve.restore replaces an existing store: remove one of them." -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "varve.validate.security" -}}
 {{- $mode := .Values.security.mode -}}
 {{- if eq $mode "token" -}}
@@ -28,9 +49,6 @@
 {{- end -}}
 {{- if and (ne $mode "none") .Values.metrics.serviceMonitor.enabled (not (include "varve.metricsToken" .)) -}}
 {{- fail (printf "With security.mode=%s a scrape needs a token too: set metrics.serviceMonitor.tokenSecret.name to a Secret with one of the role metrics." $mode) -}}
-{{- end -}}
-{{- if and (ne $mode "none") .Values.checkpoints.cronJob.enabled (not (include "varve.checkpointToken" .)) -}}
-{{- fail (printf "With security.mode=%s the CronJob needs a token too: set checkpoints.cronJob.tokenSecret.name to a Secret with one of the role admin." $mode) -}}
 {{- end -}}
 {{- end -}}
 
@@ -87,7 +105,7 @@
 {{- fail "With replicaCount above 1, diagnosticMode needs --set updateStrategy=OnDelete. Then only the pod that you delete sleeps, and the others keep the majority." -}}
 {{- end -}}
 {{- if dig "varve" "restore" (get .Values.config "varve.restore") .Values.config -}}
-{{- fail "With replicaCount above 1 no checkpoint can be restored: remove config.varve.restore first, in an upgrade of its own." -}}
+{{- fail "With replicaCount above 1 no checkpoint can be restored: remove config.varve.restore first, in an upgrade of its own. A new cluster starts from a backup with restore.from." -}}
 {{- end -}}
 {{- if or (not .Values.persistence.enabled) .Values.persistence.existingClaim -}}
 {{- fail "With replicaCount above 1 each pod needs a claim of its own, which outlives it: set persistence.enabled=true and leave persistence.existingClaim empty." -}}
@@ -95,8 +113,8 @@
 {{- if or (ne .Values.durability.profile "wal-on") (ne .Values.durability.sync "commit") -}}
 {{- fail "With replicaCount above 1 every commit is synced: set durability.profile=wal-on and durability.sync=commit." -}}
 {{- end -}}
-{{- if or .Values.checkpoints.volume.enabled .Values.checkpoints.cronJob.enabled -}}
-{{- fail "With replicaCount above 1 each pod makes checkpoints of its own, in the volume of its data: set checkpoints.interval, and checkpoints.volume.enabled and checkpoints.cronJob.enabled to false." -}}
+{{- if .Values.checkpoints.volume.enabled -}}
+{{- fail "With replicaCount above 1 each pod makes checkpoints of its own, in the volume of its data: set checkpoints.volume.enabled=false. For copies elsewhere, set backup.url." -}}
 {{- end -}}
 {{- end -}}
 

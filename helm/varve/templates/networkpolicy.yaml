@@ -12,7 +12,7 @@ spec:
     - Egress
   ingress:
     - from:
-        # The pods of helm test and of the CronJob.
+        # The pod of helm test.
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: {{ include "varve.name" . }}
@@ -62,10 +62,8 @@ spec:
             matchLabels:
               {{- include "varve.selectorLabels" (dict "root" . "component" "server") | nindent 14 }}
     {{- with .Values.tracing.endpoint }}
-    {{- $url := urlParse . }}
-    {{- $port := regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) | default (ternary "443" "80" (eq $url.scheme "https")) }}
     - ports:
-        - port: {{ $port }}
+        - port: {{ include "varve.port" . }}
           protocol: TCP
       {{- with $.Values.networkPolicy.tracing }}
       to:
@@ -73,12 +71,25 @@ spec:
       {{- end }}
     {{- end }}
     {{- range include "varve.mirrors" . | fromYaml }}
-    {{- $url := urlParse .url }}
-    {{- $port := regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) | default (ternary "443" "80" (eq $url.scheme "https")) }}
+    - ports:
+        - port: {{ include "varve.port" .url }}
+          protocol: TCP
+      {{- with $.Values.networkPolicy.sources }}
+      to:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
+    {{- if or (hasPrefix "s3:" .Values.backup.url) (hasPrefix "s3:" .Values.restore.from) }}
+    {{- $port := include "varve.port" (default "https://s3.amazonaws.com" .Values.backup.endpoint) }}
     - ports:
         - port: {{ $port }}
           protocol: TCP
-      {{- with $.Values.networkPolicy.sources }}
+        {{- if and (not .Values.backup.existingSecret) (ne $port "443") }}
+        # The service that exchanges the token of the ServiceAccount for credentials.
+        - port: 443
+          protocol: TCP
+        {{- end }}
+      {{- with .Values.networkPolicy.backup }}
       to:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -86,10 +97,8 @@ spec:
     {{- if eq .Values.security.mode "jwt" }}
     {{- range merge (dict "" .Values.security.jwt) .Values.security.issuers }}
     {{- with .jwkSetUri | default (ternary "" .issuerUri (not (empty .publicKeyLocation))) }}
-    {{- $url := urlParse . }}
-    {{- $port := regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) | default (ternary "443" "80" (eq $url.scheme "https")) }}
     - ports:
-        - port: {{ $port }}
+        - port: {{ include "varve.port" . }}
           protocol: TCP
       {{- with $.Values.networkPolicy.issuer }}
       to:

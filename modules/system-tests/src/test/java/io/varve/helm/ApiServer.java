@@ -45,7 +45,6 @@ final class ApiServer implements AutoCloseable {
   private static final Map<String, String> GROUPS =
       Map.of(
           "StatefulSet", "apis/apps",
-          "CronJob", "apis/batch",
           "Ingress", "apis/networking.k8s.io",
           "NetworkPolicy", "apis/networking.k8s.io",
           "PodDisruptionBudget", "apis/policy",

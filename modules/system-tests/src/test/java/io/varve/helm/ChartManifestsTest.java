@@ -46,7 +46,6 @@ final class ChartManifestsTest {
         .containsExactlyInAnyOrder(
             "Certificate",
             "ConfigMap",
-            "CronJob",
             "Ingress",
             "NetworkPolicy",
             "PersistentVolumeClaim",

@@ -168,8 +168,6 @@ final class ChartNetworkTest {
                 .value())
         .isEqualTo(Map.of("name", "varve-client", "key", "prometheus"));
     assertThat(token(rendered.testPod())).isEqualTo(Map.of("name", "varve-client", "key", "token"));
-    assertThat(token(rendered.only("CronJob")))
-        .isEqualTo(Map.of("name", "varve-client", "key", "checkpoints"));
   }
 
   private static @Nullable Object token(Manifest caller) {
@@ -190,7 +188,7 @@ final class ChartNetworkTest {
     assertThat(policy.at("spec", "policyTypes").value()).isEqualTo(List.of("Ingress", "Egress"));
   }
 
-  /** The pods of {@code helm test} and of the CronJob are clients too. */
+  /** The pod of {@code helm test} is a client too. */
   @Test
   void networkPolicy_letsInThePodsOfTheRelease() {
     Rendered rendered = Chart.render(EVERYTHING);
@@ -205,7 +203,7 @@ final class ChartNetworkTest {
             .getFirst()
             .at("podSelector", "matchLabels")
             .texts();
-    assertThat(selected(rendered, first)).hasSize(4);
+    assertThat(selected(rendered, first)).hasSize(3);
   }
 
   @Test
@@ -306,12 +304,9 @@ final class ChartNetworkTest {
   @Test
   void generatedTokens_areSentByAllWhoCall() {
     Rendered rendered =
-        Chart.render(
-            "ci/default-values.yaml",
-            Map.of("checkpoints.cronJob.enabled", true, "metrics.serviceMonitor.enabled", true));
+        Chart.render("ci/default-values.yaml", Map.of("metrics.serviceMonitor.enabled", true));
     Map<String, String> admin = Map.of("name", "rel-varve-token-admin", "key", "token");
     assertThat(token(rendered.testPod())).isEqualTo(admin);
-    assertThat(token(rendered.only("CronJob"))).isEqualTo(admin);
     Node endpoint = rendered.only("ServiceMonitor").at("spec", "endpoints").items().getFirst();
     assertThat(endpoint.at("authorization", "credentials").value())
         .isEqualTo(Map.of("name", "rel-varve-token-metrics", "key", "token"));
@@ -324,13 +319,5 @@ final class ChartNetworkTest {
     Node container = Chart.render("values-development.yaml").testPod().containers().getFirst();
     assertThat(container.at("env").exists()).isFalse();
     assertThat(container.at("args").value()).isEqualTo(List.of("http://rel-varve.ns.svc:8080"));
-  }
-
-  @Test
-  void cronJob_neverRunsTwiceAtATime() {
-    Manifest job = Chart.render(EVERYTHING).only("CronJob");
-    assertThat(job.at("spec", "concurrencyPolicy").text()).isEqualTo("Forbid");
-    assertThat(job.at("spec", "timeZone").text()).isEqualTo("Europe/Berlin");
-    assertThat(job.pods().getFirst().at("spec", "restartPolicy").text()).isEqualTo("Never");
   }
 }

@@ -61,7 +61,9 @@ final class ChartRefusalsTest {
           persistence.accessModes[0]              | ReadOnlyMany         | /persistence/accessModes/0
           persistence.retentionPolicy.whenDeleted | Keep                 | /persistence/retentionPolicy
           persistence.emptyDir.medium             | Disk                 | /persistence/emptyDir/medium
-          checkpoints.cronJob.schedule            | nightly              | /checkpoints/cronJob/schedule
+          backup.url                              | bucket/path          | /backup/url
+          backup.keepAge                          | a week               | /backup/keepAge
+          restore.to                              | yesterday            | /restore/to
           service.type                            | ExternalName         | /service/type
           service.port                            | 70000                | /service/port
           ingress.hosts[0].host                   | No_Host              | /ingress/hosts/0/host
@@ -98,9 +100,7 @@ final class ChartRefusalsTest {
           security.mode=jwt security.jwt.issuerUri=https://login                      | security.jwt.audiences
           security.mode=jwt security.jwt.jwkSetUri=https://login security.jwt.publicKeyLocation=/key.pem | remove one of them
           security.mode=jwt security.jwt.issuerUri=https://login security.jwt.audiences[0]=varve metrics.serviceMonitor.enabled=true | one of the role metrics
-          security.mode=jwt security.jwt.issuerUri=https://login security.jwt.audiences[0]=varve checkpoints.cronJob.enabled=true | one of the role admin
           metrics.serviceMonitor.enabled=true                                         | metrics.serviceMonitor.tokenSecret.name
-          checkpoints.cronJob.enabled=true                                            | checkpoints.cronJob.tokenSecret.name
           metrics.serviceMonitor.enabled=true metrics.serviceMonitor.tokenSecret.name=t metrics.enabled=false | metrics.enabled=true
           tls.enabled=true tls.certManager.enabled=true                               | tls.certManager.issuerRef.name
           tls.ca.key=root.crt                                                         | leave tls.ca.key at that
@@ -117,8 +117,11 @@ final class ChartRefusalsTest {
           persistence.retentionPolicy.whenScaled=Delete                               | Set it to Retain
           replicaCount=3 durability.profile=wal-off                                   | durability.profile=wal-on
           replicaCount=3 durability.sync=interval                                     | durability.sync=commit
-          replicaCount=3 checkpoints.volume.enabled=true                              | set checkpoints.interval
-          replicaCount=3 checkpoints.cronJob.enabled=true checkpoints.cronJob.tokenSecret.name=t | set checkpoints.interval
+          replicaCount=3 checkpoints.volume.enabled=true                              | set backup.url
+          checkpoints.cronJob.enabled=true                                            | Set backup.url for a continuous backup
+          backup=null                                                                 | --reset-then-reuse-values
+          restore.to=17                                                               | restore.to needs restore.from
+          restore.from=s3://bucket/path config.varve.restore=20270131T000000Z-r1      | remove one of them
           """)
   void templates_refuseWhatDoesNotGoTogether(String set, String reason) {
     TemplateCommand command = withTokens();

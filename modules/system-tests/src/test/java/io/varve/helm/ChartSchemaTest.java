@@ -11,6 +11,9 @@ final class ChartSchemaTest {
   /** A value that Helm hands to every chart, and no default of ours. */
   private static final Set<String> OF_HELM = Set.of("global");
 
+  /** Values that the schema lets pass, so that the templates can name their replacement. */
+  private static final Set<String> REMOVED = Set.of("checkpoints.cronJob");
+
   private final Node schema = Node.parseOne(Chart.read("values.schema.json"));
   private final Node values = Node.parseOne(Chart.read("values.yaml"));
 
@@ -20,6 +23,7 @@ final class ChartSchemaTest {
     Set<String> inValues = new TreeSet<>();
     collect("", schema, values, inSchema, inValues);
     inSchema.removeAll(OF_HELM);
+    inSchema.removeAll(REMOVED);
     assertThat(inValues).hasSizeGreaterThan(100).isEqualTo(inSchema);
   }
 

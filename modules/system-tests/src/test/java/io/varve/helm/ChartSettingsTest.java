@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,8 +38,9 @@ final class ChartSettingsTest {
   private static final String MINIMAL = "ci/minimal-values.yaml";
   private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
-  /** Read by the start script of the image, not by the service. */
-  private static final String JAVA_OPTIONS = "VARVE_JAVA_OPTIONS";
+  /** Read by the start script of the image and by the S3 client, not as settings. */
+  private static final Set<String> OTHER_VARIABLES =
+      Set.of("VARVE_JAVA_OPTIONS", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
 
   /** Types of all settings, by their names. */
   private static Map<String, String> known = Map.of();
@@ -133,6 +135,14 @@ final class ChartSettingsTest {
     "perCaller.watchers, 7, varve.watch.max-watchers-per-caller",
     "scrub.interval, 7h, varve.scrub.interval",
     "scrub.rate, 7MB, varve.scrub.rate",
+    "backup.url, s3://bucket/path, varve.backup.url",
+    "backup.endpoint, http://s3:8333, varve.backup.endpoint",
+    "backup.region, eu-west-1, varve.backup.region",
+    "backup.interval, 7h, varve.backup.interval",
+    "backup.logInterval, 7s, varve.backup.log-interval",
+    "backup.keepAge, 70d, varve.backup.keep-age",
+    "backup.maxLogBytes, 7GB, varve.backup.max-log-bytes",
+    "restore.from, s3://bucket/path, varve.restore",
     "checkpoints.interval, 7d, varve.checkpoint.interval",
     "checkpoints.keep, 7, varve.checkpoint.keep",
     "checkpoints.verify, false, varve.checkpoint.verify",
@@ -394,7 +404,7 @@ final class ChartSettingsTest {
   void everyVariable_isASetting(String valueFile) {
     assertThat(Chart.render(valueFile).container().at("env").items())
         .extracting(env -> env.at("name").text())
-        .filteredOn(name -> !name.equals(JAVA_OPTIONS))
+        .filteredOn(name -> !OTHER_VARIABLES.contains(name))
         .allSatisfy(
             name ->
                 assertThat(known.keySet().stream().map(ChartSettingsTest::variable))

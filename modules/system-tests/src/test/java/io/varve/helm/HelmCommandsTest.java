@@ -30,7 +30,8 @@ final class HelmCommandsTest {
   private static final Pattern COMMAND =
       Pattern.compile("(?m)^helm (?:template|install) (?:.*\\\\\n)*.*$");
 
-  private static final Pattern OPTION = Pattern.compile("(-f|-n|--set) (\\S+)|--wait");
+  private static final Pattern OPTION =
+      Pattern.compile("(-f|-n|--set) (\\S+)|--wait|--timeout \\d+[mh]");
 
   /** The file that the reader writes; it may be empty. */
   private static final String OWN_VALUES = "my-values.yaml";

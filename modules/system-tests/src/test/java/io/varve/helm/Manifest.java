@@ -40,7 +40,6 @@ record Manifest(Node root) {
     return switch (kind()) {
       case "Pod" -> List.of(root);
       case "StatefulSet" -> List.of(root.at("spec", "template"));
-      case "CronJob" -> List.of(root.at("spec", "jobTemplate", "spec", "template"));
       default -> List.of();
     };
   }
