@@ -7,11 +7,11 @@ logs=$work/logs
 # Exists as long as the cluster does.
 state=$work/state
 
-# Also in the files of config/.
+# Also in the files of config/, and in BackupBucket.
 node_ip=10.250.0.1
 controllers=(cpu cpuacct cpuset memory devices freezer blkio pids systemd)
 
-export PATH=$work/kubernetes/bin:$work/coredns/bin:$work/debian/usr/bin:$work/debian/usr/sbin:$PATH
+export PATH=$work/kubernetes/bin:$work/coredns/bin:$work/seaweedfs/bin:$work/debian/usr/bin:$work/debian/usr/sbin:$PATH
 export KUBECONFIG=$state/kubeconfig.yaml KUBECACHEDIR=$state/kubectl DOCKER_HOST=unix://$state/docker.sock
 export HELM_CACHE_HOME=$state/helm HELM_CONFIG_HOME=$state/helm HELM_DATA_HOME=$state/helm
 

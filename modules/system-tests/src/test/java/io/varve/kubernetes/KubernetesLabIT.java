@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Installs the chart on a real Kubernetes, with the commands of the documents, and operates it.
@@ -368,6 +371,43 @@ final class KubernetesLabIT {
   @Order(24)
   void scale_threeToOne_causesNoOutage() {
     assertThat(longestWaitOfScaling(3, 1)).isLessThan(OUTAGE);
+  }
+
+  /** Each release keeps the values of its restore, which must not act a second time. */
+  @Test
+  @Order(30)
+  @DisabledIfSystemProperty(
+      named = "varve.kubernetes.context",
+      matches = ".+",
+      disabledReason = "The S3 server runs on the node of the script's cluster.")
+  void backup_ofDestroyedRelease_startsAClusterAndASingleStore(@TempDir Path bucket) {
+    try (BackupBucket s3 = new BackupBucket(kubernetes, bucket)) {
+      production.installWithBackup(s3);
+      var _ = production.underWrites(() -> {});
+
+      production.destroyAndRestore(s3, 3);
+      assertThat(namespace.pods()).allMatch(pod -> pod.restarts() == 0);
+      assertKeepsItsStore(
+          () -> {
+            namespace.run(GUIDE.block("lost-volume").replace("varve-1", "varve-0"));
+            production.awaitMembers(3);
+          });
+
+      production.destroyAndRestore(s3, 1);
+      assertThat(namespace.run("kubectl logs varve-0; helm get all varve"))
+          .doesNotContain(BackupBucket.SECRET_KEY);
+      assertKeepsItsStore(() -> production.scale(3));
+      namespace.clear();
+    }
+  }
+
+  private void assertKeepsItsStore(Runnable operation) {
+    String storeId = production.storeId();
+
+    var _ = longestWaitOf(operation);
+
+    assertThat(production.storeId()).isEqualTo(storeId);
+    assertThat(namespace.run("kubectl logs varve-0")).contains("Ignoring varve.restore");
   }
 
   private Duration longestWaitOfScaling(int from, int to) {

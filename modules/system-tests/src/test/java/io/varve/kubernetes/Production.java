@@ -22,6 +22,9 @@ final class Production {
   /** The keys of all writes that the store has acknowledged since its installation. */
   private final Set<String> acknowledged = new HashSet<>();
 
+  /** The values of the backup and the restore, which stay for the life of the release. */
+  private String backupValues = "";
+
   Production(Namespace namespace) {
     this.namespace = namespace;
     this.url = "https://varve.%s.svc:8080".formatted(namespace.name());
@@ -31,13 +34,68 @@ final class Production {
   void install(int replicas) {
     namespace.clear();
     acknowledged.clear();
+    backupValues = "";
+    assertThat(install(replicas, "production")).containsPattern("Phase: +Succeeded");
+  }
+
+  /** Installs a new single store that is backed up, in place of any that is there. */
+  void installWithBackup(BackupBucket s3) {
+    namespace.clear();
+    acknowledged.clear();
+    namespace.run(s3.createSecret());
+    backupValues = s3.values();
+    var _ = install(1, "production");
+  }
+
+  /**
+   * Waits until the backup has all writes, destroys the release with its volumes, and restores it.
+   */
+  void destroyAndRestore(BackupBucket s3, int replicas) {
+    String storeId = storeId();
+    long revision = admin("/v1/status").path("revision").asLong();
+    await()
+        .untilAsserted(
+            () -> assertThat(backedUpRevision(storeId)).isGreaterThanOrEqualTo(revision));
+    namespace.clear();
+    assertThat(namespace.run("kubectl get pvc --output name")).isEmpty();
+
+    namespace.run(s3.createSecret());
+    backupValues = s3.values() + "restore: {from: '%s/%s'}".formatted(BackupBucket.URL, storeId);
+    var _ = install(replicas, "restore");
+
+    assertThat(storeId()).isNotEqualTo(storeId);
+    assertThat(acknowledged).isNotEmpty();
+    awaitAcknowledged();
+  }
+
+  private long backedUpRevision(String storeId) {
+    return admin("/v1/admin/backups")
+        .path("stores")
+        .valueStream()
+        .filter(store -> store.path("storeId").asString().equals(storeId))
+        .flatMap(store -> store.path("ranges").valueStream())
+        .mapToLong(range -> range.path("toRevision").asLong())
+        .max()
+        .orElse(-1);
+  }
+
+  String storeId() {
+    return admin("/v1/status").path("storeId").asString();
+  }
+
+  private JsonNode admin(String path) {
+    return namespace.json(get(namespace.pod("varve-0"), "admin", path));
+  }
+
+  /** Runs a block of the guide that installs the release, and returns its output. */
+  private String install(int replicas, String block) {
     namespace.run(
         """
         kubectl get crd servicemonitors.monitoring.coreos.com || kubectl create -f manifests/monitoring.yaml
         kubectl wait --for=condition=Established -f manifests/monitoring.yaml
         """);
     writeValues(replicas);
-    assertThat(namespace.run(GUIDE.block("production"))).containsPattern("Phase: +Succeeded");
+    String output = namespace.run(GUIDE.block(block));
     namespace.run(
         """
         sed 's|IMAGE|%s|' manifests/client.yaml | kubectl create -f -
@@ -45,6 +103,7 @@ final class Production {
         """
             .formatted(Kubernetes.IMAGE));
     awaitMembers(replicas);
+    return output;
   }
 
   /** Keeps the store that an earlier scenario has left, if it is healthy and has this size. */
@@ -66,9 +125,10 @@ final class Production {
           requests: {cpu: 300m, memory: 1Gi}
         podAnnotations:
           written: "%s"
+        %s
         END
         """
-            .formatted(replicas, Instant.now()));
+            .formatted(replicas, Instant.now(), backupValues));
   }
 
   /** Replaces each of three pods by a rolling upgrade. */
@@ -109,8 +169,7 @@ final class Production {
   }
 
   Pod leader() {
-    JsonNode cluster = namespace.json(get(namespace.pod("varve-0"), "admin", "/v1/cluster"));
-    return namespace.pod(cluster.path("leader").asString());
+    return namespace.pod(admin("/v1/cluster").path("leader").asString());
   }
 
   /**
@@ -127,11 +186,15 @@ final class Production {
       assertThat(writer.errors()).as("errors of the writer").isEmpty();
     }
     writes.stream().filter(Write::isAcknowledged).map(Write::key).forEach(acknowledged::add);
+    awaitAcknowledged();
+    assertThat(writes).filteredOn(write -> !write.isAcknowledged()).as("failed writes").isEmpty();
+    return writes;
+  }
+
+  private void awaitAcknowledged() {
     for (Pod pod : namespace.pods()) {
       await().untilAsserted(() -> assertThat(missingOn(pod)).as("lost on %s", pod).isEmpty());
     }
-    assertThat(writes).filteredOn(write -> !write.isAcknowledged()).as("failed writes").isEmpty();
-    return writes;
   }
 
   private Command startWriter() {
