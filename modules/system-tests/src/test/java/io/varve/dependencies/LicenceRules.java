@@ -18,6 +18,7 @@ final class LicenceRules {
       Set.of(
           "Apache-2.0",
           "MIT",
+          "MIT-0",
           // The text of the MIT licence under another name.
           "Bouncy Castle Licence",
           "BSD-2-Clause",
