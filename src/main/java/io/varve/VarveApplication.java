@@ -43,6 +43,9 @@ public final class VarveApplication {
 
   public static void main(String[] args) {
     if (Cli.isCommand(args)) {
+      // Without Spring, libraries would write their debug log among the results of a command.
+      System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+      System.setProperty("slf4j.internal.verbosity", "WARN");
       System.exit(Cli.run(args, new CheckCommand(), new OfflineBackups()));
     }
     CarrierScaler.start(Runtime.getRuntime().availableProcessors());

@@ -1,5 +1,7 @@
 package io.varve.check;
 
+import io.varve.backup.BackupCatalog;
+import io.varve.backup.BackupLocation;
 import io.varve.backup.archive.ArchiveFile;
 import io.varve.cli.BackupCheck;
 import io.varve.cli.output.CommandException;
@@ -7,11 +9,51 @@ import io.varve.cli.output.ExitCode;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Reads backups for the command line, and changes nothing. Thread-safe. */
 public final class OfflineBackups implements BackupCheck {
+
+  private record Listing(String url, List<Store> stores) {}
+
+  private record Store(String storeId, List<Checkpoint> checkpoints, List<BackupCatalog.Range> ranges) {
+    static Store of(BackupCatalog catalog) {
+      return new Store(
+          catalog.storeId().text(),
+          catalog.checkpoints().stream()
+              .map(one -> new Checkpoint(one.id(), one.revision(), one.createdAt(), one.bytes()))
+              .toList(),
+          catalog.ranges());
+    }
+  }
+
+  private record Checkpoint(String id, long revision, Instant createdAt, long bytes) {}
+
+  @Override
+  public JsonNode list(Location location) {
+    return read(location, BackupLocation::list);
+  }
+
+  @Override
+  public JsonNode verify(Location location, LongConsumer bytesRead) {
+    return read(location, backup -> backup.verify(bytesRead));
+  }
+
+  private static JsonNode read(
+      Location location, Function<BackupLocation, List<BackupCatalog>> reading) {
+    BackupLocation backup = BackupLocation.of(location.url(), location.endpoint(), location.region());
+    try {
+      List<Store> stores = reading.apply(backup).stream().map(Store::of).toList();
+      return JsonMapper.shared().valueToTree(new Listing(backup.toString(), stores));
+    } catch (StoreException e) {
+      throw failed(e);
+    }
+  }
 
   @Override
   public JsonNode verifyArchive(InputStream archive) throws IOException {

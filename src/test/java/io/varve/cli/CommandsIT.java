@@ -1,6 +1,7 @@
 package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.ServerProcess;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,6 +70,7 @@ final class CommandsIT {
   CommandsIT(@TempDir Path temp) throws Exception {
     this.temp = temp;
     List<String> settings = new ArrayList<>(List.of("--varve.security.mode=token"));
+    settings.add("--varve.backup.url=file:" + temp.resolve("backup"));
     settings.addAll(token("all", ALL, "writer,admin"));
     settings.addAll(token("admin", ADMIN, "admin"));
     settings.addAll(token("backup", ADMIN_AND_READER, "reader,admin"));
@@ -299,6 +302,29 @@ final class CommandsIT {
     assertThat(offline.run("backup", "verify", file).code()).isZero();
   }
 
+  @Test
+  void continuousBackup_isListedAndVerifiedWithoutAServer(@TempDir Path copy) throws IOException {
+    String range = "storeId: " + client.admin().storeId() + "  fromRevision: ";
+    await().atMost(Duration.ofMinutes(1)).until(() -> shell.run("backup", "list").code() == 0);
+    assertThat(shell.run("backup", "list").out()).startsWith(range).endsWith("current: true\n");
+    var offline = new CommandLineRunner(Map.of("VARVE_URL", "http://127.0.0.1:1"), false);
+    String backup = "file:" + temp.resolve("backup");
+    assertThat(offline.run("backup", "list", backup).out()).startsWith(range);
+    assertThat(offline.run("backup", "verify", backup).out()).startsWith(range);
+    assertThat(offline.run("backup", "list", "file:" + copy).code()).isEqualTo(1);
+    assertThat(offline.run("backup", "verify", "file:" + copy).code()).isEqualTo(1);
+
+    // A copy in which every object has lost its content.
+    try (Stream<Path> objects = Files.walk(temp.resolve("backup"))) {
+      for (Path object : objects.filter(Files::isRegularFile).toList()) {
+        Path emptied = copy.resolve(temp.resolve("backup").relativize(object));
+        Files.createDirectories(emptied.resolve("..").normalize());
+        Files.writeString(emptied, "x");
+      }
+    }
+    assertThat(offline.run("backup", "verify", "file:" + copy).code()).isEqualTo(3);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "backup verify, 2, Name the backup",
@@ -306,6 +332,10 @@ final class CommandsIT {
     "backup s3://bucket/path, 2, Name one file",
     "backup none/varve.tar, 2, does not exist",
     "backup . --force, 2, not a regular file",
+    "backup list varve.tar, 2, Name a URL",
+    "backup list --region eu, 2, need the URL",
+    "backup list s3://key:secret@bucket/path, 2, without credentials",
+    "restore --to 2020-01-01 --replace 0000000000000000, 3, PRECONDITION_FAILED",
     "restore, 2, Name either",
     "restore varve.tar --to 7, 2, Name either",
     "restore s3://bucket/path, 2, --varve.restore=URL"

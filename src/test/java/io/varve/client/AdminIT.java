@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import java.io.IOException;
+import java.time.Instant;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -37,6 +39,8 @@ final class AdminIT {
             directory,
             "server",
             List.of("-Xmx256m"),
+            "--varve.backup.url=file:" + directory.resolve("backup"),
+            "--varve.backup.log-interval=200ms",
             "--varve.flush.interval=1d",
             "--varve.prune.interval=1d",
             "--varve.mirrors.settings.url=http://127.0.0.1:1",
@@ -129,6 +133,32 @@ final class AdminIT {
           .hasMessageStartingWith("409 BACKUP_DAMAGED");
     }
     assertThat(sent).hasValue(600);
+  }
+
+  @Test
+  void continuousBackup_isListedAndRestoredToAMoment() {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                admin.backups().stores().stream()
+                    .anyMatch(store -> store.current() && !store.ranges().isEmpty()));
+    String first = admin.storeId();
+    long good = client.put("moment", "good").revision();
+    client.put("moment", "bad");
+
+    List<BackupInfo.Store> stores = admin.backups().stores();
+    RestoreReport restored = admin.restoreTo(StorePoint.of(good), null, admin.storeId());
+    assertThat(stores.getLast().storeId()).isEqualTo(first);
+    assertThat(stores.getLast().ranges().getFirst().fromRevision()).isLessThan(good);
+    assertThat(restored.revision()).isEqualTo(good);
+    assertThat(client.get("moment").map(VarveEntry::text)).contains("good");
+
+    StorePoint tooEarly = StorePoint.of(Instant.parse("2020-01-01T00:00:00Z"));
+    assertThatThrownBy(() -> admin.restoreTo(tooEarly, first, restored.storeId()))
+        .hasMessageStartingWith("404 BACKUP_NOT_FOUND");
+    admin.restoreTo(null, first, restored.storeId());
+    assertThat(client.get("moment").map(VarveEntry::text)).contains("bad");
   }
 
   @Test

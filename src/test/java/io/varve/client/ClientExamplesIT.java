@@ -216,7 +216,7 @@ final class ClientExamplesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 17", "README.md, 1"})
+  @CsvSource({"docs/use/java-client.md, 18", "README.md, 1"})
   void document_showsTheseExamples(Path document, int examples) throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");

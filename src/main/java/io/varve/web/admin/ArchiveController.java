@@ -202,13 +202,7 @@ final class ArchiveController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Restored restoreUpload(ApiRequest request) throws IOException {
     request.caller().require(Action.WRITE, KeyRange.ALL);
-    if (clusterRouting.getIfAvailable() != null) {
-      throw StoreErrors.of(
-          ErrorCode.FORBIDDEN,
-          "A node of a cluster cannot restore a backup, since the other nodes would keep the old"
-              + " store. Restore it on a standalone node, and start a new cluster there: see"
-              + " docs/operate/cluster.md.");
-    }
+    CheckpointsController.requireStandalone(clusterRouting);
     RestorePrecondition replaced = RestorePrecondition.of(request, null);
     ArchiveStream archive =
         new ArchiveStream(

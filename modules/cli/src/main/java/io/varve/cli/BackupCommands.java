@@ -45,8 +45,8 @@ final class BackupCommands {
       description = "Saves the store to a file, and lists and verifies backups.",
       customSynopsis = {
         "varve backup [OPTIONS] FILE",
-        "       varve backup [OPTIONS] list",
-        "       varve backup [OPTIONS] verify FILE"
+        "       varve backup [OPTIONS] list [URL]",
+        "       varve backup [OPTIONS] verify FILE|URL"
       })
   static void backup(
       @Mixin CommandContext context,
@@ -54,17 +54,40 @@ final class BackupCommands {
               paramLabel = "FILE|list|verify",
               description = "The file to write, or an action. verify exits with 3 for damage.")
           String first,
-      @Parameters(arity = "0..1", paramLabel = "BACKUP", description = "What the action reads.")
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "FILE|URL",
+              description =
+                  "The backup to read without a server: a file, s3://bucket/path or file:/directory.")
           @Nullable String backup,
-      @Option(names = "--force", description = "Replace FILE if it exists.") boolean force)
+      @Option(names = "--force", description = "Replace FILE if it exists.") boolean force,
+      @Option(names = "--endpoint", paramLabel = "URL", description = "The S3 server (default: AWS).")
+          @Nullable String endpoint,
+      @Option(names = "--region", paramLabel = "NAME", description = "The region of the bucket.")
+          @Nullable String region)
       throws IOException {
+    var location =
+        backup != null && URL.matcher(backup).matches()
+            ? new BackupCheck.Location(backup, endpoint, region)
+            : null;
+    if (location == null && (endpoint != null || region != null)) {
+      throw usage("--endpoint and --region need the URL of a backup, such as s3://bucket/path.");
+    }
     switch (first) {
-      case "list", "ls" -> printList(context, parse(context.admin().backups().json()));
-      case "verify" -> {
-        if (backup == null) {
-          throw usage("Name the backup: varve backup verify FILE.");
+      case "list", "ls" -> {
+        if (location == null && backup != null) {
+          throw usage("Name a URL such as s3://bucket/path or file:/directory, or none.");
         }
-        print(context, verify(context, Path.of(backup)));
+        list(context, location);
+      }
+      case "verify" -> {
+        if (location != null) {
+          verify(context, location);
+        } else if (backup != null) {
+          print(context, verify(context, Path.of(backup)));
+        } else {
+          throw usage("Name the backup: varve backup verify FILE, or varve backup verify URL.");
+        }
       }
       default -> {
         if (backup != null || first.equals("-") || URL.matcher(first).matches()) {
@@ -140,6 +163,23 @@ final class BackupCommands {
     }
   }
 
+  private static void verify(CommandContext context, BackupCheck.Location location) {
+    JsonNode verified;
+    try (ByteProgress progress = new ByteProgress(context.shell(), "Verifying")) {
+      verified = context.backupCheck().verify(location, bytes -> progress.add(bytes, -1));
+    }
+    printList(context, verified);
+  }
+
+  /** Lists the backup at {@code location}, or that of the server if it is null. */
+  private static void list(CommandContext context, BackupCheck.@Nullable Location location) {
+    printList(
+        context,
+        location == null
+            ? parse(context.admin().backups().json())
+            : context.backupCheck().list(location));
+  }
+
   /** Prints a line for each range that can be restored. */
   private static void printList(CommandContext context, JsonNode listing) {
     List<String> lines = new ArrayList<>();
@@ -158,7 +198,10 @@ final class BackupCommands {
       throw new CommandException(ExitCode.UNAVAILABLE, listing.path("error").asString());
     }
     if (lines.isEmpty()) {
-      context.shell().err().println("The backup has nothing that can be restored.");
+      throw new CommandException(
+          ExitCode.NOT_FOUND,
+          "The backup at %s has no complete checkpoint. Check the URL, or wait for the first upload."
+              .formatted(listing.path("url").asString()));
     }
   }
 

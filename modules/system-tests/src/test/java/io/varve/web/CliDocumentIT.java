@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestPropertySource;
 
 /**
@@ -12,6 +13,7 @@ import org.springframework.test.context.TestPropertySource;
  * -Dvarve.documents.write=true} the document is rewritten with what they print.
  */
 @VarveServer
+@ContextConfiguration(initializers = {EmptyStore.class, BackedUpStore.class})
 @TestPropertySource(properties = "spring.application.name=varve-cli-document") // its own store
 final class CliDocumentIT {
   private static final Path DOCUMENT = Path.of("docs", "use", "cli.md");
@@ -21,6 +23,7 @@ final class CliDocumentIT {
   @Test
   void examples_printWhatTheDocumentSays() throws Exception {
     ShellDocument.requireShell();
+    BackedUpStore.awaitFirstCheckpoint(port);
     ShellDocument written = ShellDocument.read(DOCUMENT);
     assertThat(written.size()).isGreaterThan(20);
     ShellDocument real = written.runWithCli(port);

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -28,6 +29,7 @@ final class ShellDocument {
   private static final String MARK = "<<<<the end of command>>>>";
   private static final String ADDRESS = "localhost:8080";
   private static final long TIMEOUT_SECONDS = 120;
+  private static final long MAX_MINUTES = 10;
 
   /** Without a progress bar. It tells errors, unless the command itself begins with {@code -s}. */
   private static final String CURL =
@@ -146,6 +148,8 @@ final class ShellDocument {
 
   private static String shell(String script) throws IOException, InterruptedException {
     Process shell = new ProcessBuilder("bash", "-s").redirectErrorStream(true).start();
+    // An example that waits for something must not wait forever.
+    CompletableFuture.delayedExecutor(MAX_MINUTES, TimeUnit.MINUTES).execute(shell::destroyForcibly);
     try {
       shell.getOutputStream().write(script.getBytes(StandardCharsets.UTF_8));
       shell.getOutputStream().close();
@@ -189,6 +193,9 @@ final class ShellDocument {
         .replaceAll("\\b[0-9a-f]{32}\\b", "<id>")
         .replaceAll("\\b[0-9a-f]{16}\\b", "<store>")
         .replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z", "<time>")
+        // A continuous backup goes on beside the examples.
+        .replaceAll("(fromRevision\":|fromRevision: |toRevision: )\\d+", "$1<n>")
+        .replaceAll("(<time>\",\"toRevision\":)\\d+", "$1<n>")
         .replaceAll("(\"nextPageToken\":\")[^\"]+", "$1<token>")
         .replaceAll(
             "(\"(?:opsPerSecond|averageOpsPerSecond|bestOpsPerSecond|rsd|lastDurationMs"
