@@ -21,7 +21,8 @@ public final class OfflineBackups implements BackupCheck {
 
   private record Listing(String url, List<Store> stores) {}
 
-  private record Store(String storeId, List<Checkpoint> checkpoints, List<BackupCatalog.Range> ranges) {
+  private record Store(
+      String storeId, List<Checkpoint> checkpoints, List<BackupCatalog.Range> ranges) {
     static Store of(BackupCatalog catalog) {
       return new Store(
           catalog.storeId().text(),
@@ -46,7 +47,8 @@ public final class OfflineBackups implements BackupCheck {
 
   private static JsonNode read(
       Location location, Function<BackupLocation, List<BackupCatalog>> reading) {
-    BackupLocation backup = BackupLocation.of(location.url(), location.endpoint(), location.region());
+    BackupLocation backup =
+        BackupLocation.of(location.url(), location.endpoint(), location.region());
     try {
       List<Store> stores = reading.apply(backup).stream().map(Store::of).toList();
       return JsonMapper.shared().valueToTree(new Listing(backup.toString(), stores));

@@ -1,8 +1,8 @@
 package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
@@ -36,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -314,13 +315,18 @@ final class CommandsIT {
     assertThat(offline.run("backup", "list", "file:" + copy).code()).isEqualTo(1);
     assertThat(offline.run("backup", "verify", "file:" + copy).code()).isEqualTo(1);
 
-    // A copy in which every object has lost its content.
-    try (Stream<Path> objects = Files.walk(temp.resolve("backup"))) {
-      for (Path object : objects.filter(Files::isRegularFile).toList()) {
-        Path emptied = copy.resolve(temp.resolve("backup").relativize(object));
-        Files.createDirectories(emptied.resolve("..").normalize());
-        Files.writeString(emptied, "x");
-      }
+    // A copy in which every object has lost its content. The server renames files meanwhile.
+    Path root = temp.resolve("backup");
+    Callable<List<Path>> objects =
+        () -> {
+          try (Stream<Path> paths = Files.walk(root)) {
+            return paths.filter(Files::isRegularFile).toList();
+          }
+        };
+    for (Path object : await().ignoreExceptions().until(objects, found -> !found.isEmpty())) {
+      Path emptied = copy.resolve(root.relativize(object));
+      Files.createDirectories(emptied.resolve("..").normalize());
+      Files.writeString(emptied, "x");
     }
     assertThat(offline.run("backup", "verify", "file:" + copy).code()).isEqualTo(3);
   }

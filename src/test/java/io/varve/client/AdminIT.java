@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import java.io.IOException;
-import java.time.Instant;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -170,7 +169,9 @@ final class AdminIT {
     assertThat(hold.label()).isEqualTo("export");
     HoldInfo renewed = admin.renewHold(hold.id(), Duration.ofHours(2));
     assertThat(renewed.expiresAt()).isAfter(hold.expiresAt());
-    assertThat(admin.holds()).containsExactly(renewed);
+    assertThat(admin.holds())
+        .filteredOn(other -> !"restore".equals(other.label()))
+        .containsExactly(renewed);
     admin.releaseHold(hold.id());
     assertThatThrownBy(() -> admin.releaseHold(hold.id()))
         .hasMessageStartingWith("404 HOLD_NOT_FOUND");

@@ -16,7 +16,6 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
-import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;

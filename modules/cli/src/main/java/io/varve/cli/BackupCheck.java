@@ -24,7 +24,8 @@ public interface BackupCheck {
   JsonNode list(Location location);
 
   /**
-   * Compares all that a restore could need with its checksums, and returns it as {@link #list} does.
+   * Compares all that a restore could need with its checksums, and returns it as {@link #list}
+   * does.
    *
    * @param bytesRead is told the size of each part that was read
    */

@@ -58,10 +58,14 @@ final class BackupCommands {
               arity = "0..1",
               paramLabel = "FILE|URL",
               description =
-                  "The backup to read without a server: a file, s3://bucket/path or file:/directory.")
+                  "The backup to read without a server: a file, s3://bucket/path or"
+                      + " file:/directory.")
           @Nullable String backup,
       @Option(names = "--force", description = "Replace FILE if it exists.") boolean force,
-      @Option(names = "--endpoint", paramLabel = "URL", description = "The S3 server (default: AWS).")
+      @Option(
+              names = "--endpoint",
+              paramLabel = "URL",
+              description = "The S3 server (default: AWS).")
           @Nullable String endpoint,
       @Option(names = "--region", paramLabel = "NAME", description = "The region of the bucket.")
           @Nullable String region)

@@ -2,6 +2,7 @@ package io.varve.web;
 
 import static org.awaitility.Awaitility.await;
 
+import io.varve.backup.ContinuousBackup;
 import java.time.Duration;
 import java.util.Map;
 import org.springframework.context.ApplicationContextInitializer;
@@ -16,13 +17,17 @@ final class BackedUpStore implements ApplicationContextInitializer<ConfigurableA
         Map.of(
             "varve.backup.url", "file:${varve.data-dir}-backup",
             "varve.backup.log-interval", "200ms");
-    context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("backup", settings));
+    context
+        .getEnvironment()
+        .getPropertySources()
+        .addFirst(new MapPropertySource("backup", settings));
   }
 
   /** Waits for the first checkpoint, whose flush would change what some examples print. */
-  static void awaitFirstCheckpoint(int port) {
+  static void awaitFirstCheckpoint(ContinuousBackup backup) {
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> new Api(port).get("/v1/admin/backups").body().contains("fromRevision"));
+        .until(
+            () -> backup.location().list().stream().anyMatch(store -> !store.ranges().isEmpty()));
   }
 }

@@ -2,8 +2,10 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.backup.ContinuousBackup;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestPropertySource;
@@ -21,9 +23,9 @@ final class CliDocumentIT {
   @LocalServerPort private int port;
 
   @Test
-  void examples_printWhatTheDocumentSays() throws Exception {
+  void examples_printWhatTheDocumentSays(@Autowired ContinuousBackup backup) throws Exception {
     ShellDocument.requireShell();
-    BackedUpStore.awaitFirstCheckpoint(port);
+    BackedUpStore.awaitFirstCheckpoint(backup);
     ShellDocument written = ShellDocument.read(DOCUMENT);
     assertThat(written.size()).isGreaterThan(20);
     ShellDocument real = written.runWithCli(port);

@@ -149,7 +149,8 @@ final class ShellDocument {
   private static String shell(String script) throws IOException, InterruptedException {
     Process shell = new ProcessBuilder("bash", "-s").redirectErrorStream(true).start();
     // An example that waits for something must not wait forever.
-    CompletableFuture.delayedExecutor(MAX_MINUTES, TimeUnit.MINUTES).execute(shell::destroyForcibly);
+    CompletableFuture.delayedExecutor(MAX_MINUTES, TimeUnit.MINUTES)
+        .execute(shell::destroyForcibly);
     try {
       shell.getOutputStream().write(script.getBytes(StandardCharsets.UTF_8));
       shell.getOutputStream().close();
