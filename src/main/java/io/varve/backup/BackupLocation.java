@@ -181,7 +181,13 @@ public final class BackupLocation {
 
   /** Returns the source of a restore of the named store, or of the only one. Reads nothing yet. */
   public RestoreSource at(RestoreTarget target, CheckpointEngine engine, InstantSource clock) {
-    return new BackupRestore(this, target, engine, clock);
+    return at(target, 0, engine, clock);
+  }
+
+  /** Returns a source whose copy leaves {@code keepFreeBytes} of the disk to a running store. */
+  public RestoreSource at(
+      RestoreTarget target, long keepFreeBytes, CheckpointEngine engine, InstantSource clock) {
+    return new BackupRestore(this, target, keepFreeBytes, engine, clock);
   }
 
   /** The URL, which has no credentials. */

@@ -30,7 +30,11 @@ import org.springframework.util.FileSystemUtils;
 
 /** Builds the database of one moment from a checkpoint of a backup and the log after it. */
 record BackupRestore(
-    BackupLocation location, RestoreTarget target, CheckpointEngine engine, InstantSource clock)
+    BackupLocation location,
+    RestoreTarget target,
+    long keepFreeBytes,
+    CheckpointEngine engine,
+    InstantSource clock)
     implements RestoreSource {
   private static final Logger log = LoggerFactory.getLogger(BackupRestore.class);
 
@@ -121,12 +125,12 @@ record BackupRestore(
     };
   }
 
-  private static void download(
+  private void download(
       ObjectStore objects, StoreId storeId, BackupManifest manifest, Path database) {
     if (!StoreFormat.isKnown(manifest.formatVersion())) {
       throw StoreErrors.unknownFormat(manifest.formatVersion(), StoreFormat.NEWEST);
     }
-    RestoreSource.requireSpace(database, manifest.totalBytes());
+    RestoreSource.requireSpace(database, manifest.totalBytes() + keepFreeBytes);
     var _ =
         manifest.files().stream()
             .gather(
@@ -184,7 +188,7 @@ record BackupRestore(
   }
 
   /** Ends a replay before it fills the disk, on which the store may still be running. */
-  private static final class SpaceCheck implements Consumer<LogRecord> {
+  private final class SpaceCheck implements Consumer<LogRecord> {
     private static final long STEP_BYTES = 16 << 20;
 
     /** The steps that a flush and a compaction may write before the next check. */
@@ -201,7 +205,7 @@ record BackupRestore(
     public void accept(LogRecord logged) {
       uncheckedBytes += BatchCodec.recordBytes(logged);
       if (uncheckedBytes >= STEP_BYTES) {
-        RestoreSource.requireSpace(database, STEPS_AHEAD * uncheckedBytes);
+        RestoreSource.requireSpace(database, STEPS_AHEAD * uncheckedBytes + keepFreeBytes);
         uncheckedBytes = 0;
       }
     }

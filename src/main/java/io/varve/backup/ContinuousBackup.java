@@ -63,6 +63,12 @@ public final class ContinuousBackup implements AutoCloseable {
     /** Whether the last round of the log has reached the bucket, as the leader. */
     volatile boolean isWriting;
 
+    /** When a round last reached the bucket, or else {@link #begunAt}. */
+    volatile Instant reachedAt = begunAt;
+
+    /** When this process last completed a checkpoint. */
+    volatile Instant checkpointedAt = Instant.EPOCH;
+
     /** Why nothing is written any more, or null. */
     volatile @Nullable String stopReason;
 
@@ -111,6 +117,7 @@ public final class ContinuousBackup implements AutoCloseable {
                 } else {
                   isWriting = backup.uploader.upload(store, leadership);
                 }
+                backup.reachedAt = clock.instant();
               } finally {
                 backup.isWriting = isWriting;
               }
@@ -125,11 +132,7 @@ public final class ContinuousBackup implements AutoCloseable {
     StoreBackup backup = current;
     Instant now = clock.instant();
     boolean isPaused = !now.isBefore(failedAt) && now.isBefore(failedAt.plus(pause));
-    if (backup == null
-        || !backup.isWriting
-        || isDiskFull
-        || isPaused
-        || !isDue(backup.uploader.catalog(), now)) {
+    if (backup == null || !backup.isWriting || isDiskFull || isPaused || !isDue(backup, now)) {
       return;
     }
     if (checkpointStep.run(this::uploadCheckpoint)) {
@@ -140,14 +143,19 @@ public final class ContinuousBackup implements AutoCloseable {
     }
   }
 
-  private boolean isDue(BackupCatalog catalog, Instant now) {
+  private boolean isDue(StoreBackup backup, Instant now) {
+    BackupCatalog catalog = backup.uploader.catalog();
     if (catalog.checkpoints().isEmpty() || catalog.chains().isEmpty()) {
       return true;
     }
     BackupCheckpoint newest = catalog.checkpoints().getLast();
-    // A time in the future comes from a clock that was wrong.
     return !catalog.chains().getLast().continues(newest)
-        || Duration.between(newest.createdAt(), now).abs().compareTo(settings.interval()) >= 0;
+        || (isIntervalOver(newest.createdAt(), now) && isIntervalOver(backup.checkpointedAt, now));
+  }
+
+  /** A time in the future comes from a clock that was wrong, and must not postpone checkpoints. */
+  private boolean isIntervalOver(Instant since, Instant now) {
+    return Duration.between(since, now).abs().compareTo(settings.interval()) >= 0;
   }
 
   private void uploadCheckpoint(MvccStore store, StoreBackup backup) throws InterruptedException {
@@ -155,6 +163,7 @@ public final class ContinuousBackup implements AutoCloseable {
     if (store.state() == StoreState.OPEN
         && checkpoints.upload(
             store, () -> backup.stopReason == null && backup.uploader.upload(store, leadership))) {
+      backup.checkpointedAt = clock.instant();
       backup.uploader.refresh();
       try {
         new BackupRetention(objects, backup.storeId, settings.keepAge())
@@ -275,8 +284,11 @@ public final class ContinuousBackup implements AutoCloseable {
     List<BackupCatalog.Range> ranges =
         backup == null ? List.of() : backup.uploader.catalog().ranges();
     Instant since = backup == null ? begunAt : backup.begunAt;
-    Duration age =
-        Duration.between(ranges.isEmpty() ? since : ranges.getLast().toTime(), clock.instant());
+    Instant newest = ranges.isEmpty() ? since : ranges.getLast().toTime();
+    if (backup != null && backup.reachedAt.isBefore(newest)) {
+      newest = backup.reachedAt; // a clock was ahead, which must not hide an outage
+    }
+    Duration age = Duration.between(newest, clock.instant());
     return age.isNegative() ? Duration.ZERO : age;
   }
 

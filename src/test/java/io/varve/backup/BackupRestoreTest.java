@@ -20,6 +20,8 @@ import io.varve.model.history.Hold;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.read.StateDigest;
+import io.varve.session.checkpoint.CheckpointFixture;
+import io.varve.session.checkpoint.RestoreSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,6 +212,23 @@ final class BackupRestoreTest {
       assertThatThrownBy(() -> source.location().verify(_ -> {}))
           .hasMessageContaining(object.getFileName().toString());
     }
+  }
+
+  @Test
+  void copyThatWouldTakeTheSpaceOfTheStore_isNotDownloaded() throws IOException {
+    backUpFourRevisions();
+    Path staging = Files.createDirectory(temp.resolve("staging"));
+    long free = Files.getFileStore(staging).getTotalSpace();
+    RestoreSource copy =
+        source
+            .location()
+            .at(new RestoreTarget.Newest(), free, new CheckpointFixture.Engine(), clock);
+
+    assertThatThrownBy(() -> copy.copyTo(staging))
+        .isInstanceOfSatisfying(
+            StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL));
+
+    assertThat(staging).isEmptyDirectory();
   }
 
   @Test

@@ -100,6 +100,24 @@ final class ContinuousBackupTest {
   }
 
   @Test
+  void clockThatWasAhead_neitherRepeatsCheckpointsNorHidesAnOutage() {
+    source.start();
+    var _ = source.put("a", "1");
+    source.upload();
+    clock.advance(Duration.ofDays(-1));
+
+    for (int i = 0; i < 3; i++) {
+      source.upload();
+    }
+    assertThat(source.created).filteredOn(path -> path.contains("/checkpoints/")).hasSize(2);
+    source.onCall = UNREACHABLE;
+    clock.advance(Duration.ofMinutes(10));
+    source.upload();
+
+    assertThat(source.backup().age()).isGreaterThan(Duration.ofMinutes(10));
+  }
+
+  @Test
   void largeLog_isSplitIntoObjects() {
     source.start();
     source.upload();

@@ -26,7 +26,6 @@ import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.TemporaryCheckpoint;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.Requires;
-import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
@@ -39,7 +38,6 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.MediaType;
@@ -60,9 +58,6 @@ final class ArchiveController {
 
   private static final long RETRY_AFTER_MS = 10_000;
 
-  /** With less free space the store gives up history, even if the restore is then refused. */
-  private static final int RESERVES_KEPT_FREE = 2;
-
   private final Semaphore downloads = new Semaphore(MAX_DOWNLOADS);
   private final CheckpointService checkpoints;
   private final CheckpointReader reader;
@@ -71,7 +66,7 @@ final class ArchiveController {
   private final WorkPools pools;
   private final AuditLog audit;
   private final RevisionHeaders headers;
-  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
+  private final StoreReplacement replacement;
 
   ArchiveController(
       CheckpointService checkpoints,
@@ -81,7 +76,7 @@ final class ArchiveController {
       WorkPools pools,
       AuditLog audit,
       RevisionHeaders headers,
-      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
+      StoreReplacement replacement) {
     this.checkpoints = checkpoints;
     this.reader = new CheckpointReader(engine);
     this.stores = stores;
@@ -89,7 +84,7 @@ final class ArchiveController {
     this.pools = pools;
     this.audit = audit;
     this.headers = headers;
-    this.clusterRouting = clusterRouting;
+    this.replacement = replacement;
   }
 
   @Operation(
@@ -201,20 +196,20 @@ final class ArchiveController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Restored restoreUpload(ApiRequest request) throws IOException {
     request.caller().require(Action.WRITE, KeyRange.ALL);
-    CheckpointsController.requireStandalone(clusterRouting);
+    replacement.requireStandalone();
     RestorePrecondition replaced = RestorePrecondition.of(request, null);
     ArchiveStream archive =
         new ArchiveStream(
             request.getInputStream(),
             request.getContentLengthLong(),
-            RESERVES_KEPT_FREE * monitor.stats().reserveBytes(),
+            replacement.keepFreeBytes(),
             reader);
     try {
       return CheckpointJson.Restored.of(
           pools.job(
               () ->
                   checkpoints.restore(
-                      archive, () -> replaced.check(stores.storeId()), stores::whileClosed)));
+                      archive, () -> replaced.check(stores.storeId()), replacement::whileClosed)));
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }

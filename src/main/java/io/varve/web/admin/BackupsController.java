@@ -13,16 +13,13 @@ import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.RestoreSource;
-import io.varve.session.checkpoint.StoreRestarter;
 import io.varve.web.auth.Requires;
-import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -44,7 +41,7 @@ final class BackupsController {
   private final StoreManager stores;
   private final WorkPools pools;
   private final InstantSource clock;
-  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
+  private final StoreReplacement replacement;
 
   BackupsController(
       @Nullable ContinuousBackup backup,
@@ -53,14 +50,14 @@ final class BackupsController {
       StoreManager stores,
       WorkPools pools,
       InstantSource clock,
-      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
+      StoreReplacement replacement) {
     this.backup = backup;
     this.checkpoints = checkpoints;
     this.engine = engine;
     this.stores = stores;
     this.pools = pools;
     this.clock = clock;
-    this.clusterRouting = clusterRouting;
+    this.replacement = replacement;
   }
 
   @Operation(
@@ -111,25 +108,21 @@ final class BackupsController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Restored restoreBackup(
       HttpServletRequest request, @RequestBody BackupsJson.Restore body) {
-    CheckpointsController.requireStandalone(clusterRouting);
+    replacement.requireStandalone();
     ContinuousBackup enabled = requireEnabled();
     var replaced = RestorePrecondition.of(request, new RestorePrecondition.Body(body.storeId()));
     RestoreSource source =
-        enabled.location().ofStore(body.source(stores.storeId())).at(body.target(), engine, clock);
-    // The log is uploaded first, so that any past moment can be the target, and again before the
-    // swap, so that the restore can be undone.
+        enabled
+            .location()
+            .ofStore(body.source(stores.storeId()))
+            .at(body.target(), replacement.keepFreeBytes(), engine, clock);
     Runnable precondition =
         () -> {
           replaced.check(stores.storeId());
-          enabled.uploadLog();
-        };
-    StoreRestarter swap =
-        work -> {
-          enabled.uploadLog();
-          return stores.whileClosed(work);
+          enabled.uploadLog(); // so that any past moment can be the target
         };
     return CheckpointJson.Restored.of(
-        pools.job(() -> checkpoints.restore(source, precondition, swap)));
+        pools.job(() -> checkpoints.restore(source, precondition, replacement::whileClosed)));
   }
 
   private ContinuousBackup requireEnabled() {

@@ -8,13 +8,11 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobRunner;
 import io.varve.model.ErrorCode;
-import io.varve.model.StoreErrors;
 import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.web.auth.Requires;
-import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
@@ -22,7 +20,6 @@ import io.varve.web.openapi.ApiResponseHeaders;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
@@ -48,7 +45,7 @@ final class CheckpointsController {
   private final JobRunner<CheckpointManifest> runner;
   private final StoreManager stores;
   private final WorkPools pools;
-  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
+  private final StoreReplacement replacement;
 
   CheckpointsController(
       CheckpointService checkpoints,
@@ -56,8 +53,8 @@ final class CheckpointsController {
       JobRunner<CheckpointManifest> runner,
       StoreManager stores,
       WorkPools pools,
-      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
-    this.clusterRouting = clusterRouting;
+      StoreReplacement replacement) {
+    this.replacement = replacement;
     this.stores = stores;
     this.pools = pools;
     this.checkpoints = checkpoints;
@@ -161,23 +158,12 @@ final class CheckpointsController {
       HttpServletRequest request,
       @PathVariable String id,
       @RequestBody(required = false) RestorePrecondition.@Nullable Body body) {
-    requireStandalone(clusterRouting);
+    replacement.requireStandalone();
     RestorePrecondition replaced = RestorePrecondition.of(request, body);
     return CheckpointJson.Restored.of(
         pools.job(
             () ->
                 checkpoints.restore(
-                    id, () -> replaced.check(stores.storeId()), stores::whileClosed)));
-  }
-
-  /** Throws FORBIDDEN on a node of a cluster. */
-  static void requireStandalone(ObjectProvider<LeaderRoutingFilter> clusterRouting) {
-    if (clusterRouting.getIfAvailable() != null) {
-      throw StoreErrors.of(
-          ErrorCode.FORBIDDEN,
-          "A node of a cluster cannot restore a checkpoint or a backup, since the other nodes would"
-              + " keep the old store. Restore it on a standalone node, and start a new cluster"
-              + " there: see docs/operate/cluster.md.");
-    }
+                    id, () -> replaced.check(stores.storeId()), replacement::whileClosed)));
   }
 }
