@@ -8,6 +8,7 @@ import io.varve.log.Write;
 import io.varve.log.file.DiskLogDirectory;
 import io.varve.model.Durability;
 import io.varve.model.Key;
+import io.varve.model.Revision;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Retention;
@@ -150,8 +151,9 @@ final class BackupFixture implements AutoCloseable {
 
   /**
    * Does what a start with {@code varve.restore} does, and opens the store, also after an error.
+   * Returns the restored revision, or 0 if an earlier start has restored it.
    */
-  void restore(BackupLocation from, @Nullable Object target) {
+  Revision restore(BackupLocation from, @Nullable Object target) {
     close();
     DataDirectory.prepare(directory);
     var checkpoints =
@@ -163,9 +165,10 @@ final class BackupFixture implements AutoCloseable {
             () -> StoreId.of(IDS.incrementAndGet()));
     try {
       checkpoints.clearUnfinished();
-      var _ =
+      var restored =
           checkpoints.restoreAtStart(
               from.at(RestoreTarget.parse(Objects.toString(target, null)), ENGINE, clock));
+      return restored == null ? new Revision(0) : restored.revision();
     } finally {
       start();
     }

@@ -1,5 +1,6 @@
 package io.varve.bench;
 
+import io.varve.bench.backup.BackupCommand;
 import io.varve.bench.compare.CompareCommand;
 import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
@@ -24,6 +25,7 @@ import picocli.CommandLine;
     name = "benchmarks.jar",
     subcommands = {
       AuthorsCommand.class,
+      BackupCommand.class,
       ClusterFaultsCommand.class,
       CompareCommand.class,
       DeletesCommand.class,

@@ -1,0 +1,315 @@
+package io.varve.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.S3Server;
+import io.varve.ServerProcess;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
+import io.varve.web.Api;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Tests backups against a real S3 server. */
+@NullMarked
+final class S3BackupIT {
+  private static final String WRONG_SECRET = "another-secret-than-that";
+  private static final long SEED = Long.getLong("varve.backup.seed", 1);
+
+  @TempDir private static Path s3Directory;
+  private static @Nullable S3Server server;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path directory;
+
+  @BeforeAll
+  static void start() throws IOException, InterruptedException {
+    S3Server.assumeInstalled();
+    System.setProperty("aws.accessKeyId", S3Server.ACCESS_KEY);
+    System.setProperty("aws.secretAccessKey", S3Server.SECRET_KEY);
+    server = new S3Server(s3Directory);
+    server.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    System.clearProperty("aws.accessKeyId");
+    System.clearProperty("aws.secretAccessKey");
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  private static S3Server s3() {
+    return Objects.requireNonNull(server);
+  }
+
+  private static ObjectStore objects(String path, String endpoint) {
+    return new S3ObjectStore(S3Server.BUCKET, path, URI.create(endpoint), null);
+  }
+
+  @Test
+  @Tag("system")
+  void objects_areWrittenOnceWithTheirChecksum() throws IOException {
+    try (var proxy = new CuttingProxy(s3().port());
+        ObjectStore objects = objects("once", proxy.endpoint())) {
+      objects.create("a/first", ObjectStore.Content.of(new byte[] {1}));
+      objects.create("a/first", ObjectStore.Content.of(new byte[] {2, 2}));
+      objects.create("a/empty", ObjectStore.Content.EMPTY);
+
+      // SeaweedFS ignores this header, so it cannot show that other content is refused.
+      assertThat(proxy.lastRequest)
+          .contains("x-amz-checksum-sha256: 47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=");
+      assertThat(objects.read("a/first", InputStream::readAllBytes)).containsExactly(1);
+      assertThat(objects.list("a", "")).isEqualTo(Map.of("empty", 0L, "first", 1L));
+      assertThat(objects.directories()).containsExactly("a");
+
+      objects.delete("a/first");
+      objects.delete("a/first");
+      assertThatThrownBy(() -> objects.read("a/first", InputStream::readAllBytes))
+          .isInstanceOfSatisfying(
+              StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACKUP_DAMAGED));
+    }
+  }
+
+  @Test
+  @Tag("system")
+  void objects_areListedBeyondOnePageAndAfterAName() {
+    try (ObjectStore objects = objects("pages", s3().endpoint())) {
+      List<String> names = LongStream.range(0, 1005).mapToObj(ObjectNames::format).toList();
+      names.parallelStream()
+          .forEach(name -> objects.create("a/" + name, ObjectStore.Content.EMPTY));
+      objects.create("ab/other", ObjectStore.Content.EMPTY);
+
+      assertThat(objects.list("a", "").keySet()).containsExactlyElementsOf(names);
+      assertThat(objects.list("a", names.get(2)).keySet())
+          .containsExactlyElementsOf(names.subList(3, names.size()));
+      assertThat(objects.list("none", "")).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  @Tag("system")
+  void objects_cutTransfer_isRepeated(CuttingProxy.Cut cut) throws IOException {
+    byte[] bytes = new byte[100_000];
+    new Random(1).nextBytes(bytes);
+    Set<String> seen = ConcurrentHashMap.newKeySet();
+    try (var proxy = new CuttingProxy(s3().port());
+        ObjectStore objects = objects("cut", proxy.endpoint())) {
+      proxy.plan = request -> seen.add(request) ? cut : CuttingProxy.Cut.NONE;
+
+      objects.create(cut.name(), ObjectStore.Content.of(bytes));
+
+      assertThat(objects.read(cut.name(), InputStream::readAllBytes)).isEqualTo(bytes);
+      assertThat(proxy.cuts).hasPositiveValue();
+    }
+  }
+
+  @Test
+  @Tag("system")
+  void server_outlastsAnUnusableBucketAndIsRestoredFromIt() throws Exception {
+    String url = "s3://late/store";
+    try (var proxy = new CuttingProxy(s3().port());
+        var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), backupTo(url));
+        var stranger = start("stranger", WRONG_SECRET, s3().endpoint(), backupTo(url));
+        S3Client admin = s3().client()) {
+      assertUnusable(stranger.awaitStarted(), "Check the credentials");
+      assertUnusable(source.awaitStarted(), "Create the bucket late");
+      proxy.plan = _ -> CuttingProxy.Cut.BEFORE_REQUEST;
+      var _ = admin.createBucket(request -> request.bucket("late"));
+      assertUnusable(source, "Check varve.backup.endpoint");
+      proxy.plan = _ -> CuttingProxy.Cut.NONE;
+      awaitLog(source, "Backed up checkpoint");
+      long revision = source.api().put("/v1/kv/a", "wanted").revision();
+      assertThat(source.api().put("/v1/kv/a", "accident").status()).isEqualTo(200);
+      source.terminate();
+      var _ = source.awaitExit();
+
+      String[] restore = {"--varve.restore=" + url, "--varve.restore-to=" + revision};
+      try (var copy = start("copy", S3Server.SECRET_KEY, s3().endpoint(), restore)) {
+        stranger.kill();
+        try (var refused = start("stranger", WRONG_SECRET, s3().endpoint(), restore)) {
+          assertThat(refused.awaitExit()).isNotZero();
+          assertThat(refused.log()).contains("Check the credentials").doesNotContain(WRONG_SECRET);
+        }
+        assertThat(copy.awaitStarted().api().get("/v1/kv/a").body()).isEqualTo("wanted");
+        assertThat(copy.log() + source.log()).doesNotContain(S3Server.SECRET_KEY);
+      }
+    }
+  }
+
+  private static String[] backupTo(String url) {
+    return new String[] {"--varve.backup.url=" + url, "--varve.backup.log-interval=200ms"};
+  }
+
+  private ServerProcess start(String name, String secret, String endpoint, String... settings)
+      throws IOException {
+    return ServerProcess.launch(
+        Files.createDirectories(directory.resolve(name)),
+        name,
+        List.of(
+            "-Xmx512m",
+            "-Daws.accessKeyId=" + S3Server.ACCESS_KEY,
+            "-Daws.secretAccessKey=" + secret),
+        Stream.concat(Stream.of(settings), Stream.of("--varve.backup.endpoint=" + endpoint))
+            .toArray(String[]::new));
+  }
+
+  private static void awaitLog(ServerProcess process, String text) {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(process.log()).contains(text));
+  }
+
+  /** Each place gives the remedy and no secret, and the store goes on. */
+  private static void assertUnusable(ServerProcess process, String remedy) throws IOException {
+    awaitLog(process, remedy);
+    Api api = process.api();
+    String storeId = api.put("/v1/kv/a", remedy).storeId();
+
+    Api.Response list = api.get("/v1/admin/backups");
+    Api.Response restore =
+        api.post("/v1/admin/backups/restore", "{\"storeId\":\"" + storeId + "\"}");
+
+    assertThat(restore.json().path("code").asString()).isEqualTo("BACKUP_UNAVAILABLE");
+    assertThat(List.of(list.body(), restore.body(), process.log()))
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains(remedy)
+                    .doesNotContain(S3Server.SECRET_KEY, WRONG_SECRET));
+    Api.Response kept = api.get("/v1/kv/a");
+    assertThat(kept.body()).isEqualTo(remedy);
+    assertThat(kept.storeId()).isEqualTo(storeId);
+  }
+
+  @Test
+  @Tag("system")
+  void cluster_underEachFault_isRestoredExactly() throws Exception {
+    try (var run = new BackupFaultRun(s3(), directory, 3, Duration.ofHours(1), SEED)) {
+      assertThat(run.run(1, 6)).containsEntry("restores to a time", 3);
+    }
+  }
+
+  @Test
+  @Tag("lab")
+  void longRunOfOneNode_isRestoredExactlyToAHundredMoments() throws Exception {
+    runLong(1);
+  }
+
+  @Test
+  @Tag("lab")
+  void longRunOfCluster_isRestoredExactlyToAHundredMoments() throws Exception {
+    runLong(3);
+  }
+
+  private void runLong(int nodes) throws Exception {
+    int rounds = Integer.getInteger("varve.backup.rounds", 6);
+    // Shorter than the run, so that retention deletes beside the faults.
+    Duration keepAge = Duration.ofSeconds(15).multipliedBy(rounds);
+    try (var run = new BackupFaultRun(s3(), directory, nodes, keepAge, SEED)) {
+      Map<String, Integer> counts = run.run(rounds, 100);
+      System.out.println(nodes + " nodes, seed " + SEED + ": " + counts);
+      assertThat(counts).containsKeys("DELETE checkpoints", "DELETE files");
+    }
+  }
+
+  /**
+   * Prints what is missing with the default log interval. Odd runs destroy the disk at the worst
+   * moment: when the upload of a round is about to reach the bucket.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @Tag("lab")
+  void destroyedDisk_losesOnlyWhatFollowedTheLastUpload(int run) throws Exception {
+    String url = "s3://" + S3Server.BUCKET + "/destroyed-" + run;
+    Pattern upload = Pattern.compile("PUT .*/log/\\d+-(\\d+)-(\\d+) .*");
+    AtomicLong uploaded = new AtomicLong();
+    AtomicLong uploadMs = new AtomicLong();
+    try (var proxy = new CuttingProxy(s3().port());
+        var source =
+            start("source", S3Server.SECRET_KEY, proxy.endpoint(), "--varve.backup.url=" + url);
+        var client =
+            RecordedLoad.connect(
+                List.of(URI.create("http://127.0.0.1:" + source.awaitStarted().port())));
+        var load = new RecordedLoad(client, SEED + run)) {
+      proxy.onResponse =
+          request -> {
+            Matcher name = upload.matcher(request);
+            if (name.matches()) {
+              uploadMs.set(System.currentTimeMillis() - Long.parseLong(name.group(2)));
+              uploaded.set(Long.parseLong(name.group(1)));
+            }
+          };
+      awaitLog(source, "Backed up checkpoint");
+      await().atMost(ServerProcess.PATIENCE).until(() -> uploaded.get() > 100);
+      if (run % 2 == 0) {
+        Thread.sleep(new Random(SEED + run).nextInt(10_000));
+      } else {
+        CountDownLatch due = new CountDownLatch(1);
+        proxy.plan = request -> hold(upload.matcher(request).matches(), due);
+        due.await();
+      }
+      source.kill();
+      FileSystemUtils.deleteRecursively(directory.resolve("source/data"));
+
+      var restored =
+          RestoredState.of(BackupLocation.of(url, s3().endpoint(), null), null, directory);
+
+      load.assertExplains(restored.revision(), restored.keys());
+      assertThat(restored.revision()).isGreaterThanOrEqualTo(uploaded.get());
+      LongSummaryStatistics missing =
+          load.commits.tailMap(restored.revision(), false).values().stream()
+              .mapToLong(RecordedLoad.Commit::acknowledgedMs)
+              .summaryStatistics();
+      System.out.println(
+          "Run %s: %s commits of %s ms are missing; the last upload took %s ms"
+              .formatted(
+                  run,
+                  missing.getCount(),
+                  missing.getCount() == 0 ? 0 : missing.getMax() - missing.getMin(),
+                  uploadMs));
+    }
+  }
+
+  private static CuttingProxy.Cut hold(boolean isUpload, CountDownLatch due) {
+    if (!isUpload) {
+      return CuttingProxy.Cut.NONE;
+    }
+    due.countDown();
+    return CuttingProxy.Cut.BEFORE_REQUEST;
+  }
+}
