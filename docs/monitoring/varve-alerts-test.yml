@@ -1277,6 +1277,116 @@ tests:
         eval_time: 290m
         exp_samples: []
 
+  - name: VarveBackupStale warns after minutes, is critical after an hour, and ends with the next upload
+    interval: 1m
+    input_series:
+      - series: 'varve_backup_age_seconds{instance="a"}'
+        values: '0+60x70 5x10'
+      - series: 'varve_backup_interval_seconds{kind="log",instance="a"}'
+        values: '10x80'
+      - series: 'varve_backup_interval_seconds{kind="checkpoint",instance="a"}'
+        values: '21600x80'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - labels: '{alertname="VarveBackupStale",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - labels: '{alertname="VarveBackupStale",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 67m
+        exp_samples:
+          - labels: '{alertname="VarveBackupStale",severity="warning"}'
+            value: 1
+          - labels: '{alertname="VarveBackupStale",severity="critical"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 72m
+        exp_samples: []
+
+  - name: VarveBackupStale keeps quiet about a follower whose log is uploaded hourly
+    interval: 1m
+    input_series:
+      - series: 'varve_backup_age_seconds{instance="a"}'
+        values: '0+60x119 3600+60x59'
+      - series: 'varve_backup_interval_seconds{kind="log",instance="a"}'
+        values: '3600x180'
+      - series: 'varve_backup_interval_seconds{kind="checkpoint",instance="a"}'
+        values: '21600x180'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 119m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 179m
+        exp_samples: []
+
+  - name: VarveBackupCheckpointStale fires when only the log is uploaded for two intervals
+    interval: 1m
+    input_series:
+      - series: 'varve_backup_age_seconds{instance="a"}'
+        values: '5x150'
+      - series: 'varve_backup_checkpoint_age_seconds{instance="a"}'
+        values: '0+60x150'
+      - series: 'varve_backup_interval_seconds{kind="log",instance="a"}'
+        values: '10x150'
+      - series: 'varve_backup_interval_seconds{kind="checkpoint",instance="a"}'
+        values: '3600x150'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupCheckpointStale",alertstate="firing"})
+        eval_time: 134m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupCheckpointStale",alertstate="firing"})
+        eval_time: 137m
+        exp_samples:
+          - labels: '{alertname="VarveBackupCheckpointStale",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 137m
+        exp_samples: []
+
+  - name: VarveBackupStopped fires at once
+    interval: 1m
+    input_series:
+      - series: 'varve_backup_stopped{instance="a"}'
+        values: '0x5 1x5'
+      - series: 'varve_backup_stopped{instance="b"}'
+        values: '0x11'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStopped",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStopped",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="VarveBackupStopped",severity="critical"}'
+            value: 1
+
+  - name: The alerts about backups keep quiet without one
+    interval: 1m
+    input_series:
+      - series: 'varve_build_info{instance="a"}'
+        values: '1x90'
+      - series: 'up{job="varve",instance="a"}'
+        values: '1x90'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStale",alertstate="firing"})
+        eval_time: 90m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupCheckpointStale",alertstate="firing"})
+        eval_time: 90m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveBackupStopped",alertstate="firing"})
+        eval_time: 90m
+        exp_samples: []
+
   - name: VarveCheckpointStale fires when the last one is older than two intervals
     interval: 1m
     input_series:

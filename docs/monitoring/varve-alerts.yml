@@ -536,6 +536,55 @@ groups:
           description: Verification found files that are missing or have changed since they were written.
           runbook_url: docs/monitoring/runbooks.md#varveverifyfailed
 
+  # A server without varve.backup.url has none of these series. A follower learns of an upload up to one interval later.
+  - name: varve-backup
+    rules:
+      - alert: VarveBackupStale
+        expr: >-
+          max by (namespace, instance) (varve_backup_age_seconds)
+          > 300 + 2 * max by (namespace, instance) (varve_backup_interval_seconds{kind="log"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.instance }} is behind.
+          description: The newest moment that it can restore was {{ $value | humanizeDuration }} ago.
+          runbook_url: docs/monitoring/runbooks.md#varvebackupstale
+
+      - alert: VarveBackupStale
+        expr: >-
+          max by (namespace, instance) (varve_backup_age_seconds)
+          > 3600 + 2 * max by (namespace, instance) (varve_backup_interval_seconds{kind="log"})
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The backup of {{ $labels.instance }} is more than an hour behind.
+          description: The newest moment that it can restore was {{ $value | humanizeDuration }} ago.
+          runbook_url: docs/monitoring/runbooks.md#varvebackupstale
+
+      - alert: VarveBackupCheckpointStale
+        expr: >-
+          max by (namespace, instance) (varve_backup_checkpoint_age_seconds)
+          > 2 * max by (namespace, instance) (varve_backup_interval_seconds{kind="checkpoint"})
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The last checkpoint in the backup of {{ $labels.instance }} is old.
+          description: It was created {{ $value | humanizeDuration }} ago, more than twice varve.backup.interval.
+          runbook_url: docs/monitoring/runbooks.md#varvebackupcheckpointstale
+
+      - alert: VarveBackupStopped
+        expr: max by (namespace, instance) (varve_backup_stopped) == 1
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: The backup of {{ $labels.instance }} has stopped.
+          description: It has other content than this store, and does not resume without an operator.
+          runbook_url: docs/monitoring/runbooks.md#varvebackupstopped
+
   - name: varve-security
     rules:
       # The time is 0 without a certificate. The Helm chart has cert-manager renew 30 days before the end.

@@ -283,8 +283,20 @@ public final class ContinuousBackup implements AutoCloseable {
     StoreBackup backup = current;
     List<BackupCatalog.Range> ranges =
         backup == null ? List.of() : backup.uploader.catalog().ranges();
+    return ageOf(ranges.isEmpty() ? null : ranges.getLast().toTime(), backup);
+  }
+
+  /** The age of the newest complete checkpoint; without one, as for {@link #age}. */
+  public Duration checkpointAge() {
+    StoreBackup backup = current;
+    List<BackupCheckpoint> complete =
+        backup == null ? List.of() : backup.uploader.catalog().checkpoints();
+    return ageOf(complete.isEmpty() ? null : complete.getLast().createdAt(), backup);
+  }
+
+  private Duration ageOf(@Nullable Instant moment, @Nullable StoreBackup backup) {
     Instant since = backup == null ? begunAt : backup.begunAt;
-    Instant newest = ranges.isEmpty() ? since : ranges.getLast().toTime();
+    Instant newest = moment == null ? since : moment;
     if (backup != null && backup.reachedAt.isBefore(newest)) {
       newest = backup.reachedAt; // a clock was ahead, which must not hide an outage
     }

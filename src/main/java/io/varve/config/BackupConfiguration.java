@@ -106,7 +106,10 @@ final class BackupConfiguration {
   }
 
   @Bean
-  @Nullable BackupMeters backupMeters(@Nullable ContinuousBackup backup) {
-    return backup == null ? null : new BackupMeters(backup);
+  @Nullable BackupMeters backupMeters(
+      @Nullable ContinuousBackup backup, BackupProperties properties) {
+    return backup == null
+        ? null
+        : new BackupMeters(backup, properties.logInterval(), properties.interval());
   }
 }

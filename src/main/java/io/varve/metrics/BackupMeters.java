@@ -6,13 +6,20 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.backup.BackupCounters;
 import io.varve.backup.ContinuousBackup;
+import java.time.Duration;
+import java.util.Map;
 
 /** Meters of the continuous backup. */
 public final class BackupMeters implements MeterBinder {
   private final ContinuousBackup backup;
+  private final Duration logInterval;
+  private final Duration checkpointInterval;
 
-  public BackupMeters(ContinuousBackup backup) {
+  /** Creates the meters. The intervals are exported so that alerts can follow the settings. */
+  public BackupMeters(ContinuousBackup backup, Duration logInterval, Duration checkpointInterval) {
     this.backup = backup;
+    this.logInterval = logInterval;
+    this.checkpointInterval = checkpointInterval;
   }
 
   @Override
@@ -23,6 +30,19 @@ public final class BackupMeters implements MeterBinder {
             "Age of the newest moment that the backup can restore; without one, the time since the"
                 + " start")
         .register(registry);
+    Gauge.builder("varve.backup.checkpoint.age", () -> backup.checkpointAge().toMillis() / 1000.0)
+        .baseUnit("seconds")
+        .description(
+            "Age of the newest checkpoint in the backup; without one, the time since the start")
+        .register(registry);
+    Map.of("log", logInterval, "checkpoint", checkpointInterval)
+        .forEach(
+            (kind, interval) ->
+                Gauge.builder("varve.backup.interval", () -> interval.toMillis() / 1000.0)
+                    .baseUnit("seconds")
+                    .tag("kind", kind)
+                    .description("Configured time between two uploads")
+                    .register(registry));
     Gauge.builder("varve.backup.stopped", () -> backup.isStopped() ? 1 : 0)
         .description("1 if the backup has stopped, because it has other content than this store")
         .register(registry);

@@ -79,6 +79,10 @@ final class ContinuousBackupTest {
       assertThat(source.backup().age()).isEqualTo(Duration.ofMillis(1));
     }
 
+    Instant createdAt = source.location().list().getFirst().checkpoints().getFirst().createdAt();
+    assertThat(source.backup().checkpointAge())
+        .isEqualTo(Duration.between(createdAt, clock.instant()))
+        .isGreaterThan(source.backup().age());
     assertThat(source.objects("log")).hasSize(1);
     assertThat(source.objects("checkpoints")).hasSize(1);
     target.restore(source.location(), clock.instant().minusSeconds(2));

@@ -137,7 +137,8 @@ final class DashboardTest {
   }
 
   /** Shown as a number since the start: one event matters, and a rate would hide it. */
-  private static final String EVENTS_SO_RARE = "varve_checkpoint_verify_failures_total";
+  private static final String EVENTS_SO_RARE =
+      "varve_checkpoint_verify_failures_total|varve_backup_gaps_total";
 
   private static final String GAUGES_NAMED_COUNT = "varve_checkpoints|system_cpu_count";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What a running server exports, and what is said of it elsewhere. It is in a cluster and has a
- * chain: these have meters too.
+ * chain and a backup: these have meters too.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ExportedMetricsIT {
@@ -50,7 +50,9 @@ final class ExportedMetricsIT {
         ServerProcess.start(
             directory,
             "server",
-            List.of("-Dvarve.evm.enabled=true"),
+            List.of(
+                "-Dvarve.evm.enabled=true",
+                "-Dvarve.backup.url=file:" + directory.resolve("backup")),
             ServerProcess.clusterOfOne())) {
       server.awaitLeader();
       Api api = server.api();

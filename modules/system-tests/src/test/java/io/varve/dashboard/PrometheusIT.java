@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * From the store to the panel, with the real thing: a server under load, a Prometheus that scrapes
  * it, and every query of the dashboard and of the alert rules asked through Prometheus. The server
- * is a cluster of one with a chain, for there are panels about both.
+ * is a cluster of one with a chain and a backup, for there are panels about each.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PrometheusIT {
@@ -63,6 +63,7 @@ final class PrometheusIT {
     settings.add("--varve.flush.interval=1h");
     settings.add("--varve.prune.interval=1h");
     settings.add("--varve.disk.max-store-bytes=10GB");
+    settings.add("--varve.backup.url=file:" + directory.resolve("backup"));
     settings.add("--varve.evm.enabled=true");
     settings.add("--varve.evm.dev=true");
     settings.add("--varve.evm.chain-id=31337");
@@ -266,6 +267,11 @@ final class PrometheusIT {
     assertThat(value("max(varve_txn_active)")).isEqualTo(1);
     assertThat(value("max(varve_txn_oldest_age_seconds)")).isBetween(0.1, 300.0);
     assertThat(value("max(varve_gc_hold_age_seconds{holder=\"hold\"})")).isBetween(10.0, 300.0);
+    assertThat(value("max(varve_backup_age_seconds)"))
+        .isLessThan(value("max(varve_backup_checkpoint_age_seconds)"));
+    assertThat(prometheus().query("sort(varve_backup_interval_seconds)"))
+        .extracting(sample -> sample.labels().get("kind") + " " + sample.value())
+        .containsExactly("log 10.0", "checkpoint 21600.0");
     assertThat(value("sum(varve_engine_state)")).isEqualTo(1);
     assertThat(value("max(varve_engine_state{state=\"open\"})")).isEqualTo(1);
     assertThat(value("max(varve_revision_durability_lag)")).isZero();

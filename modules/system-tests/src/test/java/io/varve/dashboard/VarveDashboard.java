@@ -24,6 +24,7 @@ final class VarveDashboard {
             Row.of("Mirrors", ProcessPanels.mirrors()),
             Row.of("Cluster", ClusterPanels.cluster()),
             Row.of("Jobs and checkpoints", ProcessPanels.jobs()),
+            Row.of("Backup", BackupPanels.backup()),
             Row.of("Chain", ChainPanels.chain()),
             Row.of("JSON-RPC", ChainPanels.rpc())));
   }
