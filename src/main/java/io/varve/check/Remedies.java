@@ -32,9 +32,9 @@ record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOf
     }
     CheckpointManifest newest = intact.isEmpty() ? null : intact.getFirst().manifest();
     return newest == null
-        ? "No checkpoint here is intact. Copy one from a backup to the directory of the"
-            + " checkpoints, and start once with --varve.restore= and its name."
-        : "Start once with --varve.restore=%s. Commits above revision %s are lost then."
+        ? "No checkpoint here is intact. Start once with --varve.restore= and the URL or file of a"
+            + " backup."
+        : "Start once with --varve.restore=%s. Commits above revision %s are lost then; a continuous backup may lose fewer."
                 .formatted(newest.id(), newest.revision())
             + (wasRestored(newest.id())
                 ? " Delete the file db/RESTORED first: a start has restored this checkpoint before."

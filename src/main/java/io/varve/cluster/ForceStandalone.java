@@ -164,7 +164,7 @@ public final class ForceStandalone {
       throw StoreErrors.unavailable(
           "This store awaits a repair, so it cannot leave its cluster. "
               + reason
-              + " Use another node, or restore a checkpoint with varve.restore. To keep this store"
+              + " Use another node, or restore a backup with varve.restore. To keep this store"
               + " although its data may be wrong, set varve.recovery.accept-data-loss=true.");
     }
     log.warn("This store leaves its cluster without a repair; its data may be wrong. {}", reason);

@@ -88,8 +88,8 @@ final class RestartAsCluster
   private ClusterSettings settings() {
     if (store.checkpointToRestore() != null && !store.restoreIfEmpty()) {
       throw new IllegalStateException(
-          "A node of a cluster cannot restore a checkpoint: remove varve.restore, or set"
-              + " varve.restore-if-empty=true");
+          "A node of a cluster cannot restore a checkpoint or a backup: remove varve.restore, or"
+              + " set varve.restore-if-empty=true");
     }
     if (certificates == null) {
       certificates = cluster.certificates(bundles);

@@ -35,9 +35,9 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
                   + " (VARVE_DATA_DIR) to another directory."),
           Map.entry(
               ErrorCode.STORAGE_CORRUPTED,
-              "Start once with --varve.restore= and the name of a checkpoint. Keep a copy of the"
-                  + " damaged directory until that is done. If a start has restored that checkpoint"
-                  + " before, delete the file db/RESTORED first."),
+              "Start once with --varve.restore= and the URL or file of a backup, or the name of a"
+                  + " checkpoint. Keep a copy of the damaged directory until that is done. If a"
+                  + " start has restored the same one before, delete the file db/RESTORED first."),
           Map.entry(
               ErrorCode.CHECKPOINT_NOT_FOUND,
               "Set varve.restore (VARVE_RESTORE) to the name of a directory in"

@@ -66,7 +66,7 @@ public final class HistoryErrors {
         switch (read.code()) {
           case REVISION_PRUNED ->
               read.detail()
-                  + " Nothing was reverted. Revert to a later state, or restore a checkpoint"
+                  + " Nothing was reverted. Revert to a later state, or restore a backup"
                   + " elsewhere and copy the keys from there.";
           case REVISION_IN_FUTURE ->
               "The state to go back to is in the future; the newest revision is %s. Revert to an earlier state."

@@ -22,7 +22,7 @@ public final class StoreErrors {
       "accept the loss with varve.recovery.accept-data-loss=true";
 
   private static final String DAMAGED = "The store is damaged: ";
-  private static final String RESTORE_ADVICE = " Restore a checkpoint";
+  private static final String RESTORE_ADVICE = " Restore a backup or a checkpoint";
 
   private static final String REMOUNT =
       "Look for disk errors in the system log, repair the file system, and mount it for writing.";

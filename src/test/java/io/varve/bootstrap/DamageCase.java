@@ -293,7 +293,7 @@ final class DamageCase {
       apply("remove varve.restore");
       assertRecovered(swept.start("varve.restore="));
     } else {
-      assertThat(message).contains("Restore a checkpoint");
+      assertThat(message).contains("Restore a backup or a checkpoint");
     }
     apply("varve.restore");
     if (damaged.containsKey("db/RESTORED")) {

@@ -95,7 +95,7 @@ final class StartFailureIT {
       engine.compact(ColumnFamily.VERSIONS);
     }
     Files.writeString(engineDirectory.resolve("CURRENT"), "MANIFEST-999999\n");
-    assertFails(directory, output, "The store is damaged:", "Restore a checkpoint");
+    assertFails(directory, output, "The store is damaged:", "Restore a backup or a checkpoint");
   }
 
   @Test

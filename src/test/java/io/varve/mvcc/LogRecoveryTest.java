@@ -181,7 +181,7 @@ final class LogRecoveryTest {
       assertThat(store().state()).isEqualTo(StoreState.READ_ONLY);
       assertThat(store().stateReason())
           .contains(LOG + 1, "missing", "accept-data-loss")
-          .containsOnlyOnce("Restore a checkpoint");
+          .containsOnlyOnce("Restore a backup or a checkpoint");
       model.checkNewest(store()); // a clean stop has flushed it
       store().close();
     }

@@ -172,7 +172,7 @@ final class StoreRepair {
             () ->
                 new IOException(
                     "No node has a store to trust: a majority must have the same digest. Start all"
-                        + " members; if none is intact, restore a checkpoint. "
+                        + " members; if none is intact, restore a backup. "
                         + describe(comparison)));
   }
 

@@ -74,6 +74,6 @@ public record RecoveryPlan(
             : ("Commits that were on stable storage are missing: revision %s was reached, and the"
                     + " log ends at %s.%s")
                 .formatted(expected, found.logEnd(), cause);
-    return what + " Restore a checkpoint, or " + StoreErrors.ACCEPT_LOSS + ".";
+    return what + " Restore a backup or a checkpoint, or " + StoreErrors.ACCEPT_LOSS + ".";
   }
 }

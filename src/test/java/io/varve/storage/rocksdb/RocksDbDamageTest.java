@@ -143,7 +143,7 @@ final class RocksDbDamageTest {
     } else {
       assertThat(thrown)
           .hasMessageContaining("File " + file.getFileName())
-          .hasMessageContaining("Restore a checkpoint")
+          .hasMessageContaining("Restore a backup or a checkpoint")
           .isInstanceOfSatisfying(
               StoreException.class,
               e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_CORRUPTED));

@@ -61,7 +61,7 @@ final class RocksDbErrorsTest {
                 + ": "
                 + message
                 + (message.endsWith(".") ? "" : ".")
-                + " Restore a checkpoint.");
+                + " Restore a backup or a checkpoint.");
   }
 
   @Test
@@ -70,7 +70,7 @@ final class RocksDbErrorsTest {
         RocksDbErrors.translate("read", failure(Status.Code.Corruption, "bad 12.sst or so"));
 
     assertThat(translated.detail())
-        .isEqualTo("The store is damaged: bad 12.sst or so. Restore a checkpoint.");
+        .isEqualTo("The store is damaged: bad 12.sst or so. Restore a backup or a checkpoint.");
   }
 
   @ParameterizedTest

@@ -109,13 +109,23 @@ final class ShellDocument {
 
   /** Runs like {@link #run(int)}, with the classes of this build as the command {@code varve}. */
   ShellDocument runWithCli(int port) throws IOException, InterruptedException {
+    return runWithCli(port, "");
+  }
+
+  /** Runs like {@link #runWithCli(int)}, after the shell commands in {@code prologue}. */
+  ShellDocument runWithCli(int port, String prologue) throws IOException, InterruptedException {
     String command =
         ServerProcess.commandWithoutCache(List.of("-XX:+UseSerialGC")).stream()
             .map(word -> '\'' + word + '\'')
             .collect(joining(" "));
     return run(
         port,
-        "export VARVE_URL=http://127.0.0.1:" + port + "\nvarve() { " + command + " \"$@\"; }");
+        "export VARVE_URL=http://127.0.0.1:"
+            + port
+            + "\nvarve() { "
+            + command
+            + " \"$@\"; }\n"
+            + prologue);
   }
 
   private ShellDocument run(int port, String prologue) throws IOException, InterruptedException {
