@@ -65,14 +65,21 @@ final class BackupCommands {
       @Option(
               names = "--endpoint",
               paramLabel = "URL",
-              description = "The S3 server (default: AWS).")
+              description = "The S3 server (default: VARVE_BACKUP_ENDPOINT, or AWS).")
           @Nullable String endpoint,
-      @Option(names = "--region", paramLabel = "NAME", description = "The region of the bucket.")
+      @Option(
+              names = "--region",
+              paramLabel = "NAME",
+              description = "The region of the bucket (default: VARVE_BACKUP_REGION).")
           @Nullable String region)
       throws IOException {
+    var environment = context.shell().environment();
     var location =
         backup != null && URL.matcher(backup).matches()
-            ? new BackupCheck.Location(backup, endpoint, region)
+            ? new BackupCheck.Location(
+                backup,
+                endpoint == null ? environment.get("VARVE_BACKUP_ENDPOINT") : endpoint,
+                region == null ? environment.get("VARVE_BACKUP_REGION") : region)
             : null;
     if (location == null && (endpoint != null || region != null)) {
       throw usage("--endpoint and --region need the URL of a backup, such as s3://bucket/path.");
