@@ -63,7 +63,7 @@ public record StorePreparation(
       }
     }
     if (forceStandalone != null) {
-      forceStandalone.run(opener::apply, acceptDataLoss);
+      forceStandalone.run(opener, acceptDataLoss);
     } else if (restores && replication != null) {
       opener.apply(null).close(); // only a standalone start records when the lost revisions ended
     }

@@ -132,7 +132,7 @@ public final class ForceStandalone {
    * @param acceptsDataLoss whether a store that awaits a repair may leave
    * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not
    */
-  public void run(Function<LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
+  public void run(Function<? super LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
     LocalReplication own = new LocalReplication();
     try (MvccStore store = opening.apply(own)) {
       Replica replica = store.replica();
