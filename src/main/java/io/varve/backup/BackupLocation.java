@@ -17,6 +17,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,10 +117,13 @@ public final class BackupLocation {
     }
   }
 
+  static Stream<StoreId> storeIds(ObjectStore objects) {
+    return objects.directories().stream().filter(STORE_ID.asMatchPredicate()).map(StoreId::new);
+  }
+
   static List<BackupCatalog> catalogs(ObjectStore objects) {
-    return objects.directories().stream()
-        .filter(name -> STORE_ID.matcher(name).matches())
-        .map(name -> BackupCatalog.read(objects, new StoreId(name)))
+    return storeIds(objects)
+        .map(store -> BackupCatalog.read(objects, store))
         .filter(catalog -> !catalog.checkpoints().isEmpty() || !catalog.log().isEmpty())
         .sorted(Comparator.comparingLong(BackupCatalog::lastRevision))
         .toList();

@@ -49,6 +49,9 @@ final class LogUploader {
   @GuardedBy("this")
   private final Set<LostRevisions> recordedLosses = new HashSet<>();
 
+  @GuardedBy("this")
+  private boolean hasWarned;
+
   LogUploader(ObjectStore objects, StoreId storeId, BackupPin pin, BackupCounters counters) {
     this.objects = objects;
     this.storeId = storeId;
@@ -89,6 +92,9 @@ final class LogUploader {
     long newest = source.newest();
     requireOwnContent(source, newest);
     List<LogObject> heartbeats = catalog.log().stream().filter(LogObject::isHeartbeat).toList();
+    if (catalog.chains().isEmpty() && store.restoredRevision() == null) {
+      warnOfOtherStores();
+    }
     if (catalog.chains().isEmpty() || !append(source, newest, upToMs)) {
       beginChain(source, newest, upToMs);
     }
@@ -96,6 +102,21 @@ final class LogUploader {
       deleteIfSuperseded(heartbeat);
     }
     return true;
+  }
+
+  /** A server that has lost its disk starts as a new store, and looks healthy. */
+  @GuardedBy("this")
+  private void warnOfOtherStores() {
+    List<StoreId> others =
+        BackupLocation.storeIds(objects).filter(other -> !other.equals(storeId)).toList();
+    if (!others.isEmpty() && !hasWarned) {
+      hasWarned = true;
+      log.warn(
+          "Store {} begins its backup beside {}, and was not restored from them. If it should have"
+              + " their data, restore it: see docs/operate/backup.md",
+          storeId,
+          others);
+    }
   }
 
   @GuardedBy("this")

@@ -33,11 +33,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.util.FileSystemUtils;
 
 final class ContinuousBackupTest {
@@ -119,6 +122,19 @@ final class ContinuousBackupTest {
     source.upload();
 
     assertThat(source.backup().age()).isGreaterThan(Duration.ofMinutes(10));
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void emptyStoreBesideAnotherBackup_isWarnedOf(CapturedOutput output) {
+    source.start();
+    source.upload();
+    assertThat(output).doesNotContain("begins its backup beside");
+
+    target.start();
+    target.upload();
+
+    assertThat(output).contains("begins its backup beside [" + source.store().storeId());
   }
 
   @Test
