@@ -32,6 +32,9 @@ final class RejectionMeters {
         || code == ErrorCode.STORE_LOCKED) {
       return false; // refused for all callers; never sent to a client
     }
+    if (code == ErrorCode.BACKUP_UNAVAILABLE) {
+      return false; // the bucket has failed, not this service
+    }
     return switch (HttpStatuses.of(code)) {
       case UNAUTHORIZED, FORBIDDEN, TOO_MANY_REQUESTS, SERVICE_UNAVAILABLE, INSUFFICIENT_STORAGE ->
           true;
