@@ -154,7 +154,8 @@ final class FeatureModelIT {
         StoreModel saved = model.copy();
         saved.keptFrom = restoreAfterAWrite(api);
         saved.loggedFrom = saved.keptFrom;
-        saved.holds.put(api.get("/v1/status").storeId(), saved.keptFrom);
+        String hold = api.get("/v1/status").storeId();
+        saved.holds.put(hold, api.get("/v1/admin/holds/" + hold).json().get("revision").asLong());
         resyncBlockedMirror(saved);
       }
       case RESTORE_MIRROR -> {

@@ -57,7 +57,7 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
   /** The record of a hold has the held keys, and the commits after it can be watched. */
   void compareHeld(long revision) {
     compareAt(revision);
-    if (revision >= model.loggedFrom) {
+    if (revision > model.loggedFrom) { // the revisions after the hold of a restore are lost
       softly.assertThat(scan(api(), "revision=" + (revision + 1))).isEqualTo(model.at(revision));
       String query = "prefix=k/&previous=true&progress=PT1S&after=" + revision;
       try (var watch = WatchedLines.open(port, query)) {

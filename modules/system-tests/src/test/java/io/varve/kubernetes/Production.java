@@ -35,7 +35,7 @@ final class Production {
     namespace.clear();
     acknowledged.clear();
     backupValues = "";
-    assertThat(install(replicas, "production")).containsPattern("Phase: +Succeeded");
+    assertThat(runInstallation(replicas, "production")).containsPattern("Phase: +Succeeded");
   }
 
   /** Installs a new single store that is backed up, in place of any that is there. */
@@ -44,7 +44,7 @@ final class Production {
     acknowledged.clear();
     namespace.run(s3.createSecret());
     backupValues = s3.values();
-    var _ = install(1, "production");
+    var _ = runInstallation(1, "production");
   }
 
   /**
@@ -61,7 +61,7 @@ final class Production {
 
     namespace.run(s3.createSecret());
     backupValues = s3.values() + "restore: {from: '%s/%s'}".formatted(BackupBucket.URL, storeId);
-    var _ = install(replicas, "restore");
+    var _ = runInstallation(replicas, "restore");
 
     assertThat(storeId()).isNotEqualTo(storeId);
     assertThat(acknowledged).isNotEmpty();
@@ -88,7 +88,7 @@ final class Production {
   }
 
   /** Runs a block of the guide that installs the release, and returns its output. */
-  private String install(int replicas, String block) {
+  private String runInstallation(int replicas, String block) {
     namespace.run(
         """
         kubectl get crd servicemonitors.monitoring.coreos.com || kubectl create -f manifests/monitoring.yaml
