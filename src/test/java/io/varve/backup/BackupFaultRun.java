@@ -170,7 +170,7 @@ final class BackupFaultRun implements AutoCloseable {
         int node = leader();
         servers.get(node).kill();
         launch(node);
-        var _ = servers.get(node).awaitStarted();
+        patiently().untilAsserted(servers.get(node)::port);
       }
       case KILL_S3 -> {
         s3.kill();

@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import java.util.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -256,60 +257,63 @@ final class S3BackupIT {
   @Tag("lab")
   void destroyedDisk_losesOnlyWhatFollowedTheLastUpload(int run) throws Exception {
     String url = "s3://" + S3Server.BUCKET + "/destroyed-" + run;
-    Pattern upload = Pattern.compile("PUT .*/log/\\d+-(\\d+)-(\\d+) .*");
-    AtomicLong uploaded = new AtomicLong();
-    AtomicLong uploadMs = new AtomicLong();
     try (var proxy = new CuttingProxy(s3().port());
-        var source =
-            start("source", S3Server.SECRET_KEY, proxy.endpoint(), "--varve.backup.url=" + url);
-        var client =
-            RecordedLoad.connect(
-                List.of(URI.create("http://127.0.0.1:" + source.awaitStarted().port())));
+        var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), "--varve.backup.url=" + url);
+        var client = RecordedLoad.connect(List.of(URI.create("http://127.0.0.1:" + source.awaitStarted().port())));
         var load = new RecordedLoad(client, SEED + run)) {
-      proxy.onResponse =
-          request -> {
-            Matcher name = upload.matcher(request);
-            if (name.matches()) {
-              uploadMs.set(System.currentTimeMillis() - Long.parseLong(name.group(2)));
-              uploaded.set(Long.parseLong(name.group(1)));
-            }
-          };
+      Uploads uploads = new Uploads();
+      proxy.onResponse = uploads::arrived;
       awaitLog(source, "Backed up checkpoint");
-      await().atMost(ServerProcess.PATIENCE).until(() -> uploaded.get() > 100);
+      await().atMost(ServerProcess.PATIENCE).until(() -> uploads.revision > 100);
       if (run % 2 == 0) {
         Thread.sleep(new Random(SEED + run).nextInt(10_000));
       } else {
-        CountDownLatch due = new CountDownLatch(1);
-        proxy.plan = request -> hold(upload.matcher(request).matches(), due);
-        due.await();
+        proxy.plan = uploads::prevent;
+        uploads.prevented.await();
       }
       source.kill();
       FileSystemUtils.deleteRecursively(directory.resolve("source/data"));
 
-      var restored =
-          RestoredState.of(BackupLocation.of(url, s3().endpoint(), null), null, directory);
+      var restored = RestoredState.of(BackupLocation.of(url, s3().endpoint(), null), null, directory);
 
       load.assertExplains(restored.revision(), restored.keys());
-      assertThat(restored.revision()).isGreaterThanOrEqualTo(uploaded.get());
-      LongSummaryStatistics missing =
-          load.commits.tailMap(restored.revision(), false).values().stream()
-              .mapToLong(RecordedLoad.Commit::acknowledgedMs)
-              .summaryStatistics();
-      System.out.println(
-          "Run %s: %s commits of %s ms are missing; the last upload took %s ms"
-              .formatted(
-                  run,
-                  missing.getCount(),
-                  missing.getCount() == 0 ? 0 : missing.getMax() - missing.getMin(),
-                  uploadMs));
+      assertThat(restored.revision()).isGreaterThanOrEqualTo(uploads.revision);
+      System.out.println("Run " + run + ": " + uploads.describe(load.commits.tailMap(restored.revision(), false).values()));
     }
   }
 
-  private static CuttingProxy.Cut hold(boolean isUpload, CountDownLatch due) {
-    if (!isUpload) {
-      return CuttingProxy.Cut.NONE;
+  /** Observes the uploads of the log, whose names have their last revision and their cutoff time. */
+  private static final class Uploads {
+    private static final Pattern REQUEST = Pattern.compile("PUT .*/log/\\d+-(\\d+)-(\\d+) .*");
+
+    final CountDownLatch prevented = new CountDownLatch(1);
+    volatile long revision;
+    private volatile long tookMs;
+    private volatile long preventedCutoffMs = Long.MAX_VALUE;
+
+    void arrived(String request) {
+      Matcher name = REQUEST.matcher(request);
+      if (name.matches()) {
+        tookMs = System.currentTimeMillis() - Long.parseLong(name.group(2));
+        revision = Long.parseLong(name.group(1));
+      }
     }
-    due.countDown();
-    return CuttingProxy.Cut.BEFORE_REQUEST;
+
+    CuttingProxy.Cut prevent(String request) {
+      Matcher name = REQUEST.matcher(request);
+      if (!name.matches()) {
+        return CuttingProxy.Cut.NONE;
+      }
+      preventedCutoffMs = Long.parseLong(name.group(2));
+      prevented.countDown();
+      return CuttingProxy.Cut.BEFORE_REQUEST;
+    }
+
+    String describe(Collection<RecordedLoad.Commit> missing) {
+      var times = missing.stream().mapToLong(RecordedLoad.Commit::acknowledgedMs).summaryStatistics();
+      long lastMs = missing.isEmpty() ? 0 : times.getMax();
+      return "%s commits of %s ms are missing, of which %s ms during the failed upload; the last complete upload took %s ms"
+          .formatted(missing.size(), missing.isEmpty() ? 0 : lastMs - times.getMin(), Math.max(0, lastMs - preventedCutoffMs), tookMs);
+    }
   }
 }
