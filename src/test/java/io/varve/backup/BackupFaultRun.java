@@ -168,9 +168,9 @@ final class BackupFaultRun implements AutoCloseable {
     switch (fault) {
       case KILL_SERVER -> {
         int node = leader();
-        servers.get(node).kill();
+        server(node).kill();
         launch(node);
-        patiently().untilAsserted(servers.get(node)::port);
+        patiently().untilAsserted(server(node)::port);
       }
       case KILL_S3 -> {
         s3.kill();
@@ -188,6 +188,10 @@ final class BackupFaultRun implements AutoCloseable {
         patiently().ignoreExceptions().untilAsserted(() -> client.admin().transferLeadership(next));
       }
     }
+  }
+
+  private ServerProcess server(int node) {
+    return Objects.requireNonNull(servers.get(node));
   }
 
   private int leader() {
@@ -273,7 +277,7 @@ final class BackupFaultRun implements AutoCloseable {
   }
 
   private Api.Response sourceAt(Instant time) throws IOException {
-    return servers.get(leader()).awaitStarted().api().get("/v1/count?at=" + time);
+    return server(leader()).awaitStarted().api().get("/v1/count?at=" + time);
   }
 
   private RestoredState restore(@Nullable Object target, RecordedLoad load) throws IOException {

@@ -1,6 +1,5 @@
 package io.varve.backup;
 
-import java.util.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,15 +15,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -40,12 +38,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Tests backups against a real S3 server. */
 @NullMarked
 final class S3BackupIT {
+  private static final Logger log = LoggerFactory.getLogger(S3BackupIT.class);
+
   private static final String WRONG_SECRET = "another-secret-than-that";
   private static final long SEED = Long.getLong("varve.backup.seed", 1);
 
@@ -243,7 +245,7 @@ final class S3BackupIT {
     Duration keepAge = Duration.ofSeconds(15).multipliedBy(rounds);
     try (var run = new BackupFaultRun(s3(), directory, nodes, keepAge, SEED)) {
       Map<String, Integer> counts = run.run(rounds, 100);
-      System.out.println(nodes + " nodes, seed " + SEED + ": " + counts);
+      log.info("{} nodes, seed {}: {}", nodes, SEED, counts);
       assertThat(counts).containsKeys("DELETE checkpoints", "DELETE files");
     }
   }
@@ -258,8 +260,11 @@ final class S3BackupIT {
   void destroyedDisk_losesOnlyWhatFollowedTheLastUpload(int run) throws Exception {
     String url = "s3://" + S3Server.BUCKET + "/destroyed-" + run;
     try (var proxy = new CuttingProxy(s3().port());
-        var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), "--varve.backup.url=" + url);
-        var client = RecordedLoad.connect(List.of(URI.create("http://127.0.0.1:" + source.awaitStarted().port())));
+        var source =
+            start("source", S3Server.SECRET_KEY, proxy.endpoint(), "--varve.backup.url=" + url);
+        var client =
+            RecordedLoad.connect(
+                List.of(URI.create("http://127.0.0.1:" + source.awaitStarted().port())));
         var load = new RecordedLoad(client, SEED + run)) {
       Uploads uploads = new Uploads();
       proxy.onResponse = uploads::arrived;
@@ -274,15 +279,21 @@ final class S3BackupIT {
       source.kill();
       FileSystemUtils.deleteRecursively(directory.resolve("source/data"));
 
-      var restored = RestoredState.of(BackupLocation.of(url, s3().endpoint(), null), null, directory);
+      var restored =
+          RestoredState.of(BackupLocation.of(url, s3().endpoint(), null), null, directory);
 
       load.assertExplains(restored.revision(), restored.keys());
       assertThat(restored.revision()).isGreaterThanOrEqualTo(uploads.revision);
-      System.out.println("Run " + run + ": " + uploads.describe(load.commits.tailMap(restored.revision(), false).values()));
+      log.info(
+          "Run {}: {}",
+          run,
+          uploads.describe(load.commits.tailMap(restored.revision(), false).values()));
     }
   }
 
-  /** Observes the uploads of the log, whose names have their last revision and their cutoff time. */
+  /**
+   * Observes the uploads of the log, whose names have their last revision and their cutoff time.
+   */
   private static final class Uploads {
     private static final Pattern REQUEST = Pattern.compile("PUT .*/log/\\d+-(\\d+)-(\\d+) .*");
 
@@ -310,10 +321,15 @@ final class S3BackupIT {
     }
 
     String describe(Collection<RecordedLoad.Commit> missing) {
-      var times = missing.stream().mapToLong(RecordedLoad.Commit::acknowledgedMs).summaryStatistics();
+      var times =
+          missing.stream().mapToLong(RecordedLoad.Commit::acknowledgedMs).summaryStatistics();
       long lastMs = missing.isEmpty() ? 0 : times.getMax();
       return "%s commits of %s ms are missing, of which %s ms during the failed upload; the last complete upload took %s ms"
-          .formatted(missing.size(), missing.isEmpty() ? 0 : lastMs - times.getMin(), Math.max(0, lastMs - preventedCutoffMs), tookMs);
+          .formatted(
+              missing.size(),
+              missing.isEmpty() ? 0 : lastMs - times.getMin(),
+              Math.max(0, lastMs - preventedCutoffMs),
+              tookMs);
     }
   }
 }
