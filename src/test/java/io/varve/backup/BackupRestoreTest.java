@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
@@ -16,6 +17,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.CommitRecord;
 import io.varve.model.history.Hold;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.StoreCommits;
@@ -125,14 +127,12 @@ final class BackupRestoreTest {
 
     target.restore(source.location(), null);
 
-    assertThat(target.store().idempotency().find(id).revision()).isEqualTo(kept);
+    assertThat(target.store().idempotency().find(id))
+        .extracting(CommittedIdempotencyRecord::revision)
+        .isEqualTo(kept);
     assertThat(target.store().holds().list()).contains(hold);
-    assertThat(
-            target
-                .store()
-                .commitReader()
-                .trimmed(new Revision(written), KeyRanges.ALL, null)
-                .attribution())
+    assertThat(target.store().commitReader().trimmed(new Revision(written), KeyRanges.ALL, null))
+        .extracting(CommitRecord::attribution)
         .isEqualTo(author);
   }
 
@@ -195,7 +195,7 @@ final class BackupRestoreTest {
     backUpFourRevisions();
     Path object =
         source.objects(directory).stream()
-            .max(Comparator.comparing(path -> path.toFile().length()))
+            .max(Comparator.comparingLong(path -> path.toFile().length()))
             .orElseThrow();
     byte[] intact = Files.readAllBytes(object);
     byte[] changed = intact.clone();

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,11 +45,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.util.FileSystemUtils;
 
 final class ContinuousBackupTest {
-  private static final BiConsumer<String, String> UNREACHABLE =
-      (_, _) -> {
-        throw BackupErrors.unavailable("file:bucket", "The test has cut it off.");
-      };
-
   @TempDir Path temp;
 
   private final ManualClock clock = new ManualClock(1_800_000_000_000L);
@@ -65,6 +61,11 @@ final class ContinuousBackupTest {
   void closeStores() {
     source.close();
     target.close();
+  }
+
+  private static void fail(String call, String path) {
+    throw BackupErrors.unavailable(
+        "file:bucket", "The test has cut it off at " + call + " " + path + ".");
   }
 
   private void assertNewestIsRestored() {
@@ -117,7 +118,7 @@ final class ContinuousBackupTest {
       source.upload();
     }
     assertThat(source.created).filteredOn(path -> path.contains("/checkpoints/")).hasSize(2);
-    source.onCall = UNREACHABLE;
+    source.onCall = ContinuousBackupTest::fail;
     clock.advance(Duration.ofMinutes(10));
     source.upload();
 
@@ -158,7 +159,7 @@ final class ContinuousBackupTest {
     source.onCall =
         (call, path) -> {
           if (call.equals("create") && path.contains("/checkpoints/")) {
-            UNREACHABLE.accept(call, path);
+            fail(call, path);
           }
         };
     source.upload();
@@ -201,7 +202,7 @@ final class ContinuousBackupTest {
   void outage_keepsTheLogThroughARestartAndAManualPrune() {
     source.start();
     source.upload();
-    source.onCall = UNREACHABLE;
+    source.onCall = ContinuousBackupTest::fail;
     writeSegments();
     source.close();
     source.start();
@@ -437,13 +438,17 @@ final class ContinuousBackupTest {
   @MethodSource("seeds")
   void randomFaults_everyCoveredMomentIsRestoredExactly(long seed) {
     Random random = new Random(seed);
-    source.durability = Durability.values()[(int) (seed % 3)];
+    source.durability = List.of(Durability.values()).get((int) (seed % 3));
     source.start();
     source.upload();
     NavigableMap<Long, StateDigest> byRevision = new TreeMap<>(Map.of(0L, source.digest()));
     NavigableMap<Instant, Long> byTime = new TreeMap<>(Map.of(Instant.EPOCH, 0L));
     source.onCall =
-        (call, path) -> (random.nextInt(15) == 0 ? UNREACHABLE : target.onCall).accept(call, path);
+        (call, path) -> {
+          if (random.nextInt(15) == 0) {
+            fail(call, path);
+          }
+        };
     for (int step = 0; step < 150; step++) {
       takeRandomStep(random);
       byRevision.put(source.store().visible().value(), source.digest());
@@ -456,7 +461,7 @@ final class ContinuousBackupTest {
     assertThat(source.catalog().ranges()).hasSize(1);
     for (int i = 0; i < 6; i++) {
       Instant time = List.copyOf(byTime.keySet()).get(1 + random.nextInt(byTime.size() - 1));
-      long revision = byTime.get(time);
+      long revision = Objects.requireNonNull(byTime.get(time));
       try {
         target.restore(source.location(), i % 2 == 0 ? revision : time);
         assertThat(target.store().visible().value()).isEqualTo(revision);

@@ -131,6 +131,7 @@ final class ArchiveController {
     }
   }
 
+  @SuppressWarnings("ThreadPriorityCheck") // for a virtual thread this is more than a hint
   private void send(
       TemporaryCheckpoint checkpoint, ApiRequest request, HttpServletResponse response)
       throws IOException {

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.junit.jupiter.api.Test;
@@ -135,7 +136,8 @@ final class ArchiveReaderTest {
     int kindOffset = 156;
     int sumOffset = 148;
     int sum = Integer.parseInt(new String(archive, sumOffset, 6, UTF_8), 8);
-    byte[] newSum = "%06o".formatted(sum + kind - archive[kindOffset]).getBytes(UTF_8);
+    byte[] newSum =
+        String.format(Locale.ROOT, "%06o", sum + kind - archive[kindOffset]).getBytes(UTF_8);
     System.arraycopy(newSum, 0, archive, sumOffset, newSum.length);
     archive[kindOffset] = kind;
     assertRefused(archive, "not a backup of Varve");

@@ -126,7 +126,8 @@ public final class SimulatedStore {
 
   /** Replaces a store in the heap, which is closed, with a checkpoint of it. Returns its new id. */
   StoreId restore(InMemoryStorageService.State checkpoint, long revision) {
-    StoreId id = StoreId.of(-(++copies)); // negative: it also names a hold
+    copies++;
+    StoreId id = StoreId.of(-copies); // negative: it also names a hold
     try (StorageService replaced = engine();
         StorageService copy = InMemoryStorageService.over(checkpoint)) {
       var _ =

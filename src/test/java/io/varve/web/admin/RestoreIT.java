@@ -292,8 +292,14 @@ final class RestoreIT {
   @Test
   void upload_isRefusedBeforeItsBodyIsSent() throws IOException {
     String head =
-        "POST /v1/admin/restore HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-tar\r\n"
-            + "Expect: 100-continue\r\nContent-Length: 9000000000000000\r\nConnection: close\r\n";
+        """
+        POST /v1/admin/restore HTTP/1.1\r
+        Host: localhost\r
+        Content-Type: application/x-tar\r
+        Expect: 100-continue\r
+        Content-Length: 9000000000000000\r
+        Connection: close\r
+        """;
     expect(RawHttp.send(port, head + "\r\n"), 428, "PRECONDITION_REQUIRED");
     expect(RawHttp.send(port, head + "If-Match: \"0\"\r\n\r\n"), 412, "PRECONDITION_FAILED");
     expect(RawHttp.send(port, head + "If-Match: \"" + storeId() + "\"\r\n\r\n"), 507, "DISK_FULL");
