@@ -105,6 +105,9 @@ final class BackupFaultRun implements AutoCloseable {
           count(fault.name());
           awaitBackupOf(client.admin().status().revision());
         }
+        // On a slow machine, the faults would leave no time for a checkpoint.
+        int completed = counts.getOrDefault("PUT checkpoints", 0);
+        patiently().until(() -> counts.getOrDefault("PUT checkpoints", 0) > completed);
       }
       load.finish();
       awaitBackupOf(load.commits.lastKey());
@@ -184,10 +187,19 @@ final class BackupFaultRun implements AutoCloseable {
         proxy.plan = cutOneIn(8);
       }
       case TRANSFER_LEADERSHIP -> {
-        String next = "n" + (leader() + 1) % ports.size();
-        patiently().ignoreExceptions().untilAsserted(() -> client.admin().transferLeadership(next));
+        int successor = (leader() + 1) % ports.size();
+        // Attempts to transfer to a node that lags would only interrupt the leader.
+        long revision = client.admin().status().revision();
+        patiently().untilAsserted(() -> assertHasReached(successor, revision));
+        String next = "n" + successor;
+        patiently().pollInterval(FAULT_DURATION).pollDelay(Duration.ZERO).ignoreExceptions().untilAsserted(() -> client.admin().transferLeadership(next));
       }
     }
+  }
+
+  private void assertHasReached(int node, long revision) throws IOException {
+    assertThat(server(node).api().get("/v1/status").json().path("revision").asLong())
+        .isGreaterThanOrEqualTo(revision);
   }
 
   private ServerProcess server(int node) {

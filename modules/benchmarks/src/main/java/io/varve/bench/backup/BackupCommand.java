@@ -274,6 +274,7 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   @FormatMethod
+  @SuppressWarnings("SystemOut") // the report is the output of this command
   private static void print(String format, Object... values) {
     System.out.println(String.format(Locale.ROOT, format, values));
   }
