@@ -192,7 +192,11 @@ final class BackupFaultRun implements AutoCloseable {
         long revision = client.admin().status().revision();
         patiently().untilAsserted(() -> assertHasReached(successor, revision));
         String next = "n" + successor;
-        patiently().pollInterval(FAULT_DURATION).pollDelay(Duration.ZERO).ignoreExceptions().untilAsserted(() -> client.admin().transferLeadership(next));
+        patiently()
+            .pollInterval(FAULT_DURATION)
+            .pollDelay(Duration.ZERO)
+            .ignoreExceptions()
+            .untilAsserted(() -> client.admin().transferLeadership(next));
       }
     }
   }
