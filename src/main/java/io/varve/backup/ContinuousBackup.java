@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.log.BackupPin;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
@@ -104,24 +105,24 @@ public final class ContinuousBackup implements AutoCloseable {
 
   /**
    * Uploads every commit that was acknowledged before this call, unless that fails. A follower only
-   * learns how far the backup reaches.
+   * learns how far the backup reaches. Returns false after a failure.
    */
-  public void uploadLog() {
-    var _ =
-        logStep.run(
-            (store, backup) -> {
-              boolean isWriting = false;
-              try {
-                if (store.state() == StoreState.FOLLOWING) {
-                  backup.uploader.refresh();
-                } else {
-                  isWriting = backup.uploader.upload(store, leadership);
-                }
-                backup.reachedAt = clock.instant();
-              } finally {
-                backup.isWriting = isWriting;
-              }
-            });
+  @CanIgnoreReturnValue
+  public boolean uploadLog() {
+    return logStep.run(
+        (store, backup) -> {
+          boolean isWriting = false;
+          try {
+            if (store.state() == StoreState.FOLLOWING) {
+              backup.uploader.refresh();
+            } else {
+              isWriting = backup.uploader.upload(store, leadership);
+            }
+            backup.reachedAt = clock.instant();
+          } finally {
+            backup.isWriting = isWriting;
+          }
+        });
   }
 
   /**

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
@@ -20,6 +21,9 @@ final class BackupLifecycle implements SmartLifecycle {
 
   /** How often it is checked whether a checkpoint is due, and whether the disk is full. */
   private static final long CHECK_MS = 250;
+
+  /** One failed request must not double what a lost disk costs. */
+  private static final long RETRY_MS = 1000;
 
   /** How long a stopping service waits for the bucket. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -54,28 +58,26 @@ final class BackupLifecycle implements SmartLifecycle {
   @Override
   public void start() {
     log.info("Backing up to {} every {} ms", backup.location(), logInterval.toMillis());
-    repeat(backup::uploadLog, logInterval.toMillis());
-    repeat(backup::uploadCheckpointIfDue, CHECK_MS);
-    repeat(this::checkDisk, CHECK_MS);
+    long logMs = logInterval.toMillis();
+    repeat(() -> backup.uploadLog() ? logMs : Math.min(logMs, RETRY_MS));
+    repeat(this::checkCheckpoint);
+    repeat(this::checkDisk);
     isRunning = true;
   }
 
-  /**
-   * Starts each run one period after the start of the last. Unlike a fixed rate, it makes up for
-   * none.
-   */
-  private void repeat(Runnable task, long periodMs) {
+  /** Runs a task that returns the milliseconds from its start to that of its next run. */
+  private void repeat(LongSupplier task) {
     threads.execute(
         () -> {
           long beganNanos = System.nanoTime();
+          long periodMs = RETRY_MS;
           try {
-            task.run();
+            periodMs = task.getAsLong();
           } finally {
             long leftNanos =
                 TimeUnit.MILLISECONDS.toNanos(periodMs) - (System.nanoTime() - beganNanos);
             try {
-              var _ =
-                  threads.schedule(() -> repeat(task, periodMs), leftNanos, TimeUnit.NANOSECONDS);
+              var _ = threads.schedule(() -> repeat(task), leftNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException _) {
               // The service stops.
             }
@@ -83,9 +85,15 @@ final class BackupLifecycle implements SmartLifecycle {
         });
   }
 
-  private void checkDisk() {
+  private long checkCheckpoint() {
+    backup.uploadCheckpointIfDue();
+    return CHECK_MS;
+  }
+
+  private long checkDisk() {
     WriteMonitorStats disk = monitor.stats();
     backup.setDiskState(disk.excessBytes() > 0, disk.verdict().alarm().isFull());
+    return CHECK_MS;
   }
 
   @Override

@@ -47,9 +47,14 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
       return;
     }
     isClosed = true;
+    replace(target, content.toByteArray());
+  }
+
+  /** One at a time: two installations of a snapshot may write the same temporary file. */
+  private static synchronized void replace(Path target, byte[] content) throws IOException {
     Path temporary = getTemporaryFile(target.toFile()).toPath();
     try {
-      Files.write(temporary, content.toByteArray());
+      Files.write(temporary, content);
       sync(temporary);
       Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {

@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -36,6 +41,23 @@ final class RaftMetadataTest {
   void ourClass_comesFirstOnTheClassPath() {
     assertThat(AtomicFileOutputStream.class.getProtectionDomain().getCodeSource())
         .isEqualTo(LocalRaftServer.class.getProtectionDomain().getCodeSource());
+  }
+
+  @Test
+  void concurrentWriters_leaveOneWholeFile() throws Exception {
+    Path file = directory.resolve("raft-meta.conf");
+    Callable<Long> writer =
+        () -> {
+          try (var out = new AtomicFileOutputStream(file.toFile())) {
+            out.write(new byte[100]);
+          }
+          return Files.size(file);
+        };
+    try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+      for (Future<Long> size : threads.invokeAll(Collections.nCopies(100, writer))) {
+        assertThat(size.get()).isEqualTo(100);
+      }
+    }
   }
 
   @Test
