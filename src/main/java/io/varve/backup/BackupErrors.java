@@ -6,6 +6,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the errors of continuous backups. None of them names a credential. */
 final class BackupErrors {
@@ -50,6 +51,19 @@ final class BackupErrors {
                 + " there too, this one has lost commits, or the backup is damaged. Restore the"
                 + " backup, or restart with another varve.backup.url.")
             .formatted(storeId, what));
+  }
+
+  /**
+   * A restore would destroy commits; {@code error} says why the backup lacks them, if that is
+   * known.
+   */
+  static StoreException incomplete(long revision, @Nullable String error) {
+    return StoreErrors.of(
+        ErrorCode.BACKUP_UNAVAILABLE,
+        ("The backup cannot restore revision %s yet, so this restore could not be undone. Nothing"
+             + " was changed. %s To give up the commits that it lacks, restart with varve.restore"
+             + " instead.")
+            .formatted(revision, error == null ? "Wait until its checkpoint is uploaded." : error));
   }
 
   static StoreException noStore(String url) {

@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +33,7 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Creates a checkpoint and uploads those of its files that the backup lacks. The checkpoint is
  * deleted after each attempt, so none waits for a bucket; the next attempt finds the files that
- * have arrived. Used by one thread, except for {@link #drop}.
+ * have arrived. Used by one thread, except for {@link #drop} and {@link #isStalled}.
  */
 final class CheckpointUploader {
   private static final Logger log = LoggerFactory.getLogger(CheckpointUploader.class);
@@ -40,11 +42,15 @@ final class CheckpointUploader {
   private final CheckpointEngine engine;
   private final Path directory;
   private final BackupCounters counters;
+  private final InstantSource clock;
 
   /** The hashes of the SST files of the last attempt, so that only new ones are read. */
   private Map<FileIdentity, String> hashes = Map.of();
 
   private volatile boolean isDropped;
+
+  /** When the running upload last made progress; null if there is none. */
+  private volatile @Nullable Instant progressAt;
 
   /** A name alone would not do: a restore or a copy from another node uses it again. */
   private record FileIdentity(String name, @Nullable Object key, long bytes, FileTime modified) {}
@@ -56,7 +62,12 @@ final class CheckpointUploader {
   }
 
   CheckpointUploader(
-      ObjectStore objects, CheckpointEngine engine, Path directory, BackupCounters counters) {
+      ObjectStore objects,
+      CheckpointEngine engine,
+      Path directory,
+      BackupCounters counters,
+      InstantSource clock) {
+    this.clock = clock;
     this.objects = objects;
     this.engine = engine;
     this.directory = directory;
@@ -70,6 +81,7 @@ final class CheckpointUploader {
   boolean upload(MvccStore store, Completion completion) throws InterruptedException {
     deleteDirectory();
     isDropped = false;
+    progressAt = clock.instant();
     try {
       Path database = Files.createDirectories(directory).resolve("db");
       CheckpointDescriptor created = store.checkpoint(database);
@@ -93,6 +105,7 @@ final class CheckpointUploader {
       }
       throw isDropped ? dropped() : e;
     } finally {
+      progressAt = null;
       deleteDirectory();
     }
   }
@@ -139,7 +152,7 @@ final class CheckpointUploader {
       String sha256 = name.endsWith(".sst") ? hashes.get(identity) : null;
       if (sha256 == null) {
         try (InputStream content = Files.newInputStream(path)) {
-          sha256 = Sha256.of(content, _ -> requireNotDropped());
+          sha256 = Sha256.of(content, _ -> advance());
         }
       }
       next.put(identity, sha256);
@@ -165,7 +178,7 @@ final class CheckpointUploader {
     }
     verify(database, missing.stream().map(BackupManifest.File::name).collect(Collectors.toSet()));
     for (BackupManifest.File file : missing) {
-      requireNotDropped();
+      advance();
       Path path = database.resolve(file.name());
       objects.create(
           file.path(storeId),
@@ -182,7 +195,7 @@ final class CheckpointUploader {
     }
     try (StorageService copy = engine.openReadOnly(database, directory)) {
       for (StorageFile file : copy.files()) {
-        requireNotDropped();
+        advance();
         if (names.contains(file.name())) {
           copy.verify(file);
         }
@@ -198,10 +211,17 @@ final class CheckpointUploader {
     deleteDirectory();
   }
 
-  private void requireNotDropped() {
+  boolean isStalled(Duration limit) {
+    Instant last = progressAt;
+    return last != null && Duration.between(last, clock.instant()).compareTo(limit) > 0;
+  }
+
+  /** Notes progress. Throws {@code DISK_FULL} if the checkpoint was dropped. */
+  private void advance() {
     if (isDropped) {
       throw dropped();
     }
+    progressAt = clock.instant();
   }
 
   private static StoreException dropped() {

@@ -34,6 +34,12 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);
 
+  /** While the disk is full, the log is no longer kept for an upload that takes this long. */
+  private static final Duration LOG_STALL = Duration.ofSeconds(10);
+
+  /** While the disk is full, a checkpoint is dropped if a file takes this long. */
+  private static final Duration CHECKPOINT_STALL = Duration.ofMinutes(1);
+
   private final BackupSettings settings;
   private final Supplier<MvccStore> stores;
   private final Leadership leadership;
@@ -47,7 +53,10 @@ public final class ContinuousBackup implements AutoCloseable {
   private final Step checkpointStep = new Step("checkpoint");
 
   private volatile @Nullable StoreBackup current;
-  private volatile boolean isDiskFull;
+
+  /** Since when writes are refused for space, or null. */
+  private volatile @Nullable Instant fullSince;
+
   private volatile boolean isClosed;
 
   /** Used by the thread of checkpoints, as is the next field. */
@@ -99,7 +108,7 @@ public final class ContinuousBackup implements AutoCloseable {
     this.clock = clock;
     this.objects = settings.location().connect();
     this.checkpoints =
-        new CheckpointUploader(objects, engine, settings.uploadDirectory(), counters);
+        new CheckpointUploader(objects, engine, settings.uploadDirectory(), counters, clock);
     this.begunAt = clock.instant();
   }
 
@@ -133,7 +142,7 @@ public final class ContinuousBackup implements AutoCloseable {
     StoreBackup backup = current;
     Instant now = clock.instant();
     boolean isPaused = !now.isBefore(failedAt) && now.isBefore(failedAt.plus(pause));
-    if (backup == null || !backup.isWriting || isDiskFull || isPaused || !isDue(backup, now)) {
+    if (backup == null || !backup.isWriting || isPaused || !isDue(backup, now)) {
       return;
     }
     if (checkpointStep.run(this::uploadCheckpoint)) {
@@ -151,7 +160,9 @@ public final class ContinuousBackup implements AutoCloseable {
     }
     BackupCheckpoint newest = catalog.checkpoints().getLast();
     return !catalog.chains().getLast().continues(newest)
-        || (isIntervalOver(newest.createdAt(), now) && isIntervalOver(backup.checkpointedAt, now));
+        || (fullSince == null
+            && isIntervalOver(newest.createdAt(), now)
+            && isIntervalOver(backup.checkpointedAt, now));
   }
 
   /** A time in the future comes from a clock that was wrong, and must not postpone checkpoints. */
@@ -255,16 +266,46 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Makes the backup give way to the store.
+   * Makes the backup give way to the store, unless it is about to free the space itself: a full
+   * disk is no reason to lose commits. Called often, by one thread at a time.
    *
-   * @param isShort whether space is short: the log is then not kept for the backup
-   * @param isFull whether writes are refused for space: no checkpoint is then kept or created
+   * @param isShort whether space is short: the log is then kept only while its uploads work
+   * @param isFull whether writes are refused for space: the checkpoint being uploaded is dropped,
+   *     and another is created only if the present cannot be restored without it
    */
   public void setDiskState(boolean isShort, boolean isFull) {
-    pin.setSuspended(isShort || isFull);
-    isDiskFull = isFull;
-    if (isFull) {
+    Instant now = clock.instant();
+    Instant before = fullSince;
+    Instant since = before == null ? now : before;
+    fullSince = isFull ? since : null;
+    StoreBackup backup = current;
+    boolean keepsUp =
+        backup != null
+            && backup.isWriting
+            && backup.stopReason == null
+            && !(isFull && isOlder(since, LOG_STALL) && isOlder(backup.reachedAt, LOG_STALL));
+    pin.setSuspended((isShort || isFull) && !keepsUp);
+    if (isFull && (before == null || checkpoints.isStalled(CHECKPOINT_STALL))) {
       checkpoints.drop();
+    }
+  }
+
+  private boolean isOlder(Instant time, Duration age) {
+    return Duration.between(time, clock.instant()).compareTo(age) > 0;
+  }
+
+  /**
+   * Uploads the log. Throws {@code BACKUP_UNAVAILABLE} unless the backup can then restore every
+   * commit that was acknowledged before this call; of a failed store, every durable one.
+   */
+  public void requireComplete() {
+    MvccStore store = stores.get();
+    long newest =
+        store.state() == StoreState.OPEN ? store.visible().value() : store.logExport().newest();
+    uploadLog();
+    List<BackupCatalog.Range> ranges = backupOf(store).uploader.catalog().ranges();
+    if (ranges.isEmpty() || ranges.getLast().toRevision() < newest) {
+      throw BackupErrors.incomplete(newest, error());
     }
   }
 

@@ -34,6 +34,11 @@ final class LogUploader {
   /** An object ends with the record that reaches this size. */
   static final int OBJECT_BYTES = 4 << 20;
 
+  /**
+   * How often all of the log is listed, so that a checkpoint follows the loss of an older object.
+   */
+  static final int ROUNDS_PER_FULL_LISTING = 60;
+
   private final ObjectStore objects;
   private final StoreId storeId;
   private final BackupPin pin;
@@ -52,6 +57,9 @@ final class LogUploader {
   @GuardedBy("this")
   private boolean hasWarned;
 
+  @GuardedBy("this")
+  private long rounds;
+
   LogUploader(ObjectStore objects, StoreId storeId, BackupPin pin, BackupCounters counters) {
     this.objects = objects;
     this.storeId = storeId;
@@ -67,7 +75,10 @@ final class LogUploader {
 
   /** Learns where the backup ends, and writes nothing. */
   synchronized void refresh() {
-    use(catalog.refresh(objects));
+    use(
+        ++rounds % ROUNDS_PER_FULL_LISTING == 0
+            ? BackupCatalog.read(objects, storeId)
+            : catalog.refresh(objects));
   }
 
   private void use(BackupCatalog now) {
@@ -243,8 +254,8 @@ final class LogUploader {
       counters.gaps.increment();
       log.warn(
           "The backup has a gap after revision {} and before {}: the log was trimmed before its"
-              + " upload. A new checkpoint follows. To bridge longer outages, raise"
-              + " varve.backup.max-log-bytes",
+              + " upload, for its size or for disk space. A new checkpoint follows. To bridge"
+              + " longer outages, raise varve.backup.max-log-bytes, and provide that space",
           catalog.lastRevision(),
           newest);
     }

@@ -47,7 +47,9 @@ final class BackupConfiguration {
       throw new InvalidConfigurationPropertyValueException(
           "varve.restore-to",
           store.restoreTo(),
-          "It needs the URL of a continuous backup in varve.restore. Set that, or remove this.");
+          "It needs the URL of a continuous backup in varve.restore. After a restore, remove both"
+              + " settings: without this one, varve.restore would name the newest moment, and"
+              + " restore again.");
     }
     return source != null && ArchiveFile.isPath(source)
         ? new ArchiveFile(Path.of(source), new CheckpointReader(engine))

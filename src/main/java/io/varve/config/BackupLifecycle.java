@@ -38,6 +38,8 @@ final class BackupLifecycle implements SmartLifecycle {
       new ScheduledThreadPoolExecutor(
           THREADS, Thread.ofPlatform().name("varve-backup-", 1).daemon().factory());
   private volatile boolean isRunning;
+  private volatile long logBeganNanos;
+  private volatile boolean hasLogFailed;
 
   BackupLifecycle(ContinuousBackup backup, Duration logInterval, WriteMonitor monitor) {
     this.backup = backup;
@@ -58,8 +60,8 @@ final class BackupLifecycle implements SmartLifecycle {
   @Override
   public void start() {
     log.info("Backing up to {} every {} ms", backup.location(), logInterval.toMillis());
-    long logMs = logInterval.toMillis();
-    repeat(() -> backup.uploadLog() ? logMs : Math.min(logMs, RETRY_MS));
+    logBeganNanos = System.nanoTime() - logInterval.toNanos();
+    repeat(this::checkLog);
     repeat(this::checkCheckpoint);
     repeat(this::checkDisk);
     isRunning = true;
@@ -83,6 +85,19 @@ final class BackupLifecycle implements SmartLifecycle {
             }
           }
         });
+  }
+
+  /** Uploads sooner after a failure, and while a full disk waits for the log to be trimmed. */
+  private long checkLog() {
+    boolean isUrgent = hasLogFailed || monitor.stats().verdict().alarm().isFull();
+    long periodMs = Math.min(logInterval.toMillis(), isUrgent ? RETRY_MS : Long.MAX_VALUE);
+    long leftMs = periodMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - logBeganNanos);
+    if (leftMs > 0) {
+      return Math.min(leftMs, CHECK_MS);
+    }
+    logBeganNanos = System.nanoTime();
+    hasLogFailed = !backup.uploadLog();
+    return 0;
   }
 
   private long checkCheckpoint() {

@@ -25,7 +25,7 @@ public final class BackupPin {
     position = new Position(storeId, revision);
   }
 
-  /** Sets whether the pin keeps nothing for now, as when disk space is short. */
+  /** Sets whether the pin keeps nothing for now, as when space is short and the backup fails. */
   public void setSuspended(boolean suspended) {
     isSuspended = suspended;
   }

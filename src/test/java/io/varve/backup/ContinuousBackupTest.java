@@ -12,11 +12,13 @@ import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.StoreCommits;
+import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.session.checkpoint.CheckpointFixture;
 import io.varve.storage.StorageFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -237,9 +239,12 @@ final class ContinuousBackupTest {
     source.start();
     long before = source.put("a", "1");
     source.upload();
+    source.onCall = ContinuousBackupTest::fail;
+    source.upload();
     source.backup().setDiskState(isDiskShort, false);
     writeSegments();
     source.prune();
+    source.onCall = (_, _) -> {};
 
     source.backup().uploadLog();
     target.restore(source.location(), null);
@@ -255,24 +260,96 @@ final class ContinuousBackupTest {
   }
 
   @Test
-  void diskAlarm_dropsTheCheckpoint_andTheLogGoesOn() {
+  void diskAlarm_dropsTheCheckpoint_andAnotherFollowsOnlyIfNothingIsRestorable() {
     source.start();
     source.onCall =
-        (call, path) -> {
-          if (call.equals("created") && path.contains("/files/")) {
-            source.backup().setDiskState(true, true);
-            assertThat(source.checkpointSettings().uploadDirectory()).doesNotExist();
-          }
-        };
+        once(
+            "created",
+            "/files/",
+            () -> {
+              source.backup().setDiskState(true, true);
+              assertThat(source.checkpointSettings().uploadDirectory()).doesNotExist();
+            });
     source.upload();
-    long last = source.put("a", "1");
+    assertThat(source.objects("files")).hasSize(1);
+    var _ = source.put("a", "1");
+
+    source.upload();
+    clock.advance(BackupFixture.INTERVAL);
     source.upload();
 
-    assertThat(source.objects("files")).hasSize(1);
-    assertThat(source.catalog().lastRevision()).isEqualTo(last);
-    source.onCall = (_, _) -> {};
-    source.backup().setDiskState(false, false);
+    assertThat(source.objects("checkpoints")).hasSize(1);
+    assertNewestIsRestored();
+  }
+
+  @Test
+  void checkpointThatStallsDuringADiskAlarm_isDropped() {
+    source.start();
+    source.backup().setDiskState(true, true);
+    source.onCall =
+        once(
+            "create",
+            "/files/",
+            () -> {
+              source.backup().setDiskState(true, true);
+              assertThat(source.checkpointSettings().uploadDirectory()).exists();
+              clock.advance(Duration.ofMinutes(2));
+              source.backup().setDiskState(true, true);
+            });
+
     source.upload();
+
+    assertThat(source.backup().error()).contains("dropped");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void diskAlarm_trimsOnlyUploadedLog_unlessTheUploadStalls(boolean stalls) {
+    source.start();
+    source.upload();
+    writeSegments();
+    var _ = source.store().flush();
+    source.backup().setDiskState(true, true);
+    clock.advance(Duration.ofSeconds(stalls ? 11 : 9));
+    source.backup().setDiskState(true, true);
+
+    var _ = source.store().prune(PruneRequest.reclaimingSpace(Duration.ofSeconds(10)));
+    source.upload();
+
+    assertThat(source.backup().counters().gaps()).isEqualTo(stalls ? 1 : 0);
+    assertNewestIsRestored();
+  }
+
+  @Test
+  void deletedLogObject_isNoticed_andACheckpointFollows() throws IOException {
+    source.start();
+    for (int i = 0; i < 4; i++) {
+      var _ = source.put("a", "" + i);
+      source.upload();
+    }
+    Files.delete(source.objects("log").get(1));
+
+    for (int i = 0; i < LogUploader.ROUNDS_PER_FULL_LISTING; i++) {
+      source.upload();
+    }
+
+    target.restore(source.location(), null);
+    assertThat(target.digest()).isEqualTo(source.digest());
+  }
+
+  @Test
+  void requireComplete_failsWhileTheBackupLacksACommit() {
+    source.start();
+    assertThatThrownBy(source.backup()::requireComplete)
+        .hasMessageContaining("Wait until its checkpoint");
+    source.upload();
+    long last = source.put("a", "1");
+    source.onCall = once("create", "/log/", () -> fail("create", "log"));
+
+    assertThatThrownBy(source.backup()::requireComplete)
+        .hasMessageContainingAll("cannot restore revision " + last, "cut it off");
+    source.backup().requireComplete();
+
     assertNewestIsRestored();
   }
 

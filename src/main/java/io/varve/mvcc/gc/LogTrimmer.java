@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Removes flushed files of the commit log.
  *
  * @param lowestHoldFrom returns the lowest held revision at or above its argument
- * @param backup keeps the log for a continuous backup, except on a full disk; or null
+ * @param backup keeps the log for a continuous backup; or null
  */
 public record LogTrimmer(
     CommitLog log,
@@ -31,7 +31,7 @@ public record LogTrimmer(
         trimBelow(Math.min(flushed, pins.lowest()), retention.atAnyAge());
       }
       case PRUNED -> trimBelow(Math.min(belowHolds, oldEnough), LogRetention.NOTHING);
-      case FLUSHED -> log.trimBelow(flushed, LogRetention.NOTHING);
+      case FLUSHED -> trimBelow(flushed, LogRetention.NOTHING);
     }
   }
 

@@ -13,6 +13,7 @@ import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.RestoreSource;
+import io.varve.session.checkpoint.StoreRestarter;
 import io.varve.web.auth.Requires;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
@@ -111,18 +112,27 @@ final class BackupsController {
     replacement.requireStandalone();
     ContinuousBackup enabled = requireEnabled();
     var replaced = RestorePrecondition.of(request, new RestorePrecondition.Body(body.storeId()));
+    StoreId open = stores.storeId();
+    StoreId from = body.source(open);
     RestoreSource source =
         enabled
             .location()
-            .ofStore(body.source(stores.storeId()))
+            .ofStore(from)
             .at(body.target(), replacement.keepFreeBytes(), engine, clock);
+    // Going back in a store's own backup can be undone, and any past moment can be the target.
+    Runnable backUp = from.equals(open) ? enabled::requireComplete : () -> {};
     Runnable precondition =
         () -> {
           replaced.check(stores.storeId());
-          enabled.uploadLog(); // so that any past moment can be the target
+          backUp.run();
+        };
+    StoreRestarter swap =
+        work -> {
+          backUp.run();
+          return replacement.whileClosed(work);
         };
     return CheckpointJson.Restored.of(
-        pools.job(() -> checkpoints.restore(source, precondition, replacement::whileClosed)));
+        pools.job(() -> checkpoints.restore(source, precondition, swap)));
   }
 
   private ContinuousBackup requireEnabled() {

@@ -52,10 +52,7 @@ final class StoreReplacement {
     return RESERVES_KEPT_FREE * monitor.stats().reserveBytes();
   }
 
-  /**
-   * Closes the store for {@code work}, after backing up its commits, so that the restore can be
-   * undone.
-   */
+  /** Closes the store for {@code work}, after a last attempt to back up its commits. */
   RestoredCheckpoint whileClosed(LongFunction<RestoredCheckpoint> work) {
     if (backup != null) {
       backup.uploadLog();
