@@ -2,6 +2,7 @@ package io.varve.bench.backup;
 
 import io.varve.FreePorts;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -61,10 +62,24 @@ final class MeasuredServer implements AutoCloseable {
 
   /** Flushes, and waits until RocksDB has run no compaction for some seconds. */
   void settle() throws IOException, InterruptedException {
-    var _ = client.admin().flush();
+    while (!tryFlush()) {
+      Thread.sleep(100);
+    }
     for (int quiet = 0; quiet < QUIET_SECONDS; ) {
       Thread.sleep(1000);
       quiet = metric("varve_rocksdb_running_compactions") == 0 ? quiet + 1 : 0;
+    }
+  }
+
+  private boolean tryFlush() {
+    try {
+      var _ = client.admin().flush();
+      return true;
+    } catch (VarveException e) {
+      if (!e.code().equals("JOB_RUNNING")) {
+        throw e;
+      }
+      return false;
     }
   }
 
