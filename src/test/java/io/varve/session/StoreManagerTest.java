@@ -243,6 +243,7 @@ final class StoreManagerTest {
         String value = call + " " + afterItsEffect;
         put("before " + value);
         Revision revision = put(value);
+        mayReopen.set(false); // a reopening would replace the engine before it is asked
         engine.failAt(call, afterItsEffect);
         try {
           all.store().flush();
@@ -254,6 +255,7 @@ final class StoreManagerTest {
         if (all.state() == StoreState.OPEN) {
           fail();
         }
+        mayReopen.set(true);
         awaitReopened(++reopened);
         assertThat(read()).as(value).isEqualTo(value);
         assertThat(all.visible()).isEqualTo(revision);
