@@ -74,6 +74,10 @@ final class PrometheusIT {
     running.awaitLeader();
     PrometheusProcess prometheus = PrometheusProcess.start(directory, running.port(), ALERTS);
     started = prometheus;
+    // The metrics of flushes leave out that of a checkpoint, so it must not take part of the load.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> running.api().get("/v1/admin/backups").body().contains("fromRevision"));
     WatchedLoad load = new WatchedLoad(running.api(), TestRpc.at(running.port(), "/v1/evm/main"));
     done = load;
     from = Instant.now().plusSeconds(2);
