@@ -60,7 +60,7 @@ final class ShippedJarIT {
   }
 
   @Test
-  void jar_hasRocksDbForFivePlatformsAndAtMost105Megabytes() throws IOException {
+  void jar_hasRocksDbForFivePlatformsAndAtMost105MegabytesBesideTheS3Client() throws IOException {
     assertThat(nativeLibrariesOfRocksDb())
         .containsExactlyInAnyOrder(
             "librocksdbjni-linux64.so",
@@ -68,7 +68,30 @@ final class ShippedJarIT {
             "librocksdbjni-osx-x86_64.jnilib",
             "librocksdbjni-osx-arm64.jnilib",
             "librocksdbjni-win64.dll");
-    assertThat(Files.size(JAR)).isLessThanOrEqualTo(105_000_000);
+    long s3ClientBytes = s3ClientBytes();
+    assertThat(s3ClientBytes).isLessThanOrEqualTo(13_000_000);
+    assertThat(Files.size(JAR) - s3ClientBytes).isLessThanOrEqualTo(105_000_000);
+  }
+
+  /** The libraries of the AWS SDK, which share a version, and its HTTP client. */
+  private static long s3ClientBytes() throws IOException {
+    try (var jar = new JarFile(JAR.toFile())) {
+      String s3 = LIBRARIES + "s3";
+      String version =
+          libraries(jar).stream()
+              .map(JarEntry::getName)
+              .filter(name -> name.startsWith(s3 + "-"))
+              .findAny()
+              .orElseThrow()
+              .substring(s3.length());
+      return libraries(jar).stream()
+          .filter(
+              library ->
+                  library.getName().endsWith(version)
+                      || library.getName().startsWith(LIBRARIES + "httpc"))
+          .mapToLong(JarEntry::getSize)
+          .sum();
+    }
   }
 
   private static List<String> nativeLibrariesOfRocksDb() throws IOException {
