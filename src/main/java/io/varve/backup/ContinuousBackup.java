@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Backs up the store in use: its log in small steps, and a checkpoint from time to time. Its owner
  * calls {@link #uploadLog} and {@link #uploadCheckpointIfDue} on a thread each, so that a long
- * checkpoint never delays the log. No call throws for a failure: it is logged and counted, and the
+ * checkpoint never delays the log. Neither throws for a failure: it is logged and counted, and the
  * next call tries again. Thread-safe.
  */
 public final class ContinuousBackup implements AutoCloseable {
