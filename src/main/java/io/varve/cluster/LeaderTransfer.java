@@ -7,13 +7,16 @@ import io.varve.cluster.model.MemberState;
 import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.raft.RaftEntry;
 import io.varve.model.StoreErrors;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +61,15 @@ final class LeaderTransfer {
         .filter(each -> canLead(each) && !isFarBehind(each))
         .map(each -> each.member().id())
         .filter(id -> !peers.isStopping(id))
-        .findFirst();
+        .max(Comparator.comparingLong(this::matchIndex));
+  }
+
+  private long matchIndex(String id) {
+    return node.matchIndexes().entrySet().stream()
+        .filter(each -> Member.idOf(each.getKey()).equals(id))
+        .mapToLong(Map.Entry::getValue)
+        .max()
+        .orElse(Long.MAX_VALUE); // this node, or it no longer leads
   }
 
   /**
@@ -76,6 +87,12 @@ final class LeaderTransfer {
     if (isOutOfService(next)) {
       throw StoreErrors.unavailable(
           "Node " + id + " is " + next.state() + ". Try again when it is a follower.");
+    }
+    RaftServer.Division division = node.division();
+    if (division != null && matchIndex(id) < division.getRaftLog().getLastCommittedIndex()) {
+      // If only its acknowledgment was lost, a quiet cluster never learns that (see
+      // FollowerAckRefresher), and each transfer would wait in vain.
+      var _ = node.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER);
     }
     node.transferLeadership(id);
   }

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -52,15 +53,16 @@ final class RaftFaults implements AutoCloseable {
   }
 
   /**
-   * Breaks the connection on which the next entry arrives at a follower, by {@code disconnect}. The
-   * follower stores the entry, and its acknowledgment is lost.
+   * Breaks the connection on which the next entry arrives at {@code follower}, by {@code
+   * disconnect}. The follower stores the entry, and its acknowledgment is lost.
    */
-  static RaftFaults loseAcknowledgment(Runnable disconnect) {
+  static RaftFaults loseAcknowledgment(RaftPeerId follower, Runnable disconnect) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     CodeInjectionForTesting.put(
         APPEND,
-        (_, _, args) -> {
-          if (((AppendEntriesRequestProto) args[1]).getEntriesCount() == 0
+        (local, _, args) -> {
+          if (!follower.equals(local)
+              || ((AppendEntriesRequestProto) args[1]).getEntriesCount() == 0
               || !isFirst.getAndSet(false)) {
             return false;
           }

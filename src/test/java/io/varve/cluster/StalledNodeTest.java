@@ -89,12 +89,39 @@ final class StalledNodeTest {
       leader.put("x", "old");
       LocalRaftServer raft = leader.member().raftServer();
       var follower = others.getLast().member().raftServer().id();
-      try (RaftFaults _ = RaftFaults.loseAcknowledgment(() -> raft.reconnect(follower))) {
+      try (RaftFaults _ = RaftFaults.loseAcknowledgment(follower, () -> raft.reconnect(follower))) {
         var write =
             CompletableFuture.runAsync(() -> leader.put("x", "new"), Thread::startVirtualThread);
         assertThat(write).succeedsWithin(TestCluster.TIMEOUT);
       }
       assertThat(others.getLast().getCurrent("x")).isEqualTo("new");
+    }
+  }
+
+  /** The other follower has made the majority, so no write waits for this one. */
+  @Test
+  void followerWhoseLastAcknowledgmentWasLost_canTakeOverAQuietCluster() {
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = cluster.leader();
+      Node next = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+      leader.put("x", "old");
+      assertThat(next.getCurrent("x")).isEqualTo("old");
+      LocalRaftServer raft = leader.member().raftServer();
+      var follower = next.member().raftServer().id();
+      try (RaftFaults _ = RaftFaults.loseAcknowledgment(follower, () -> raft.reconnect(follower))) {
+        leader.put("x", "new");
+        await().atMost(TestCluster.TIMEOUT).until(() -> "new".equals(next.getCurrent("x")));
+      }
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .ignoreExceptionsInstanceOf(StoreException.class)
+          .until(
+              () -> {
+                if (leader.member().isLeader()) {
+                  leader.member().transferLeadershipTo(next.asMember().id());
+                }
+                return next.member().isLeader();
+              });
     }
   }
 
