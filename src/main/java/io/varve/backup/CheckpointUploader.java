@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +49,9 @@ final class CheckpointUploader {
   private Map<FileIdentity, String> hashes = Map.of();
 
   private volatile boolean isDropped;
+
+  /** Paces the running upload; null if there is none. */
+  private volatile @Nullable UploadPacer pacer;
 
   /** When the running upload last made progress; null if there is none. */
   private volatile @Nullable Instant progressAt;
@@ -82,6 +86,7 @@ final class CheckpointUploader {
     deleteDirectory();
     isDropped = false;
     progressAt = clock.instant();
+    pacer = new UploadPacer(() -> store.visible().value(), System::nanoTime);
     try {
       Path database = Files.createDirectories(directory).resolve("db");
       CheckpointDescriptor created = store.checkpoint(database);
@@ -106,6 +111,7 @@ final class CheckpointUploader {
       throw isDropped ? dropped() : e;
     } finally {
       progressAt = null;
+      pacer = null;
       deleteDirectory();
     }
   }
@@ -208,6 +214,10 @@ final class CheckpointUploader {
    */
   void drop() {
     isDropped = true;
+    UploadPacer running = pacer;
+    if (running != null) {
+      running.cancel();
+    }
     deleteDirectory();
   }
 
@@ -216,8 +226,11 @@ final class CheckpointUploader {
     return last != null && Duration.between(last, clock.instant()).compareTo(limit) > 0;
   }
 
-  /** Notes progress. Throws {@code DISK_FULL} if the checkpoint was dropped. */
+  /** Yields to writers, and notes progress. Throws {@code DISK_FULL} if it was dropped. */
   private void advance() {
+    if (!isDropped) {
+      var _ = Objects.requireNonNull(pacer).pauseIfDue();
+    }
     if (isDropped) {
       throw dropped();
     }

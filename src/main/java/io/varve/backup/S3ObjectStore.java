@@ -1,11 +1,9 @@
 package io.varve.backup;
 
-import io.swagger.v3.oas.annotations.media.Content;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;

@@ -77,6 +77,11 @@ public final class BackupCommand implements Callable<Integer> {
               + " as long. 0 omits the writers. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
+  @CommandLine.Option(
+      names = "--only-writers",
+      description = "Omits the comparison with rclone, the restore and the second backup.")
+  private boolean isOnlyWriters;
+
   @CommandLine.Mixin private RunOptions options = new RunOptions();
 
   private final String bucket = "varve-benchmark-" + ProcessHandle.current().pid();
@@ -90,16 +95,22 @@ public final class BackupCommand implements Callable<Integer> {
     Path directory = Files.createDirectories(options.runDirectory().next());
     Path data = directory.resolve("data");
     load(data);
-    var _ = rclone("mkdir", ":s3:" + bucket);
-    Transfer first = backUp(data);
-    double restoreSeconds = restore(directory.resolve("restored"));
-    compareWithRclone(data, first, restoreSeconds);
-    changeAndBackUp(data, first);
-    var _ = rclone("purge", ":s3:" + bucket);
+    if (!isOnlyWriters) {
+      measureTransfers(data);
+    }
     if (seconds > 0) {
       measureWriters(data);
     }
     return 0;
+  }
+
+  private void measureTransfers(Path data) throws IOException, InterruptedException {
+    var _ = rclone("mkdir", ":s3:" + bucket);
+    Transfer first = backUp(data);
+    double restoreSeconds = restore(data.resolveSibling("restored"));
+    compareWithRclone(data, first, restoreSeconds);
+    changeAndBackUp(data, first);
+    var _ = rclone("purge", ":s3:" + bucket);
   }
 
   private long keys() {
