@@ -9,9 +9,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -31,6 +34,7 @@ final class ClientExamplesIT {
   private static final Pattern JAVA = Pattern.compile("(?s)```java\n(.*?)```");
 
   private final List<String> handled = new ArrayList<>();
+  private final BlockingQueue<Long> terms = new LinkedBlockingQueue<>();
 
   @LocalServerPort private int port;
   private VarveClient varve = VarveClient.connect(URI.create("http://localhost:1"));
@@ -85,6 +89,104 @@ final class ClientExamplesIT {
               return a - 30;
             });
     assertThat(left).isEqualTo(70);
+  }
+
+  @Test
+  void typedValues() {
+    record Order(String item, int count, boolean paid) {}
+
+    varve.putJson("shop/7", new Order("fig", 3, false));
+    Optional<Order> order = varve.get("shop/7", Order.class);
+    varve.update("shop/7", Order.class, old -> new Order(old.item(), old.count(), true));
+    long visits = varve.update("visits", Long.class, 0L, count -> count + 1);
+    assertThat(order).contains(new Order("fig", 3, false));
+    assertThat(varve.get("shop/7", Order.class)).contains(new Order("fig", 3, true));
+    assertThat(visits).isEqualTo(1);
+  }
+
+  @Test
+  void expiry() {
+    VarveValue session = VarveValue.json("{\"user\":42}");
+    varve.put("sessions/a1", session.expiringAfter(Duration.ofMinutes(30)));
+    varve.run(ConditionalTransaction.of(VarveOperation.touch("sessions/a1", Duration.ofHours(1))));
+    Optional<Instant> end = varve.get("sessions/a1").flatMap(entry -> entry.value().expiresAt());
+    assertThat(end).isPresent();
+  }
+
+  @Test
+  void conditionalTransaction() {
+    varve.put("stock/fig", "10");
+    ConditionalTransactionResult sale =
+        varve.run(
+            ConditionalTransaction.when(VarveCondition.number("stock/fig", VarveComparison.GE, 3))
+                .then(VarveOperation.add("stock/fig", -3), VarveOperation.put("sold/7", "3 figs"))
+                .otherwise(VarveOperation.get("stock/fig")));
+    long stock = sale.succeeded() ? sale.results().sum(0) : 0;
+    assertThat(stock).isEqualTo(7);
+  }
+
+  @Test
+  void lock() throws InterruptedException {
+    try (HeldLock held = varve.lock("locks/report").acquire()) {
+      held.onLost(Thread.currentThread()::interrupt);
+      String report = buildReport();
+      boolean written =
+          varve
+              .run(
+                  ConditionalTransaction.when(held.fence())
+                      .then(VarveOperation.put("report", report)))
+              .succeeded();
+      assertThat(written).isTrue();
+    }
+  }
+
+  private static String buildReport() {
+    return "All is well.";
+  }
+
+  @Test
+  void election() throws InterruptedException {
+    VarveLock scheduler = varve.lock("locks/scheduler").owner("10.0.0.7:8080");
+    LeaderElection election =
+        scheduler.elect(
+            leadership -> {
+              while (leadership.isHeld()) {
+                schedule(leadership.token());
+                Thread.sleep(1_000);
+              }
+            });
+    try (election) {
+      long token = terms.take();
+      assertThat(scheduler.holder()).contains(new VarveLock.Holder("10.0.0.7:8080", token));
+    }
+  }
+
+  private void schedule(long token) {
+    terms.add(token);
+  }
+
+  @Test
+  void jobs() throws InterruptedException {
+    record Mail(String to, String text) {}
+
+    VarveQueue outbox = varve.queue("queues/mail");
+    outbox.add(varve.toJson(new Mail("ada@example.com", "Welcome")));
+
+    try (QueueConsumer consumer = outbox.consumer();
+        QueueJob job = consumer.take()) {
+      if (job.deliveries() > 5) {
+        job.acknowledge(varve.queue("queues/failed").addition(job.value()));
+      } else {
+        send(varve.fromJson(job.value(), Mail.class));
+        job.acknowledge();
+      }
+    }
+    assertThat(handled).containsExactly(new Mail("ada@example.com", "Welcome").toString());
+    assertThat(outbox.size()).isZero();
+  }
+
+  private void send(Object mail) {
+    handled.add(mail.toString());
   }
 
   @Test
@@ -216,7 +318,7 @@ final class ClientExamplesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 18", "README.md, 1"})
+  @CsvSource({"docs/use/java-client.md, 24", "README.md, 1"})
   void document_showsTheseExamples(Path document, int examples) throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");

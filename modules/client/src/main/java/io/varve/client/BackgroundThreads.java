@@ -10,10 +10,15 @@ final class BackgroundThreads {
   private BackgroundThreads() {}
 
   static void start(String name, Runnable task) {
+    create(name, task).start();
+  }
+
+  /** Creates a thread that is not started yet. */
+  static Thread create(String name, Runnable task) {
     Thread thread = FACTORY.newThread(task);
     thread.setName(name);
     thread.setDaemon(true);
-    thread.start();
+    return thread;
   }
 
   /** Returns {@code Thread.ofVirtual().factory()}, which code for Java 17 cannot name. */

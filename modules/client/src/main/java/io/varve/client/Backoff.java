@@ -17,11 +17,6 @@ final class Backoff {
     this.startNanos = runtime.nanoTime().getAsLong();
   }
 
-  /** The number of the current attempt, from 1. */
-  int attempt() {
-    return attempts;
-  }
-
   /**
    * Waits until the next attempt is due, and at least for {@code atLeast}.
    *

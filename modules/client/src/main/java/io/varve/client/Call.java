@@ -85,6 +85,11 @@ record Call(
     return new Call(method, target, ending.headers, value, kind, expected);
   }
 
+  /** Returns this call without retries. */
+  Call once() {
+    return new Call(method, target, headers, body, Kind.ONCE, expected);
+  }
+
   Call expecting(String... codes) {
     Set<String> more = new HashSet<>(expected);
     more.addAll(List.of(codes));

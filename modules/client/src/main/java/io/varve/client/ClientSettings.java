@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The addresses of the nodes, and how the client sends its requests.
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     may add; no slash at the end
  * @param requestTimeout the time limit for a response, connection included
  * @param idleTimeout how long a response that is read while it arrives may pause
+ * @param jsonMapper converts typed values; null for the default
  * @param headers additional headers, asked for with each attempt
  */
 record ClientSettings(
@@ -23,6 +25,8 @@ record ClientSettings(
     Duration idleTimeout,
     @Nullable BearerToken token,
     RetryPolicy retry,
+    RetryPolicy conflictRetry,
+    @Nullable JsonMapper jsonMapper,
     Supplier<Map<String, String>> headers,
     UnaryOperator<HttpClient> instrumentation) {
   /** Leaves out the token. */

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * An open transaction. It reads one revision and its own writes; others see its writes once it
@@ -33,6 +34,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private final String id;
   private final long snapshotRevision;
   private final Instant expiresAt;
+  private final boolean hasSnapshotIsolation;
   private final String path;
   private final HttpEntryReader reads;
 
@@ -48,8 +50,10 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     this.id = ResponseJson.text(begun, "id");
     this.snapshotRevision = ResponseJson.number(begun, "snapshotRevision");
     this.expiresAt = Instant.parse(ResponseJson.text(begun, "expiresAt"));
+    this.hasSnapshotIsolation =
+        begun.path("isolation").asString("").equals(VarveIsolation.SNAPSHOT.name());
     this.path = PATH + '/' + id;
-    this.reads = new HttpEntryReader(this::observed, path, null);
+    this.reads = new HttpEntryReader(transport, this::observed, path, null);
   }
 
   /**
@@ -70,9 +74,18 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     return snapshotRevision;
   }
 
+  boolean hasSnapshotIsolation() {
+    return hasSnapshotIsolation;
+  }
+
   /** When the server rolls the transaction back if it is still open. */
   public Instant expiresAt() {
     return expiresAt;
+  }
+
+  @Override
+  public JsonMapper jsonMapper() {
+    return transport.jsonMapper();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.varve.client;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads entries: the newest ones, past ones, or those that a transaction sees. */
 public interface EntryReader {
@@ -15,6 +16,39 @@ public interface EntryReader {
   /** The entry of {@code key}, if there is one. */
   default Optional<VarveEntry> get(String key) {
     return get(VarveKey.of(key));
+  }
+
+  /**
+   * Reads the JSON value of {@code key} as an object, if there is one.
+   *
+   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if it is not of this type
+   */
+  default <T> Optional<T> get(String key, Class<T> type) {
+    return get(key).map(entry -> JsonValues.read(jsonMapper(), entry, type));
+  }
+
+  /**
+   * Converts a JSON value to an object, whatever its content type.
+   *
+   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if it is not of this type
+   */
+  default <T> T fromJson(VarveValue value, Class<T> type) {
+    return JsonValues.read(jsonMapper(), value, type, "The value");
+  }
+
+  /**
+   * Converts an object to a JSON value. A string becomes a JSON string; for a text that is already
+   * JSON, use {@link VarveValue#json}.
+   *
+   * @throws IllegalArgumentException if the mapper cannot write it
+   */
+  default VarveValue toJson(Object value) {
+    return JsonValues.write(jsonMapper(), value);
+  }
+
+  /** Returns the mapper for typed values; see {@link VarveClient.Builder#jsonMapper}. */
+  default JsonMapper jsonMapper() {
+    return JsonMapper.shared();
   }
 
   /**

@@ -7,12 +7,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads entries below a path of the API, which is that of the store or of a transaction. */
 final class HttpEntryReader implements EntryReader {
   /** In place of the page token that the first page does not have. */
   private static final String FIRST = "";
 
+  private final HttpTransport transport;
   private final Function<Call, Response> send;
   private final String base;
   private final @Nullable String point;
@@ -24,10 +26,17 @@ final class HttpEntryReader implements EntryReader {
    * @param point the query parameters that select a state of the past, or both states of a diff;
    *     null for the newest
    */
-  HttpEntryReader(Function<Call, Response> send, String base, @Nullable String point) {
+  HttpEntryReader(
+      HttpTransport transport, Function<Call, Response> send, String base, @Nullable String point) {
+    this.transport = transport;
     this.send = send;
     this.base = base;
     this.point = point;
+  }
+
+  @Override
+  public JsonMapper jsonMapper() {
+    return transport.jsonMapper();
   }
 
   @Override

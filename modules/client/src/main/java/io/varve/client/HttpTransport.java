@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Sends requests over HTTP. */
 final class HttpTransport {
@@ -51,6 +53,7 @@ final class HttpTransport {
   private final ClientSettings settings;
   private final ClientRuntime runtime;
   private final NodeSelector nodes;
+  private final ConflictQueues conflictQueues;
 
   /** The message that commits record, or null. */
   private final @Nullable String message;
@@ -62,6 +65,7 @@ final class HttpTransport {
     this.settings = settings;
     this.runtime = runtime;
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
+    this.conflictQueues = new ConflictQueues();
     this.message = null;
   }
 
@@ -73,6 +77,7 @@ final class HttpTransport {
     this.settings = base.settings;
     this.runtime = base.runtime;
     this.nodes = base.nodes;
+    this.conflictQueues = base.conflictQueues;
     this.message = message;
   }
 
@@ -103,7 +108,8 @@ final class HttpTransport {
     }
   }
 
-  private Response send(Call bare, Duration timeout) {
+  /** Sends a request as {@link #send(Call)} does, with another timeout for each attempt. */
+  Response send(Call bare, Duration timeout) {
     Call call = bare.withMessage(message);
     return repeat(
         call,
@@ -245,6 +251,29 @@ final class HttpTransport {
   /** Begins the attempts at an operation that is tried without end. */
   Backoff endlessBackoff() {
     return new Backoff(settings.retry().endless(), runtime);
+  }
+
+  /** Begins the attempts at a transaction that has conflicted. */
+  Backoff conflictBackoff() {
+    return new Backoff(settings.conflictRetry(), runtime);
+  }
+
+  ConflictQueues conflictQueues() {
+    return conflictQueues;
+  }
+
+  ClientRuntime runtime() {
+    return runtime;
+  }
+
+  JsonMapper jsonMapper() {
+    JsonMapper configured = settings.jsonMapper();
+    return configured == null ? JsonMapper.shared() : configured;
+  }
+
+  /** Runs {@code action} if the client is closed before {@code until} completes. */
+  void onClose(CompletionStage<?> until, Runnable action) {
+    shutdown.register(until, action);
   }
 
   /** Creates a unique idempotency key. */

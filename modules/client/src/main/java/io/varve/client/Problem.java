@@ -44,6 +44,12 @@ public record Problem(
    */
   public static final String CACHE_BEHIND = "CACHE_BEHIND";
 
+  /** A value is not the JSON of the type that it was read as. */
+  public static final String JSON_MISMATCH = "JSON_MISMATCH";
+
+  /** A {@link HeldLock} cannot fence a transaction, because it is lost or released. */
+  public static final String LOCK_LOST = "LOCK_LOST";
+
   static final String STORE_UNAVAILABLE = "STORE_UNAVAILABLE";
   static final String SHUTTING_DOWN = "SHUTTING_DOWN";
   static final String REVISION_PRUNED = "REVISION_PRUNED";

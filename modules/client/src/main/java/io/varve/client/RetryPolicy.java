@@ -18,6 +18,14 @@ public record RetryPolicy(
   public static final RetryPolicy DEFAULT =
       new RetryPolicy(8, Duration.ofMillis(50), Duration.ofSeconds(2), Duration.ofSeconds(30));
 
+  /**
+   * Any number of attempts within a minute, 1 to 4 ms apart: the default for conflicts. The pauses
+   * stay short, because a transaction that waits longer than its rivals starves.
+   */
+  public static final RetryPolicy CONFLICTS =
+      new RetryPolicy(
+          Integer.MAX_VALUE, Duration.ofMillis(1), Duration.ofMillis(4), Duration.ofMinutes(1));
+
   /** A single attempt. */
   public static final RetryPolicy NONE =
       new RetryPolicy(1, Duration.ZERO, Duration.ZERO, Duration.ZERO);

@@ -1,8 +1,9 @@
 package io.varve.client;
 
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/** Runs work in a transaction until it commits. */
+/** Runs work in a transaction until it commits. For one call. */
 final class TransactionRunner {
   /*
    * Work is committed exactly once. A new transaction begins only when the one before is known not
@@ -11,19 +12,40 @@ final class TransactionRunner {
    * key. If it stays unknown, the work is not run again. The keys of all attempts have a common
    * prefix, which links them in the server's log.
    */
-  private TransactionRunner() {}
+  private final HttpTransport transport;
+
+  /** The attempts after conflicts, and after other failures; each begins with its first failure. */
+  private @Nullable Backoff conflicts;
+
+  private @Nullable Backoff failures;
+  private @Nullable Lock turn;
+
+  private TransactionRunner(HttpTransport transport) {
+    this.transport = transport;
+  }
 
   static <T extends @Nullable Object, E extends Exception> T run(
       HttpTransport transport, ClientTransactionOptions options, TransactionWork<T, E> work)
       throws E {
+    TransactionRunner runner = new TransactionRunner(transport);
+    try {
+      return runner.repeat(options, work);
+    } finally {
+      if (runner.turn != null) {
+        runner.turn.unlock();
+      }
+    }
+  }
+
+  private <T extends @Nullable Object, E extends Exception> T repeat(
+      ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
     String key = transport.newKey();
-    Backoff backoff = transport.backoff();
-    while (true) {
+    for (long attempt = 1; ; attempt++) {
       VarveException failure;
       try (ClientTransaction transaction = ClientTransaction.begin(transport, options)) {
         try {
           T result = work.run(transaction);
-          failure = commit(transaction, key + '-' + backoff.attempt());
+          failure = commit(transaction, key + '-' + attempt);
           if (failure == null) {
             return result;
           }
@@ -35,10 +57,30 @@ final class TransactionRunner {
           }
         }
       }
-      if (!backoff.pause(failure.retryAfter())) {
+      if (!pause(failure)) {
         throw failure;
       }
     }
+  }
+
+  /** Waits until the next attempt is due, and returns whether there is one. */
+  private boolean pause(VarveException failure) {
+    if (!failure.code().equals(Problem.TRANSACTION_CONFLICT)) {
+      if (failures == null) {
+        failures = transport.backoff();
+      }
+      return failures.pause(failure.retryAfter());
+    }
+    if (conflicts == null) {
+      conflicts = transport.conflictBackoff();
+    }
+    if (!conflicts.pause(failure.retryAfter())) {
+      return false;
+    }
+    if (turn == null) {
+      turn = transport.conflictQueues().awaitTurn(failure.problem());
+    }
+    return !Thread.currentThread().isInterrupted();
   }
 
   /** Returns null if the transaction is committed, and otherwise why it never will be. */

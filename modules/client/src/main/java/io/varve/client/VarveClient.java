@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A client of a Varve server, or of a cluster of them. Immutable; any number of threads may share
@@ -46,7 +47,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   private VarveClient(HttpTransport transport) {
     this.transport = transport;
-    this.newest = new HttpEntryReader(transport::send, BASE, null);
+    this.newest = new HttpEntryReader(transport, transport::send, BASE, null);
   }
 
   /** Creates a client of the server at {@code baseUri}, such as {@code http://localhost:8080}. */
@@ -77,6 +78,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   @Override
+  public JsonMapper jsonMapper() {
+    return transport.jsonMapper();
+  }
+
+  @Override
   public Optional<VarveEntry> get(VarveKey key) {
     return newest.get(key);
   }
@@ -103,12 +109,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Reads the store as it was at {@code revision}. */
   public EntryReader at(long revision) {
-    return new HttpEntryReader(transport::send, BASE, "revision=" + revision);
+    return new HttpEntryReader(transport, transport::send, BASE, "revision=" + revision);
   }
 
   /** Reads the store as it was at {@code time}. */
   public EntryReader at(Instant time) {
-    return new HttpEntryReader(transport::send, BASE, "at=" + time);
+    return new HttpEntryReader(transport, transport::send, BASE, "at=" + time);
   }
 
   /**
@@ -167,7 +173,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   private HttpEntryReader between(StorePoint from, @Nullable StorePoint to) {
     return new HttpEntryReader(
-        transport::send, BASE, "from=" + from + (to == null ? "" : "&to=" + to));
+        transport, transport::send, BASE, "from=" + from + (to == null ? "" : "&to=" + to));
   }
 
   /**
@@ -224,6 +230,31 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /** Writes a value. */
   public PutResult put(VarveKey key, VarveValue value) {
     return putResult(transport.send(putCall(key, value)));
+  }
+
+  /** Writes an object as {@linkplain #toJson JSON}. Like every put, it removes an expiry. */
+  public PutResult putJson(String key, Object value) {
+    return put(key, toJson(value));
+  }
+
+  /**
+   * Replaces the JSON value of a key with the result of {@code function}, atomically, and keeps its
+   * expiry. This is a {@linkplain #transact(TransactionWork) transaction}: after a conflict, the
+   * function runs again.
+   *
+   * @return the new value; empty if the key does not exist, and nothing is written then
+   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if it is not of this type
+   */
+  public <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> function) {
+    return transact(transaction -> transaction.update(key, type, function));
+  }
+
+  /**
+   * Updates a key as {@link #update(String, Class, UnaryOperator)} does. If it does not exist,
+   * {@code function} gets {@code initial}, and the key is created without an expiry.
+   */
+  public <T> T update(String key, Class<T> type, T initial, UnaryOperator<T> function) {
+    return transact(transaction -> transaction.update(key, type, initial, function));
   }
 
   /** Writes a text, if the key does not exist. */
@@ -355,8 +386,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *
    * @throws UnknownOutcomeException if it is unknown whether the transaction is committed; the work
    *     is not run again then
-   * @throws VarveException if it could not be committed in as many attempts as the {@link
-   *     RetryPolicy} allows; nothing was written
+   * @throws VarveException if it still conflicts when {@link Builder#conflictRetry} ends, by
+   *     default after a minute, or fails otherwise when {@link Builder#retry} ends; nothing was
+   *     written
    */
   public <T extends @Nullable Object, E extends Exception> T transact(
       ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
@@ -403,6 +435,26 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return watch(range).cache();
   }
 
+  /**
+   * Returns the lock with this name, such as {@code locks/report}, without a request.
+   *
+   * @throws IllegalArgumentException if the name is empty, or lies among the keys of a lock or
+   *     queue
+   */
+  public VarveLock lock(String name) {
+    return new VarveLock(transport, name);
+  }
+
+  /**
+   * Returns the queue with this name, such as {@code queues/mail}, without a request.
+   *
+   * @throws IllegalArgumentException if the name is empty, or lies among the keys of a lock or
+   *     queue
+   */
+  public VarveQueue queue(String name) {
+    return new VarveQueue(transport, name);
+  }
+
   /** Returns the calls that operate the server. They share the connections of this client. */
   public VarveAdmin admin() {
     return new VarveAdmin(transport);
@@ -410,7 +462,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /**
    * Aborts the calls that are running, ends all watches and caches, and closes all connections.
-   * Later calls fail without being sent.
+   * Later calls fail without being sent. Locks and jobs that are still held are lost, and become
+   * free when their leases expire.
    */
   @Override
   public void close() {
@@ -455,6 +508,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     private Duration idleTimeout = Duration.ofMinutes(1);
     private @Nullable BearerToken token;
     private RetryPolicy retry = RetryPolicy.DEFAULT;
+    private RetryPolicy conflictRetry = RetryPolicy.CONFLICTS;
+    private @Nullable JsonMapper jsonMapper;
     private Supplier<Map<String, String>> headers = Map::of;
     private UnaryOperator<HttpClient> instrumentation = UnaryOperator.identity();
 
@@ -526,6 +581,24 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
+     * Sets how often {@code transact} and {@code update} run again after conflicts, counted from
+     * the first one; {@link RetryPolicy#CONFLICTS} by default.
+     */
+    public Builder conflictRetry(RetryPolicy policy) {
+      conflictRetry = policy;
+      return this;
+    }
+
+    /**
+     * Sets the mapper for typed values; the default has Jackson's default settings. It does not
+     * affect the JSON of the API.
+     */
+    public Builder jsonMapper(JsonMapper mapper) {
+      jsonMapper = mapper;
+      return this;
+    }
+
+    /**
      * Sets the source of additional headers for every request, such as the {@code traceparent} of
      * the current trace. It is called in the thread that makes the call, again for every attempt.
      * If it throws, the attempt has failed with {@link Problem#NO_HEADERS}, and is retried like
@@ -553,7 +626,15 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     VarveClient build(ClientRuntime runtime) {
       ClientSettings settings =
           new ClientSettings(
-              baseUris, requestTimeout, idleTimeout, token, retry, headers, instrumentation);
+              baseUris,
+              requestTimeout,
+              idleTimeout,
+              token,
+              retry,
+              conflictRetry,
+              jsonMapper,
+              headers,
+              instrumentation);
       return new VarveClient(new HttpTransport(http.build(), settings, runtime));
     }
 

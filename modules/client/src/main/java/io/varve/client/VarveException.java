@@ -64,6 +64,11 @@ public class VarveException extends RuntimeException {
     return failureKind;
   }
 
+  /** Whether waiting may help a request that is safe to repeat. */
+  boolean isTransient() {
+    return failureKind != FailureKind.REFUSED || code().equals(Problem.TRANSACTION_CONFLICT);
+  }
+
   /** How long the server asks to wait; zero if it does not ask. */
   Duration retryAfter() {
     return retryAfter;

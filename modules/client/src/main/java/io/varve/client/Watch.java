@@ -122,9 +122,14 @@ public final class Watch {
 
   /** Connects, and returns the stream of events. */
   public WatchStream open() {
-    WatchStream stream = new WatchStream(transport, request(false));
+    WatchStream stream = unconnected();
     stream.connect();
     return stream;
+  }
+
+  /** Returns a stream that connects when it is first read. */
+  WatchStream unconnected() {
+    return new WatchStream(transport, request(false));
   }
 
   /**

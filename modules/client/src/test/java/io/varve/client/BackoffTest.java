@@ -22,10 +22,9 @@ final class BackoffTest {
   void pauses_doubleUpToTheLongest() {
     Backoff backoff = backoff(6, 10_000);
     while (backoff.pause(NO_LESS)) {
-      assertThat(backoff.attempt()).isLessThanOrEqualTo(6);
+      assertThat(time.pausesMs()).hasSizeLessThan(6);
     }
     assertThat(time.pausesMs()).containsExactly(100L, 200L, 400L, 500L, 500L);
-    assertThat(backoff.attempt()).isEqualTo(6);
   }
 
   @Test

@@ -212,6 +212,8 @@ final class TokenTest {
               Duration.ofSeconds(1),
               token,
               RetryPolicy.DEFAULT,
+              RetryPolicy.CONFLICTS,
+              null,
               Map::of,
               UnaryOperator.identity());
       assertThat(settings.toString()).doesNotContain("secret");

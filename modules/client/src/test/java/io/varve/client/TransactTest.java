@@ -18,7 +18,7 @@ final class TransactTest {
   private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client =
-      VarveClient.builder(server.uri()).retry(POLICY).build(time.runtime());
+      VarveClient.builder(server.uri()).retry(POLICY).conflictRetry(POLICY).build(time.runtime());
   private final AtomicInteger runs = new AtomicInteger();
 
   @AfterEach
@@ -65,7 +65,7 @@ final class TransactTest {
     commits("t3");
     assertThat(transact()).isEqualTo("run 3");
     assertThat(server.keys()).containsExactly("", "name1-1", "", "name1-2", "", "name1-3");
-    assertThat(time.pausesMs()).containsExactly(100L, 200L);
+    assertThat(time.pausesMs()).as("conflicts are counted apart").containsExactly(100L, 100L);
   }
 
   @Test
@@ -78,6 +78,28 @@ final class TransactTest {
         .isNotInstanceOf(UnknownOutcomeException.class)
         .hasMessageContaining("TRANSACTION_CONFLICT");
     assertThat(runs).hasValue(3);
+  }
+
+  @Test
+  void conflicts_areRetriedForAMinute_whateverThePolicyForFailures() {
+    for (int i = 0; i < 31; i++) {
+      begins("t" + i)
+          .problem(
+              409,
+              "TRANSACTION_CONFLICT",
+              ",'conflicts':[{'key':'k','kind':'READ_WRITE','snapshotRevision':9,'conflictRevision':10}]");
+    }
+    TransactionWork<Integer, RuntimeException> work =
+        _ -> {
+          time.pass(Duration.ofSeconds(2));
+          return runs.incrementAndGet();
+        };
+    try (var other =
+        VarveClient.builder(server.uri()).retry(RetryPolicy.NONE).build(time.runtime())) {
+      assertThatThrownBy(() -> other.transact(work)).hasMessageContaining("TRANSACTION_CONFLICT");
+    }
+    assertThat(runs).hasValue(31);
+    assertThat(time.pausesMs()).startsWith(1L, 2L, 4L).containsOnly(1L, 2L, 4L);
   }
 
   @Test

@@ -1,0 +1,137 @@
+#!/usr/bin/env node
+// Varve from Node.js 20 or newer, with the standard library alone.
+// Usage: client.mjs increment | watch | lock    (reads VARVE_URL and VARVE_TOKEN)
+import {randomUUID} from 'node:crypto';
+import {createInterface} from 'node:readline/promises';
+import {setTimeout as sleep} from 'node:timers/promises';
+
+const url = process.env.VARVE_URL ?? 'http://127.0.0.1:8080';
+const auth = process.env.VARVE_TOKEN ? {Authorization: `Bearer ${process.env.VARVE_TOKEN}`} : {};
+const isTemporary = status => [429, 502, 503, 504].includes(status);
+
+/** The server has refused a request, and would refuse it again. */
+class Refusal extends Error {}
+
+/** Runs a transaction, and retries it for 2 minutes. With once, the server applies it only once. */
+async function txn(body, {once = true} = {}) {
+  const headers = {...auth, 'Content-Type': 'application/json', ...(once && {'Idempotency-Key': randomUUID()})};
+  for (const deadline = performance.now() + 120_000; performance.now() < deadline; await sleep(500)) {
+    try {
+      const signal = AbortSignal.timeout(15_000);
+      const response = await fetch(`${url}/v1/txn`, {method: 'POST', headers, body: JSON.stringify(body), signal});
+      const result = await response.json();
+      if (response.ok) return result;
+      if (!isTemporary(response.status) && !['IDEMPOTENCY_IN_PROGRESS', 'TRANSACTION_CONFLICT'].includes(result.code)) {
+        throw new Refusal(result.detail);
+      }
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+    }
+  }
+  throw new Error(`No response from ${url}. The transaction may or may not be committed.`);
+}
+
+/** Reads keys, and writes the object that work returns for their values, unless one has changed: then it retries. */
+async function transact(keys, work) {
+  for (;; await sleep(Math.random() * 5)) {
+    const read = await txn({success: keys.map(key => ({get: {key}}))}, {once: false});
+    const entries = read.results.map(result => result.get.entry);
+    const writes = await work(...entries.map(entry => entry?.value));
+    const compare = keys.map((key, i) => entries[i] ? {key, revision: {eq: entries[i].revision}} : {key, exists: false});
+    const success = Object.entries(writes).map(([key, value]) => ({put: {key, value}}));
+    if ((await txn({compare, success})).succeeded) return writes;
+  }
+}
+
+/**
+ * Yields the events of keys, such as {prefix: 'a/'}, and resumes after each failure. Without a position, or if the
+ * server no longer has it, it yields {reset: true} and a snapshot. The parts of a commit above 1 MiB may repeat.
+ */
+async function* watch(keys, after) {
+  for (;; await sleep(500)) {
+    const connection = new AbortController();
+    const silence = setTimeout(() => connection.abort(), 15_000);
+    try {
+      const query = new URLSearchParams({...keys, ...(after === undefined ? {snapshot: true} : {after}), progress: 'PT5S'});
+      const response = await fetch(`${url}/v1/watch?${query}`, {headers: auth, signal: connection.signal});
+      if (response.status === 410) after = undefined;
+      if (response.status === 410 || isTemporary(response.status)) continue;
+      if (!response.ok) throw new Refusal((await response.json()).detail);
+      if (after === undefined) yield {reset: true};
+      let rest = '';
+      for await (const text of response.body.pipeThrough(new TextDecoderStream())) {
+        silence.refresh();
+        const lines = (rest + text).split('\n');
+        rest = lines.pop();
+        for (const event of lines.map(line => JSON.parse(line)).filter(event => !event.goaway && !event.problem)) {
+          yield event;
+          const revision = event.revision ?? event.progress ?? event.snapshotEnd;
+          if (revision !== undefined && (!event.part || event.last)) {
+            after = `${response.headers.get('Varve-Store-Id')}-${revision}`;
+          }
+        }
+      }
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+    } finally {
+      clearTimeout(silence);
+      connection.abort();
+    }
+  }
+}
+
+/** Runs work under the lock that Java's VarveClient.lock(name) uses. It gets the fencing token, and a condition for txn. */
+async function withLock(name, owner, work) {
+  const me = `${randomUUID()} ${owner}`, holder = `${name}/_holder`, leases = `${name}/_leases/`;
+  const fence = {key: holder, value: {eq: me}};
+  let lease, renewals;
+  try {
+    for (;;) {
+      const join = {put: {key: {prefix: leases, revision: true}, value: me, ttl: 'PT15S'}};
+      lease ??= (await txn({success: [join]})).results[0].put.key;
+      const ahead = {start: leases, end: lease}, touch = {touch: {key: lease, ttl: 'PT15S'}};
+      const claim = await txn({
+        compare: [{key: lease, value: {eq: me}}, {range: ahead, count: {eq: 0}}],
+        success: [touch, {put: {key: holder, value: me}}],
+        failure: [touch, {scan: {...ahead, reverse: true, limit: 1}}],
+      }, {once: false});
+      if (claim.succeeded) {
+        renewals = setInterval(() => txn({success: [touch]}, {once: false}).catch(console.error), 5_000);
+        return await work(claim.revision, fence);
+      }
+      const [{touch: {touched}}, {scan: {entries: [predecessor]}}] = claim.results;
+      if (touched && predecessor) {
+        // Any event will do: at least one comes every 5 s, in time for the next renewal.
+        for await (const _ of watch({key: predecessor.key}, claim.revision)) break;
+      } else {
+        lease = undefined;
+      }
+    }
+  } finally {
+    clearInterval(renewals);
+    const leave = {delete: {key: lease}};
+    if (lease) await txn({compare: [fence], success: [leave, {delete: {key: holder}}], failure: [leave]}, {once: false});
+  }
+}
+
+if (process.argv[2] === 'increment') {
+  for (let i = 0; i < 20; i++) {
+    await transact(['demo/counter'], count => ({'demo/counter': String(Number(count ?? 0) + 1)}));
+  }
+} else if (process.argv[2] === 'watch') {
+  for await (const event of watch({prefix: 'demo/'})) {
+    if (event.reset) console.log('snapshot');
+    for (const entry of event.entry ? [event.entry] : event.changes ?? []) console.log(entry.key, entry.value ?? '(deleted)');
+  }
+} else if (process.argv[2] === 'lock') {
+  await withLock('locks/report', 'node', async (token, fence) => {
+    const terminal = createInterface({input: process.stdin, output: process.stdout});
+    await terminal.question(`Holding the lock with token ${token}. Press Enter to write and release.\n`);
+    terminal.close();
+    const {succeeded} = await txn({compare: [fence], success: [{put: {key: 'report', value: 'by node'}}]});
+    console.log(succeeded ? 'Written.' : 'Refused: the lock is lost.');
+  });
+} else {
+  console.error('Usage: client.mjs increment | watch | lock');
+  process.exitCode = 1;
+}

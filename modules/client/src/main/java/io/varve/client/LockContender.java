@@ -1,0 +1,197 @@
+package io.varve.client;
+
+import static io.varve.client.VarveComparison.EQ;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** One acquisition of a {@link VarveLock}. For one thread, and for one call. */
+final class LockContender {
+  /*
+   * A waiter needs no clock: each renewal of its lease is also a claim, which succeeds if the lease
+   * is first. So a watch only makes the claim prompt, and a watch that fails costs no safety. A
+   * waiter whose lease has expired joins the end of the queue again.
+   */
+  private final ConditionalCalls calls;
+  private final VarveLock lock;
+  private final Duration lease;
+
+  /** The value of both keys: a unique id, a space, and the name of the owner. */
+  private final String value;
+
+  /** The request that joins the queue, while it may have been done but has had no response. */
+  private @Nullable Call joinInDoubt;
+
+  private @Nullable String leaseKey;
+  private @Nullable DeleteWatch predecessor;
+
+  /** A time before the request that last set the expiry was sent. */
+  private long sentNanos;
+
+  private boolean hasJoined;
+
+  /** The response to a request: the fencing token, or else the lease to wait for, if any. */
+  private record Place(boolean isFirst, long revision, List<VarveEntry> ahead) {}
+
+  LockContender(ConditionalCalls calls, VarveLock lock, Duration lease, String owner) {
+    this.calls = calls;
+    this.lock = lock;
+    this.lease = lease;
+    this.value = calls.transport().newKey() + ' ' + owner;
+  }
+
+  static String ownerOf(String value) {
+    return value.substring(value.indexOf(' ') + 1);
+  }
+
+  /** Waits for the lock; with a timeout of 0, does not join the queue. */
+  Optional<HeldLock> acquire(long timeoutNanos) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    HeldLock held = null;
+    try {
+      held = contend(timeoutNanos);
+      return Optional.ofNullable(held);
+    } finally {
+      if (predecessor != null) {
+        predecessor.close();
+      }
+      if (held == null && (leaseKey != null || joinInDoubt != null)) {
+        boolean unused = calls.cleanUp(lease, this::release);
+      }
+    }
+  }
+
+  private @Nullable HeldLock contend(long timeoutNanos) throws InterruptedException {
+    long startNanos = calls.nanoTime();
+    boolean mayRefresh = true;
+    while (true) {
+      try {
+        Place place = leaseKey == null ? join(timeoutNanos > 0) : claim(leaseKey);
+        if (place.isFirst() && leaseKey != null) {
+          // After retries or a pause, too little of the lease may be left to renew it in time.
+          if (!mayRefresh || calls.nanoTime() - sentNanos < lease.toNanos() / 2) {
+            Lease renewed = Lease.start(calls, leaseKey, value, lease, sentNanos);
+            return new HeldLock(
+                lock.name(), place.revision(), renewed, fence(), calls, this::release);
+          }
+          mayRefresh = false;
+        } else if (!place.ahead().isEmpty() && !await(place, leftNanos(startNanos, timeoutNanos))) {
+          return null;
+        }
+      } catch (VarveException e) {
+        if ((!hasJoined || timeoutNanos == 0) && !Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        calls.pause(lease, e, leftNanos(startNanos, timeoutNanos));
+        if (leftNanos(startNanos, timeoutNanos) <= 0) {
+          return null;
+        }
+      }
+    }
+  }
+
+  private long leftNanos(long startNanos, long timeoutNanos) {
+    return timeoutNanos - (calls.nanoTime() - startNanos);
+  }
+
+  /** Takes the lock if it is free, and otherwise joins the queue if {@code waits}. */
+  private Place join(boolean waits) {
+    Call call = joinInDoubt;
+    if (call == null) {
+      Scan leases = Scan.prefix(lock.leasePrefix());
+      VarveOperation append =
+          VarveOperation.append(lock.leasePrefix(), VarveValue.text(value).expiringAfter(lease));
+      ConditionalTransaction take =
+          ConditionalTransaction.when(VarveCondition.count(leases, EQ, 0))
+              .then(VarveOperation.put(lock.holderKey(), value), append);
+      call =
+          calls.keyed(waits ? take.otherwise(last(leases), append) : take.otherwise(last(leases)));
+      sentNanos = calls.nanoTime();
+    }
+    try {
+      return joined(calls.send(call));
+    } catch (UnknownOutcomeException e) {
+      joinInDoubt = call;
+      throw e;
+    }
+  }
+
+  private Place joined(ConditionalTransactionResult result) {
+    joinInDoubt = null;
+    hasJoined = true;
+    leaseKey = result.results().list().size() > 1 ? result.results().appended(1) : null;
+    return place(result);
+  }
+
+  /** Renews the lease, and takes the lock if the lease is first. */
+  private Place claim(String key) {
+    Scan ahead = Scan.range(lock.leasePrefix(), key);
+    VarveOperation renew = VarveOperation.touch(key, lease);
+    sentNanos = calls.nanoTime();
+    ConditionalTransactionResult result =
+        calls.attempt(
+            ConditionalTransaction.when(
+                    VarveCondition.value(key, EQ, value), VarveCondition.count(ahead, EQ, 0))
+                .then(VarveOperation.put(lock.holderKey(), value), renew)
+                .otherwise(last(ahead), renew),
+            calls.transport().requestTimeout());
+    Place place = place(result);
+    if (place.isFirst() || (result.results().touched(1) && !place.ahead().isEmpty())) {
+      return place;
+    }
+    leaseKey = null;
+    return new Place(false, result.revision(), List.of());
+  }
+
+  private static VarveOperation last(Scan range) {
+    return VarveOperation.scan(range.reversed().pageSize(1));
+  }
+
+  private static Place place(ConditionalTransactionResult result) {
+    List<VarveEntry> ahead = result.succeeded() ? List.of() : result.results().entries(0);
+    return new Place(result.succeeded(), result.revision(), ahead);
+  }
+
+  /** Waits until the lease ahead is gone or a renewal is due. Returns false at the timeout. */
+  private boolean await(Place place, long leftNanos) throws InterruptedException {
+    if (leftNanos <= 0) {
+      return false;
+    }
+    String key = place.ahead().get(0).key().text();
+    if (predecessor == null || !predecessor.isWaitingFor(key)) {
+      if (predecessor != null) {
+        predecessor.close();
+      }
+      predecessor = DeleteWatch.start(calls.transport(), key, place.revision());
+    }
+    long renewalNanos = lease.toNanos() / Lease.RENEWALS_PER_LEASE - (calls.nanoTime() - sentNanos);
+    return predecessor.await(Math.min(leftNanos, renewalNanos)) || renewalNanos < leftNanos;
+  }
+
+  private VarveCondition.OfValue fence() {
+    return new VarveCondition.OfValue(VarveKey.of(lock.holderKey()), EQ, VarveValue.text(value));
+  }
+
+  /** Deletes the keys of this contender, and returns whether it was the holder. Idempotent. */
+  private boolean release(Duration timeout) {
+    if (joinInDoubt != null) {
+      // The same request again returns the key, whether or not the first one has arrived.
+      Place unused = joined(calls.attempt(joinInDoubt, timeout));
+    }
+    if (leaseKey == null) {
+      return false;
+    }
+    VarveOperation leave = VarveOperation.delete(leaseKey);
+    return calls
+        .attempt(
+            ConditionalTransaction.when(fence())
+                .then(VarveOperation.delete(lock.holderKey()), leave)
+                .otherwise(leave),
+            timeout)
+        .succeeded();
+  }
+}

@@ -1,0 +1,267 @@
+package io.varve.client;
+
+import static io.varve.ServerProcess.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.web.VarveServer;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.test.web.server.LocalServerPort;
+
+/** The lock and the leader election, against a server. */
+@VarveServer
+@Timeout(120)
+final class LockIT {
+  /** No such lease is renewed during a test, so only a watch can wake its waiter. */
+  private static final Duration LONG_LEASE = Duration.ofHours(1);
+
+  private final AtomicInteger requests = new AtomicInteger();
+  private final VarveClient varve;
+  private final VarveClient counted;
+
+  LockIT(@LocalServerPort int port) {
+    URI uri = URI.create("http://127.0.0.1:" + port);
+    varve = VarveClient.connect(uri);
+    counted =
+        VarveClient.builder(uri)
+            .headers(
+                () -> {
+                  requests.incrementAndGet();
+                  return Map.of();
+                })
+            .build();
+  }
+
+  @AfterEach
+  void close() {
+    varve.close();
+    counted.close();
+  }
+
+  private VarveLock lock(String name) {
+    return varve.lock("lock-it/" + name).lease(LONG_LEASE);
+  }
+
+  private List<VarveEntry> leases(VarveLock lock) {
+    return varve.scan(Scan.prefix(lock.leasePrefix())).toList();
+  }
+
+  private boolean passes(HeldLock held) {
+    return varve.run(ConditionalTransaction.when(held.fence())).succeeded();
+  }
+
+  @Test
+  void tryAcquire_excludesOthers_andLeavesNoKeys() throws InterruptedException {
+    VarveLock lock = lock("try").owner("node one");
+    varve.put(lock.name(), "not of the lock");
+    HeldLock held = lock.tryAcquire().orElseThrow();
+    assertThat(lock.holder()).contains(new VarveLock.Holder("node one", held.token()));
+    assertThat(lock.tryAcquire()).isEmpty();
+    assertThat(lock.tryAcquire(Duration.ofMillis(50))).isEmpty();
+    assertThat(leases(lock)).hasSize(1);
+    assertThat(lock("try/below").tryAcquire().orElseThrow().release()).isTrue();
+    assertThat(passes(held)).isTrue();
+
+    assertThat(held.release()).isTrue();
+
+    assertThat(held.release()).isFalse();
+    assertThat(held.isHeld()).isFalse();
+    assertThat(passes(held)).isFalse();
+    assertThat(lock.holder()).isEmpty();
+    assertThat(varve.keys(Scan.prefix(lock.name()))).containsExactly(VarveKey.of(lock.name()));
+  }
+
+  @Test
+  void release_wakesOnlyTheNextWaiter() throws Exception {
+    HeldLock held = lock("order").acquire();
+    List<FutureTask<HeldLock>> waiters = new ArrayList<>();
+    for (int i = 1; i <= 4; i++) {
+      waiters.add(new FutureTask<>(counted.lock("lock-it/order").lease(LONG_LEASE)::acquire));
+      Thread.ofVirtual().start(waiters.getLast());
+      int joinsAndWatches = 2 * i;
+      await().atMost(PATIENCE).until(() -> requests.get() == joinsAndWatches);
+    }
+    for (FutureTask<HeldLock> waiter : waiters) {
+      long previous = held.token();
+      assertThat(held.release()).isTrue();
+      held = waiter.get();
+      assertThat(held.token()).isGreaterThan(previous);
+    }
+    assertThat(held.release()).isTrue();
+    assertThat(requests).as("a join, a watch, a claim and a release each").hasValue(16);
+  }
+
+  @Test
+  void interrupt_leavesTheQueue_andTheWaiterBehindKeepsWaiting() throws Exception {
+    VarveLock lock = lock("interrupt");
+    HeldLock held = lock.acquire();
+    FutureTask<HeldLock> interrupted = new FutureTask<>(lock::acquire);
+    Thread thread = Thread.ofVirtual().start(interrupted);
+    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+    FutureTask<HeldLock> behind = new FutureTask<>(lock::acquire);
+    Thread.ofVirtual().start(behind);
+    await().atMost(PATIENCE).until(() -> leases(lock).size() == 3);
+
+    thread.interrupt();
+
+    assertThatThrownBy(interrupted::get).hasCauseInstanceOf(InterruptedException.class);
+    assertThat(leases(lock)).hasSize(2);
+    assertThat(passes(held)).isTrue();
+    assertThat(held.release()).isTrue();
+    assertThat(behind.get().release()).isTrue();
+  }
+
+  @Test
+  void interruptedThread_triesAndReleases() {
+    VarveLock lock = lock("flag");
+    Thread.currentThread().interrupt();
+    boolean wasHeld = lock.tryAcquire().orElseThrow().release();
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(wasHeld).isTrue();
+    assertThat(leases(lock)).isEmpty();
+  }
+
+  @Test
+  void closedClient_losesItsLock_andEndsItsWaiters() throws Exception {
+    VarveLock lock = counted.lock("lock-it/closed").lease(LONG_LEASE);
+    HeldLock held = lock.acquire();
+    CountDownLatch lost = new CountDownLatch(1);
+    held.onLost(lost::countDown);
+    FutureTask<HeldLock> waiter = new FutureTask<>(lock::acquire);
+    Thread.ofVirtual().start(waiter);
+    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+
+    counted.close();
+
+    assertThat(held.isHeld()).isFalse();
+    lost.await();
+    assertThatThrownBy(waiter::get).hasCauseInstanceOf(VarveException.class);
+    assertThat(held.release()).isFalse();
+  }
+
+  @Test
+  void expiredHolder_isFencedOnceAnotherHasTheLock() throws InterruptedException {
+    VarveLock lock = lock("expired");
+    HeldLock old = lock.acquire();
+    try (ClientTransaction late = varve.begin()) {
+      old.fence(late);
+      late.put("lock-it/expired-work", "late");
+      String lease = leases(lock).getFirst().key().text();
+      varve.run(ConditionalTransaction.of(VarveOperation.touch(lease, Duration.ofMillis(200))));
+
+      HeldLock next = lock.acquire();
+
+      assertThat(late.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
+      assertThat(passes(old)).isFalse();
+      assertThatThrownBy(() -> varve.transact(tx -> fenced(old, tx)))
+          .hasMessageContaining(Problem.LOCK_LOST);
+      assertThat(old.release()).isFalse();
+      assertThat(passes(next)).isTrue();
+      assertThat(leases(lock)).hasSize(1);
+    }
+  }
+
+  private static boolean fenced(HeldLock held, TransactionView transaction) {
+    held.fence(transaction);
+    return true;
+  }
+
+  @Test
+  void renewal_extendsTheLease_andIsNoConflict() throws InterruptedException {
+    VarveLock lock = lock("renewed").lease(Duration.ofSeconds(9));
+    try (HeldLock held = lock.acquire();
+        ClientTransaction work = varve.begin(ClientTransactionOptions.DEFAULT.timeout(PATIENCE))) {
+      held.fence(work);
+      work.put("lock-it/renewed-work", "done");
+      VarveEntry first = leases(lock).getFirst();
+      await().atMost(PATIENCE).until(() -> leases(lock).getFirst().revision() > first.revision());
+
+      assertThat(leases(lock).getFirst().value().expiresAt().orElseThrow())
+          .isAfter(first.value().expiresAt().orElseThrow());
+      assertThat(work.commit()).isInstanceOf(CommitOutcome.Committed.class);
+    }
+  }
+
+  @Test
+  void fence_refusesSnapshotIsolation() throws InterruptedException {
+    var snapshot = ClientTransactionOptions.DEFAULT.isolation(VarveIsolation.SNAPSHOT);
+    try (HeldLock held = lock("snapshot").acquire()) {
+      assertThatThrownBy(() -> varve.transact(snapshot, tx -> fenced(held, tx)))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  @Test
+  void waiter_whoseLeaseIsGone_joinsAgain() throws Exception {
+    VarveLock lock = lock("rejoin");
+    HeldLock held = lock.acquire();
+    FutureTask<HeldLock> waiter = new FutureTask<>(lock::acquire);
+    Thread.ofVirtual().start(waiter);
+    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+
+    varve.deleteRange(Scan.prefix(lock.name() + "/"));
+
+    assertThat(passes(waiter.get())).isTrue();
+    assertThat(passes(held)).isFalse();
+  }
+
+  @Test
+  void election_passesToTheNextCandidate_whenTheLeaderCloses() throws InterruptedException {
+    VarveLock lock = lock("election");
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    LeaderElection one = lock.owner("one").elect(_ -> lead("one", events));
+    assertThat(events.take()).isEqualTo("one leads");
+    try (LeaderElection two = lock.owner("two").elect(_ -> lead("two", events))) {
+      await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+      assertThat(one.leadership()).isPresent();
+      assertThat(two.leadership()).isEmpty();
+
+      one.close();
+
+      assertThat(List.of(events.take(), events.take())).containsExactly("one stops", "two leads");
+      assertThat(one.leadership()).isEmpty();
+      assertThat(lock.holder().orElseThrow().owner()).isEqualTo("two");
+    }
+    assertThat(leases(lock)).isEmpty();
+  }
+
+  @Test
+  void election_interruptsALeaderWhoseLeaseIsGone_andCampaignsAgain() throws InterruptedException {
+    VarveLock lock = lock("deposed").lease(Duration.ofSeconds(2));
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    try (LeaderElection _ = lock.elect(_ -> lead("one", events))) {
+      assertThat(events.take()).isEqualTo("one leads");
+      varve.deleteRange(Scan.prefix(lock.leasePrefix()));
+      assertThat(List.of(events.take(), events.take())).containsExactly("one stops", "one leads");
+    }
+  }
+
+  private static void lead(String name, BlockingQueue<String> events) throws InterruptedException {
+    events.add(name + " leads");
+    try {
+      new CountDownLatch(1).await();
+    } finally {
+      events.add(name + " stops");
+    }
+  }
+
+  @Test
+  void invalidArguments_areRefused() {
+    assertThatThrownBy(() -> varve.lock("")).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> varve.lock("a/_leases")).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> lock("a").lease(Duration.ofMillis(30))).hasMessageContaining("1 s");
+  }
+}

@@ -1,0 +1,144 @@
+package io.varve.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.web.VarveServer;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Typed JSON values, and their updates under contention. */
+@VarveServer
+final class TypedValuesIT {
+  private static final Logger LOG = LoggerFactory.getLogger(TypedValuesIT.class);
+  private static final int THREADS = 16;
+
+  private final URI uri;
+  private final VarveClient varve;
+
+  private record Stock(String itemName, int count) {
+    Stock plusOne() {
+      return new Stock(itemName, count + 1);
+    }
+  }
+
+  TypedValuesIT(@LocalServerPort int port) {
+    uri = URI.create("http://127.0.0.1:" + port);
+    varve = VarveClient.connect(uri);
+  }
+
+  @AfterEach
+  void close() {
+    varve.close();
+  }
+
+  @Test
+  void mapperOfTheBuilder_servesAllViews() {
+    JsonMapper snake =
+        JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
+    Stock fig = new Stock("fig", 1);
+    try (VarveClient client = VarveClient.builder(uri).jsonMapper(snake).build()) {
+      long first = client.withMessage("m").putJson("typed/snake", fig).revision();
+      assertThat(client.update("typed/snake", Stock.class, Stock::plusOne)).contains(fig.plusOne());
+      assertThat(client.at(first).get("typed/snake", Stock.class)).contains(fig);
+    }
+    assertThat(varve.get("typed/snake").orElseThrow().value())
+        .isEqualTo(VarveValue.json("{\"item_name\":\"fig\",\"count\":2}"));
+  }
+
+  @Test
+  void update_keepsTheExpiry() {
+    varve.put("typed/ttl", varve.toJson(new Stock("fig", 1)).expiringAfter(Duration.ofHours(1)));
+    Instant expiry = varve.get("typed/ttl").orElseThrow().value().expiresAt().orElseThrow();
+
+    var _ =
+        varve.transact(
+            tx -> {
+              assertThat(tx.update("typed/ttl", Stock.class, Stock::plusOne)).isPresent();
+              return tx.update("typed/ttl", Stock.class, Stock::plusOne);
+            });
+
+    assertThat(varve.get("typed/ttl", Stock.class)).contains(new Stock("fig", 3));
+    assertThat(varve.get("typed/ttl").orElseThrow().value().expiresAt()).contains(expiry);
+  }
+
+  @Test
+  void update_ofAMissingKey_needsAnInitialValue() {
+    assertThat(varve.update("typed/new", Stock.class, Stock::plusOne)).isEmpty();
+    assertThat(varve.get("typed/new", Stock.class)).isEmpty();
+    assertThat(varve.update("typed/new", Stock.class, new Stock("fig", 0), Stock::plusOne))
+        .isEqualTo(new Stock("fig", 1));
+    assertThat(varve.get("typed/new", Stock.class)).contains(new Stock("fig", 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"count\":\"secret\"}", "secret", "null", "", "{\"count\":1} secret"})
+  void otherValue_isAMismatch_thatQuotesNothing(String stored) {
+    varve.put("typed/other", stored);
+    assertThatThrownBy(() -> varve.update("typed/other", Stock.class, Stock::plusOne))
+        .hasMessageContainingAll(Problem.JSON_MISMATCH, "typed/other", "Stock")
+        .hasMessageNotContaining("secret")
+        .hasNoCause();
+    assertThat(varve.get("typed/other").orElseThrow().text()).isEqualTo(stored);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 16})
+  void update_from16ThreadsOnOneKey_neverFails(int clientCount) throws Exception {
+    String key = "typed/contended-" + clientCount;
+    int updates = Integer.getInteger("varve.contention.updates", 5);
+    List<VarveClient> clients =
+        IntStream.range(0, clientCount).mapToObj(_ -> VarveClient.connect(uri)).toList();
+    List<Integer> attempts = new ArrayList<>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
+      List<Future<List<Integer>>> workers = new ArrayList<>();
+      for (int i = 0; i < THREADS; i++) {
+        VarveClient client = clients.get(i % clientCount);
+        workers.add(
+            threads.submit(
+                () -> IntStream.range(0, updates).mapToObj(_ -> increment(client, key)).toList()));
+      }
+      for (Future<List<Integer>> worker : workers) {
+        attempts.addAll(worker.get());
+      }
+    } finally {
+      clients.forEach(VarveClient::close);
+    }
+    assertThat(varve.get(key, Integer.class)).contains(THREADS * updates);
+    LOG.info(
+        "Attempts of an update, {} clients: {}",
+        clientCount,
+        attempts.stream().mapToInt(Integer::intValue).summaryStatistics());
+  }
+
+  /** Returns the number of attempts. */
+  private static int increment(VarveClient client, String key) {
+    AtomicInteger attempts = new AtomicInteger();
+    client.update(
+        key,
+        Integer.class,
+        0,
+        count -> {
+          attempts.incrementAndGet();
+          return count + 1;
+        });
+    return attempts.get();
+  }
+}
