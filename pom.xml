@@ -211,6 +211,7 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <include>modules/*/src/*/java/**/*.java</include>
+              <include>samples/*/src/*/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>1.36.0</version>

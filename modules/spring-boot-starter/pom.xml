@@ -12,7 +12,7 @@
 
   <artifactId>varve-spring-boot-starter</artifactId>
   <name>Varve Spring Boot starter</name>
-  <description>A configured VarveClient bean with health, metrics and traces</description>
+  <description>The client as a bean, with transactions, locks, imported configuration, health and metrics</description>
 
   <properties>
     <java.version>17</java.version>
@@ -28,7 +28,16 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-transaction</artifactId>
+    </dependency>
     <!-- Used if the application has them. -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -51,6 +60,23 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- The starter must leave the transactions of a database alone. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Starts a server. Also orders the build: the server is the jar of the service. -->
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

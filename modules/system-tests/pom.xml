@@ -80,7 +80,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Only orders the build: Java17ProjectIT uses the jar of the starter. -->
+    <!-- Only orders the build: SampleApplicationIT uses the jar of the starter. -->
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-spring-boot-starter</artifactId>

@@ -24,12 +24,19 @@
       <artifactId>testcontainers</artifactId>
     </dependency>
 
+    <!-- For @ServiceConnection, if the application has them. -->
     <dependency>
       <groupId>io.varve</groupId>
-      <artifactId>varve-client</artifactId>
+      <artifactId>varve-spring-boot-starter</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-testcontainers</artifactId>
+      <optional>true</optional>
+    </dependency>
+
     <!-- Also orders the build: the image is made of the jar of the service. -->
     <dependency>
       <groupId>io.varve</groupId>

@@ -1,14 +1,33 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Java17ProjectIT builds this project. It fills in each {{name}}: a dependency of docs/use/java-client.md, or a version. -->
+<!-- Java17ProjectIT builds this project. It fills in each {{name}} with a dependency of docs/use/java-client.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
-  <artifactId>applications</artifactId>
+  <artifactId>plain</artifactId>
   <version>1</version>
-  <packaging>pom</packaging>
 
-  <modules>
-    <module>plain</module>
-    <module>spring</module>
-  </modules>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+
+  <dependencies>
+    {{varve-client}}
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.5.0</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.15.0</version>
+        <configuration>
+          <compilerArgs><arg>-Xlint:all</arg><arg>-Werror</arg></compilerArgs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -28,7 +28,8 @@ record ClientSettings(
     RetryPolicy conflictRetry,
     @Nullable JsonMapper jsonMapper,
     Supplier<Map<String, String>> headers,
-    UnaryOperator<HttpClient> instrumentation) {
+    UnaryOperator<HttpClient> instrumentation,
+    Runnable beforeWrite) {
   /** Leaves out the token. */
   @Override
   public String toString() {

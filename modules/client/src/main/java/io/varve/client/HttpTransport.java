@@ -276,6 +276,11 @@ final class HttpTransport {
     shutdown.register(until, action);
   }
 
+  /** Lets the application refuse a write that would commit by itself. */
+  void beforeWrite() {
+    settings.beforeWrite().run();
+  }
+
   /** Creates a unique idempotency key. */
   String newKey() {
     return runtime.idempotencyKeys().get();

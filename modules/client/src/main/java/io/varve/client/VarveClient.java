@@ -313,6 +313,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @throws UnknownOutcomeException if it may have been committed
    */
   public String runJson(String transaction, @Nullable String idempotencyKey) {
+    transport.beforeWrite();
     byte[] body = Utf8.encode(transaction);
     Response response =
         idempotencyKey == null
@@ -392,6 +393,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public <T extends @Nullable Object, E extends Exception> T transact(
       ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
+    if (!options.readOnly()) {
+      transport.beforeWrite();
+    }
     return TransactionRunner.run(transport, options, work);
   }
 
@@ -418,6 +422,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       Consumer<? super BulkChunk> progress,
       BulkLoader.PartLimits limits) {
     try (writes) {
+      transport.beforeWrite();
       return new BulkLoader(transport, limits, progress).load(writes.iterator());
     }
   }
@@ -471,6 +476,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   private Call write(String method, String target) {
+    transport.beforeWrite();
     return Call.write(method, target, transport.newKey());
   }
 
@@ -512,6 +518,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     private @Nullable JsonMapper jsonMapper;
     private Supplier<Map<String, String>> headers = Map::of;
     private UnaryOperator<HttpClient> instrumentation = UnaryOperator.identity();
+    private Runnable beforeWrite = () -> {};
 
     private Builder(List<URI> nodes) {
       baseUris = nodes.stream().map(RequestPaths::base).toList();
@@ -618,6 +625,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       return this;
     }
 
+    /**
+     * Sets a check that may refuse a write by throwing. A framework uses it to keep writes from
+     * bypassing its own transaction. It runs in the calling thread, once before each call that can
+     * commit values by itself; not for explicit transactions, locks, consumers or admin calls.
+     */
+    public Builder beforeWrite(Runnable check) {
+      beforeWrite = check;
+      return this;
+    }
+
     /** Creates the client, which connects when it is first used. */
     public VarveClient build() {
       return build(ClientRuntime.real());
@@ -634,7 +651,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
               conflictRetry,
               jsonMapper,
               headers,
-              instrumentation);
+              instrumentation,
+              beforeWrite);
       return new VarveClient(new HttpTransport(http.build(), settings, runtime));
     }
 

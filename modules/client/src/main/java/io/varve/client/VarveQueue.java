@@ -29,6 +29,7 @@ public final class VarveQueue {
    * @throws IllegalArgumentException if the value has an expiry
    */
   public String add(VarveValue value) {
+    calls.transport().beforeWrite();
     Call call = calls.keyed(ConditionalTransaction.of(addition(value)));
     return calls.send(call).results().appended(0).substring(jobPrefix().length());
   }

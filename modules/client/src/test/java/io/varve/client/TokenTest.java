@@ -215,7 +215,8 @@ final class TokenTest {
               RetryPolicy.CONFLICTS,
               null,
               Map::of,
-              UnaryOperator.identity());
+              UnaryOperator.identity(),
+              () -> {});
       assertThat(settings.toString()).doesNotContain("secret");
       assertThat(token.toString()).doesNotContain("secret");
     }

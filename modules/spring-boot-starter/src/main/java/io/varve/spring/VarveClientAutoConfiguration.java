@@ -4,13 +4,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.java11.instrument.binder.jdk.MicrometerHttpClient;
 import io.micrometer.observation.ObservationRegistry;
 import io.varve.client.VarveClient;
-import java.net.URI;
 import java.net.http.HttpRequest;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -19,35 +19,52 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Creates a {@link VarveClient} and its health indicator if {@code varve.client.url} is set. The
- * client has metrics and traces if {@code micrometer-java11} is on the class path.
+ * Creates a {@link VarveClient} and its health indicator if {@code varve.client.url} is set, or if
+ * there is a {@link VarveConnectionDetails} bean. The client has metrics and traces if {@code
+ * micrometer-java11} is on the class path.
  */
 @AutoConfiguration
-@ConditionalOnProperty("varve.client.url")
+@Conditional(VarveClientAutoConfiguration.OnConnection.class)
 @EnableConfigurationProperties(VarveClientProperties.class)
 public final class VarveClientAutoConfiguration {
-  /** Creates the client, unless the application defines its own. */
+  @Bean
+  @ConditionalOnMissingBean
+  VarveConnectionDetails varveConnectionDetails(
+      VarveClientProperties properties, ObjectProvider<SslBundles> bundles) {
+    return new PropertiesConnectionDetails(properties, name -> bundles.getObject().getBundle(name));
+  }
+
   @Bean
   @ConditionalOnMissingBean
   VarveClient varveClient(
       VarveClientProperties properties,
-      ObjectProvider<SslBundles> bundles,
+      VarveConnectionDetails connection,
+      ObjectProvider<JsonMapper> mappers,
       ObjectProvider<VarveClientCustomizer> customizers) {
-    List<URI> urls = properties.url();
-    VarveClient.Builder client =
-        VarveClient.builder(urls.get(0), urls.subList(1, urls.size()).toArray(URI[]::new))
-            .connectTimeout(properties.connectTimeout())
-            .requestTimeout(properties.requestTimeout());
-    if (properties.token() != null) {
-      client.token(properties.token());
-    }
-    if (properties.sslBundle() != null) {
-      client.sslContext(bundles.getObject().getBundle(properties.sslBundle()).createSslContext());
-    }
+    VarveClient.Builder client = properties.builder(connection);
+    mappers.ifUnique(client::jsonMapper);
+    client.beforeWrite(VarveTransactionManager::requireNoTransaction);
     customizers.orderedStream().forEach(customizer -> customizer.customize(client));
     return client.build();
+  }
+
+  static final class OnConnection extends AnyNestedCondition {
+    OnConnection() {
+      super(ConfigurationPhase.REGISTER_BEAN);
+    }
+
+    @ConditionalOnProperty("varve.client.url")
+    static final class Url {}
+
+    @ConditionalOnProperty("varve.client.url[0]")
+    static final class ListOfUrls {}
+
+    @ConditionalOnBean(VarveConnectionDetails.class)
+    static final class Details {}
   }
 
   @ConditionalOnClass(MicrometerHttpClient.class)

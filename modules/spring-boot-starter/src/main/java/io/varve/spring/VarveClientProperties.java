@@ -1,11 +1,13 @@
 package io.varve.spring;
 
+import io.varve.client.VarveClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.ssl.SslBundle;
 
 /**
  * The client for a Varve server, or for a cluster of them.
@@ -17,15 +19,38 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param connectTimeout the time limit for connecting
  * @param requestTimeout the time limit for one attempt at a call
  */
-@ConfigurationProperties("varve.client")
+@ConfigurationProperties(prefix = VarveClientProperties.PREFIX, ignoreUnknownFields = false)
 public record VarveClientProperties(
-    List<URI> url,
+    @DefaultValue List<URI> url,
     @Nullable String token,
     @Nullable String sslBundle,
     @DefaultValue("5s") Duration connectTimeout,
     @DefaultValue("30s") Duration requestTimeout) {
+  static final String PREFIX = "varve.client";
 
-  /** Without the token. */
+  /** Returns a builder with these timeouts, for the given connection. */
+  VarveClient.Builder builder(VarveConnectionDetails connection) {
+    List<URI> urls = connection.getUrls();
+    if (urls.isEmpty()) {
+      throw new IllegalStateException(
+          "The Varve client has no URL. Set varve.client.url, such as http://localhost:8080.");
+    }
+    VarveClient.Builder client =
+        VarveClient.builder(urls.get(0), urls.subList(1, urls.size()).toArray(URI[]::new))
+            .connectTimeout(connectTimeout)
+            .requestTimeout(requestTimeout);
+    String bearerToken = connection.getToken();
+    if (bearerToken != null) {
+      client.token(bearerToken);
+    }
+    SslBundle bundle = connection.getSslBundle();
+    if (bundle != null) {
+      client.sslContext(bundle.createSslContext());
+    }
+    return client;
+  }
+
+  /** Returns a description without the token. */
   @Override
   public String toString() {
     return "VarveClientProperties" + url;

@@ -1,3 +1,3 @@
-/** A {@link io.varve.client.VarveClient} as a bean of Spring Boot 4. */
+/** Varve in Spring Boot 4: a client, transactions, locks and imported configuration. */
 @org.jspecify.annotations.NullMarked
 package io.varve.spring;

@@ -1,0 +1,48 @@
+package io.varve.spring;
+
+import io.varve.client.ClientTransaction;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.TransientDataAccessException;
+import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** A transaction that Spring has bound to a thread, under its client. Used by that thread. */
+final class BoundTransaction extends ResourceHolderSupport {
+  private final ClientTransaction transaction;
+  private @Nullable DataAccessException failure;
+
+  BoundTransaction(ClientTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  /** Returns the transaction of this thread and {@code client}, or null. */
+  static @Nullable BoundTransaction of(VarveClient client) {
+    return (BoundTransaction) TransactionSynchronizationManager.getResource(client);
+  }
+
+  ClientTransaction transaction() {
+    return transaction;
+  }
+
+  /**
+   * Translates the failure of a call. After a transient one, a write may or may not be part of the
+   * transaction, which then must not commit even if the application catches the exception.
+   */
+  RuntimeException failed(VarveException e) {
+    RuntimeException translated = ExceptionTranslation.uncommitted(e);
+    if (translated instanceof TransientDataAccessException uncertain) {
+      failure = uncertain;
+    }
+    return translated;
+  }
+
+  /** Throws the transient failure of an earlier call, if there was one. */
+  void requireIntact() {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.varve.spring;
+
+import io.varve.client.Problem;
+import io.varve.client.UnknownOutcomeException;
+import io.varve.client.VarveException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.dao.PermissionDeniedDataAccessException;
+import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.dao.TypeMismatchDataAccessException;
+import org.springframework.transaction.HeuristicCompletionException;
+import org.springframework.transaction.TransactionTimedOutException;
+
+/**
+ * Translates the failures of the client into Spring's exceptions. An exception is transient only if
+ * nothing was committed, so an application can retry every transient one.
+ */
+final class ExceptionTranslation {
+  private static final int BAD_REQUEST = 400;
+  private static final int SERVER_ERROR = 500;
+
+  private ExceptionTranslation() {}
+
+  /** Translates the failure of a call that may commit. */
+  static RuntimeException of(VarveException e) {
+    return e instanceof UnknownOutcomeException
+        ? new HeuristicCompletionException(HeuristicCompletionException.STATE_UNKNOWN, e)
+        : uncommitted(e);
+  }
+
+  /** Translates the failure of a call that has certainly committed nothing. */
+  static RuntimeException uncommitted(VarveException e) {
+    return e instanceof UnknownOutcomeException
+        ? new TransientDataAccessResourceException(e.problem().toString(), e)
+        : uncommitted(e.problem(), e);
+  }
+
+  /** Translates the reason why nothing was committed. */
+  static RuntimeException uncommitted(Problem problem, @Nullable VarveException cause) {
+    String message = problem.toString();
+    return switch (problem.code()) {
+      case "TRANSACTION_CONFLICT" -> new OptimisticLockingFailureException(message, cause);
+      case "TRANSACTION_EXPIRED" -> new TransactionTimedOutException(message, cause);
+      // The server has restarted, or the leader has changed.
+      case "TRANSACTION_NOT_FOUND", "TRANSACTION_FINISHED" ->
+          new TransientDataAccessResourceException(message, cause);
+      case "UNAUTHENTICATED", "FORBIDDEN" ->
+          new PermissionDeniedDataAccessException(message, cause);
+      case "NOT_A_NUMBER", "NUMBER_OUT_OF_RANGE" ->
+          new DataIntegrityViolationException(message, cause);
+      case Problem.JSON_MISMATCH -> new TypeMismatchDataAccessException(message, cause);
+      default -> {
+        if (problem.retryable()) {
+          yield new TransientDataAccessResourceException(message, cause);
+        }
+        yield problem.status() >= BAD_REQUEST && problem.status() < SERVER_ERROR
+            ? new InvalidDataAccessApiUsageException(message, cause)
+            : new DataAccessResourceFailureException(message, cause);
+      }
+    };
+  }
+}

@@ -1,0 +1,70 @@
+package io.varve.spring;
+
+import java.util.List;
+import org.springframework.boot.autoconfigure.ssl.JksSslBundleProperties;
+import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
+import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
+import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
+import org.springframework.boot.context.config.ConfigDataLocationResolver;
+import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
+
+/** Resolves {@code spring.config.import=varve:PREFIX}, with the settings {@code varve.client}. */
+final class VarveConfigDataLocationResolver
+    implements ConfigDataLocationResolver<VarveConfigDataResource> {
+  private static final String SCHEME = "varve:";
+
+  @Override
+  public boolean isResolvable(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    return location.hasPrefix(SCHEME);
+  }
+
+  /** Waits for the profiles, which may name another server. */
+  @Override
+  public List<VarveConfigDataResource> resolve(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    return List.of();
+  }
+
+  @Override
+  public List<VarveConfigDataResource> resolveProfileSpecific(
+      ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
+    Binder binder = context.getBinder();
+    VarveClientProperties properties =
+        binder.bindOrCreate(VarveClientProperties.PREFIX, VarveClientProperties.class);
+    if (properties.url().isEmpty()) {
+      throw new ConfigDataLocationNotFoundException(
+          location,
+          "Cannot import " + location + " without varve.client.url. Set it beside the import.",
+          null);
+    }
+    String prefix = location.getNonPrefixedValue(SCHEME);
+    return List.of(
+        new VarveConfigDataResource(
+            prefix.endsWith("/") ? prefix : prefix + "/",
+            new PropertiesConnectionDetails(properties, name -> bundle(binder, name)),
+            location.isOptional()));
+  }
+
+  /** The bean with the bundles does not exist yet. */
+  private static SslBundle bundle(Binder binder, String name) {
+    SslProperties.Bundles bundles =
+        binder.bindOrCreate("spring.ssl", SslProperties.class).getBundle();
+    PemSslBundleProperties pem = bundles.getPem().get(name);
+    if (pem != null) {
+      return PropertiesSslBundle.get(pem);
+    }
+    JksSslBundleProperties jks = bundles.getJks().get(name);
+    if (jks != null) {
+      return PropertiesSslBundle.get(jks);
+    }
+    throw new NoSuchSslBundleException(
+        name, "There is no SSL bundle " + name + ". Define it in spring.ssl.bundle.");
+  }
+}

@@ -1,0 +1,190 @@
+package io.varve.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.varve.client.ClientTransaction;
+import io.varve.client.ClientTransactionOptions;
+import io.varve.client.CommitOutcome;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.client.VarveIsolation;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.SavepointManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.SmartTransactionObject;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Runs Spring's transactions in Varve. A {@link VarveTemplate} of the same client takes part in
+ * them. All propagations, timeouts and read-only transactions are supported. {@code SERIALIZABLE}
+ * is serializable, and the weaker levels use snapshot isolation. Thread-safe.
+ *
+ * <p>A conflict throws {@link org.springframework.dao.OptimisticLockingFailureException}, and is
+ * not retried here. A commit that may have been applied throws {@link
+ * org.springframework.transaction.HeuristicCompletionException}.
+ */
+public final class VarveTransactionManager extends AbstractPlatformTransactionManager {
+  private static final long serialVersionUID = 1L;
+
+  private final transient VarveClient client;
+
+  /** Creates a manager for the transactions of {@code client}. */
+  public VarveTransactionManager(VarveClient client) {
+    this.client = client;
+    setNestedTransactionAllowed(true);
+  }
+
+  /**
+   * Refuses a write of the client that would bypass the transaction of this thread. The starter
+   * passes it to {@link VarveClient.Builder#beforeWrite}; do so too if you build the client.
+   *
+   * @throws IllegalTransactionStateException if this thread is in a transaction of such a manager
+   */
+  public static void requireNoTransaction() {
+    for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+      if (resource instanceof BoundTransaction) {
+        throw new IllegalTransactionStateException(
+            "VarveClient would commit this write at once, outside the current transaction. Write"
+                + " with VarveTemplate, or suspend the transaction with propagation"
+                + " NOT_SUPPORTED.");
+      }
+    }
+  }
+
+  @Override
+  protected Object doGetTransaction() {
+    return new TransactionObject(BoundTransaction.of(client));
+  }
+
+  @Override
+  protected boolean isExistingTransaction(Object transaction) {
+    return ((TransactionObject) transaction).bound != null;
+  }
+
+  @Override
+  protected void doBegin(Object transaction, TransactionDefinition definition) {
+    BoundTransaction bound;
+    try {
+      bound = new BoundTransaction(client.begin(options(definition)));
+    } catch (VarveException e) {
+      throw new CannotCreateTransactionException(
+          "Cannot begin a Varve transaction. " + e.problem(), ExceptionTranslation.uncommitted(e));
+    }
+    ((TransactionObject) transaction).bound = bound;
+    TransactionSynchronizationManager.bindResource(client, bound);
+  }
+
+  private ClientTransactionOptions options(TransactionDefinition definition) {
+    VarveIsolation isolation =
+        switch (definition.getIsolationLevel()) {
+          case TransactionDefinition.ISOLATION_DEFAULT -> null;
+          case TransactionDefinition.ISOLATION_SERIALIZABLE -> VarveIsolation.SERIALIZABLE;
+          default -> VarveIsolation.SNAPSHOT;
+        };
+    int seconds = determineTimeout(definition);
+    Duration timeout =
+        seconds == TransactionDefinition.TIMEOUT_DEFAULT ? null : Duration.ofSeconds(seconds);
+    return new ClientTransactionOptions(isolation, definition.isReadOnly(), timeout, null, null);
+  }
+
+  @Override
+  protected Object doSuspend(Object transaction) {
+    ((TransactionObject) transaction).bound = null;
+    return TransactionSynchronizationManager.unbindResource(client);
+  }
+
+  @Override
+  protected void doResume(@Nullable Object transaction, Object suspended) {
+    TransactionSynchronizationManager.bindResource(client, suspended);
+  }
+
+  @Override
+  protected void doCommit(DefaultTransactionStatus status) {
+    BoundTransaction bound = unbind(status);
+    CommitOutcome outcome;
+    try (ClientTransaction transaction = bound.transaction()) {
+      bound.requireIntact();
+      outcome = transaction.commit();
+    } catch (VarveException e) {
+      throw ExceptionTranslation.of(e);
+    }
+    if (outcome instanceof CommitOutcome.Conflicted conflicted) {
+      throw ExceptionTranslation.uncommitted(conflicted.problem(), null);
+    } else if (outcome instanceof CommitOutcome.RolledBack rolledBack) {
+      throw ExceptionTranslation.uncommitted(rolledBack.problem(), null);
+    }
+  }
+
+  /** Throws nothing, which would hide the application's exception; the transaction expires. */
+  @Override
+  protected void doRollback(DefaultTransactionStatus status) {
+    unbind(status).transaction().close();
+  }
+
+  /**
+   * Unbinds before the callbacks that follow a commit. If their calls reached the finished
+   * transaction, they would fail as transient, and a retry would commit the work a second time.
+   */
+  private BoundTransaction unbind(DefaultTransactionStatus status) {
+    TransactionSynchronizationManager.unbindResourceIfPossible(client);
+    return ((TransactionObject) status.getTransaction()).bound();
+  }
+
+  @Override
+  protected void doSetRollbackOnly(DefaultTransactionStatus status) {
+    ((TransactionObject) status.getTransaction()).bound().setRollbackOnly();
+  }
+
+  /** What Spring keeps for each call of a transactional method. */
+  private static final class TransactionObject implements SmartTransactionObject, SavepointManager {
+    private @Nullable BoundTransaction bound;
+
+    private record Savepoint(int number, boolean isRollbackOnly) {}
+
+    TransactionObject(@Nullable BoundTransaction bound) {
+      this.bound = bound;
+    }
+
+    BoundTransaction bound() {
+      return requireNonNull(bound);
+    }
+
+    @Override
+    public boolean isRollbackOnly() {
+      return bound().isRollbackOnly();
+    }
+
+    @Override
+    public Object createSavepoint() {
+      try {
+        return new Savepoint(bound().transaction().savepoint(), isRollbackOnly());
+      } catch (VarveException e) {
+        throw bound().failed(e);
+      }
+    }
+
+    @Override
+    public void rollbackToSavepoint(Object object) {
+      Savepoint savepoint = (Savepoint) object;
+      try {
+        bound().transaction().rollbackTo(savepoint.number());
+      } catch (VarveException e) {
+        bound().setRollbackOnly();
+        throw bound().failed(e);
+      }
+      if (!savepoint.isRollbackOnly()) {
+        bound().resetRollbackOnly();
+      }
+    }
+
+    @Override
+    public void releaseSavepoint(Object savepoint) {
+      // The server releases savepoints with their transaction.
+    }
+  }
+}

@@ -1,0 +1,323 @@
+package io.varve.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.ServerProcess;
+import io.varve.client.ClientTransactionState;
+import io.varve.client.ConditionalTransaction;
+import io.varve.client.HeldLock;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveEntry;
+import io.varve.client.VarveOperation;
+import io.varve.client.VarveValue;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.dao.TransientDataAccessException;
+import org.springframework.dao.TypeMismatchDataAccessException;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** {@code @Transactional} against a real server. */
+@ExtendWith(SharedServer.Resolver.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class TransactionsIT {
+  private static final Scan ALL = Scan.prefix("tx/");
+
+  private final AnnotationConfigApplicationContext context =
+      new AnnotationConfigApplicationContext();
+  private final VarveClient other;
+  private final VarveTemplate varve;
+  private final Methods in;
+
+  @EnableResilientMethods
+  @ImportAutoConfiguration({
+    VarveClientAutoConfiguration.class,
+    VarveTransactionAutoConfiguration.class,
+    TransactionAutoConfiguration.class
+  })
+  static final class Application {}
+
+  /** Runs work under one annotation each. */
+  static class Methods {
+    @Transactional
+    public void required(Runnable work) {
+      work.run();
+    }
+
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    public void requiresNew(Runnable work) {
+      work.run();
+    }
+
+    @Transactional(propagation = Propagation.NESTED)
+    public void nested(Runnable work) {
+      work.run();
+    }
+
+    @Transactional(propagation = Propagation.NOT_SUPPORTED)
+    public void notSupported(Runnable work) {
+      work.run();
+    }
+
+    @Transactional(readOnly = true)
+    public void readOnly(Runnable work) {
+      work.run();
+    }
+
+    @Transactional(isolation = Isolation.REPEATABLE_READ)
+    public void repeatableRead(Runnable work) {
+      work.run();
+    }
+
+    @Transactional(timeout = 1)
+    public void oneSecond(Runnable work) {
+      work.run();
+    }
+
+    @Retryable(includes = TransientDataAccessException.class, delay = 0)
+    @Transactional
+    public void retried(Runnable work) {
+      work.run();
+    }
+  }
+
+  TransactionsIT(SharedServer server) {
+    other = server.client();
+    TestPropertyValues.of(server.urlSetting()).applyTo(context);
+    context.register(Application.class, Methods.class);
+    context.refresh();
+    varve = context.getBean(VarveTemplate.class);
+    in = context.getBean(Methods.class);
+  }
+
+  @BeforeEach
+  void clear() {
+    other.deleteRange(ALL);
+  }
+
+  @AfterAll
+  void close() {
+    context.close();
+  }
+
+  private List<String> committed() {
+    return other.scan(ALL).map(VarveEntry::text).toList();
+  }
+
+  private Runnable putAndThrow(String name) {
+    return () -> {
+      put(name);
+      throw new ArithmeticException();
+    };
+  }
+
+  private void put(String name) {
+    varve.put("tx/" + name, name);
+  }
+
+  private static void assertRolledBack(ThrowingCallable call) {
+    assertThatThrownBy(call).isInstanceOf(ArithmeticException.class);
+  }
+
+  @Test
+  void writes_areSeenOnlyInside_untilOneCommit() {
+    in.required(
+        () -> {
+          put("a");
+          put("b");
+          put("c");
+          varve.delete("tx/c");
+          assertThat(varve.scan(ALL).map(VarveEntry::text)).containsExactly("a", "b");
+          assertThat(varve.keys(ALL)).hasSize(2);
+          assertThat(varve.count(ALL)).isEqualTo(2);
+          assertThat(committed()).isEmpty();
+        });
+    assertThat(other.scan(ALL).map(VarveEntry::revision).distinct()).hasSize(1);
+    assertThat(committed()).containsExactly("a", "b");
+  }
+
+  @Test
+  void exception_rollsBack() {
+    assertRolledBack(() -> in.required(putAndThrow("a")));
+    assertThat(committed()).isEmpty();
+  }
+
+  @Test
+  void template_withoutATransaction_commitsEachCall() {
+    varve.putJson("tx/n", 1);
+    assertThat(varve.update("tx/n", Integer.class, n -> n + 1)).contains(2);
+    assertThat(committed()).containsExactly("2");
+    varve.delete("tx/n");
+    assertThat(committed()).isEmpty();
+  }
+
+  @Test
+  void client_inATransaction_refusesEachKindOfWrite() {
+    VarveClient client = context.getBean(VarveClient.class);
+    VarveOperation.Put put = VarveOperation.put("tx/a", "a");
+    List<ThrowingCallable> writes =
+        List.of(
+            () -> client.put("tx/a", "a"),
+            () -> client.withMessage("why").put("tx/a", "a"),
+            () -> client.putIfAbsent("tx/a", "a"),
+            () -> client.putJson("tx/a", 1),
+            () -> client.update("tx/a", Integer.class, 0, n -> n + 1),
+            () -> client.delete("tx/a"),
+            () -> client.deleteRange(ALL),
+            () -> client.pop(ALL),
+            () -> client.batch(put),
+            () -> client.run(ConditionalTransaction.of(put)),
+            () -> client.runJson("{}", null),
+            () -> client.bulkLoad(Stream.of(put)),
+            () -> client.transact(transaction -> transaction.run(put)),
+            () -> client.queue("tx/jobs").add(VarveValue.text("job")));
+    in.required(
+        () -> {
+          assertThat(writes)
+              .allSatisfy(
+                  write ->
+                      assertThatThrownBy(write)
+                          .isInstanceOf(IllegalTransactionStateException.class)
+                          .hasMessageContaining("VarveTemplate"));
+          try (HeldLock lock = client.lock("locks/in-transaction").tryAcquire().orElseThrow()) {
+            assertThat(lock.release()).isTrue();
+          }
+          in.notSupported(() -> client.put("tx/b", "b"));
+        });
+    assertThat(committed()).containsExactly("b");
+  }
+
+  @Test
+  void requiresNew_outlivesTheOuterRollback() {
+    assertRolledBack(
+        () ->
+            in.required(
+                () -> {
+                  in.requiresNew(() -> put("inner"));
+                  putAndThrow("outer").run();
+                }));
+    assertThat(committed()).containsExactly("inner");
+  }
+
+  @Test
+  void failureOfAJoinedMethod_thatIsCaught_stillRollsBack() {
+    assertThatThrownBy(
+            () -> in.required(() -> assertRolledBack(() -> in.required(putAndThrow("a")))))
+        .isInstanceOf(UnexpectedRollbackException.class);
+    assertThat(committed()).isEmpty();
+  }
+
+  @Test
+  void nested_rollsBackToItsSavepoint() {
+    in.required(
+        () -> {
+          put("a");
+          assertRolledBack(() -> in.nested(() -> in.required(putAndThrow("b"))));
+          in.nested(() -> put("c"));
+        });
+    assertThat(committed()).containsExactly("a", "c");
+  }
+
+  private void writeSkew() {
+    varve.get("tx/a");
+    other.put("tx/a", "a");
+    put("b");
+  }
+
+  @Test
+  void writeSkew_conflicts_exceptAtRepeatableRead() {
+    assertThatThrownBy(() -> in.required(this::writeSkew))
+        .isInstanceOf(OptimisticLockingFailureException.class);
+    assertThat(committed()).containsExactly("a");
+    in.repeatableRead(this::writeSkew);
+    assertThat(committed()).containsExactly("a", "b");
+  }
+
+  @Test
+  void retryable_runsANewTransaction() {
+    other.putJson("tx/n", 1);
+    AtomicInteger attempts = new AtomicInteger();
+    in.retried(
+        () -> {
+          varve.update("tx/n", Integer.class, n -> n + 1);
+          if (attempts.incrementAndGet() == 1) {
+            other.putJson("tx/n", 10);
+          }
+        });
+    assertThat(committed()).containsExactly("11");
+  }
+
+  @Test
+  void afterCommit_needsANewTransactionToWrite_andCausesNoRetry() {
+    AtomicInteger attempts = new AtomicInteger();
+    TransactionSynchronization callback =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            assertThat(varve.get("tx/a")).isPresent();
+            in.requiresNew(() -> put("b"));
+            put("c");
+          }
+        };
+    Runnable work =
+        () -> {
+          attempts.incrementAndGet();
+          put("a");
+          TransactionSynchronizationManager.registerSynchronization(callback);
+        };
+    assertThatThrownBy(() -> in.retried(work)).isInstanceOf(IllegalTransactionStateException.class);
+    assertThat(attempts).hasValue(1);
+    assertThat(committed()).containsExactly("a", "b");
+  }
+
+  @Test
+  void timeout_rollsBack() {
+    Runnable slow =
+        () -> {
+          put("a");
+          var bound = requireNonNull(BoundTransaction.of(context.getBean(VarveClient.class)));
+          await()
+              .atMost(ServerProcess.PATIENCE)
+              .until(() -> bound.transaction().status().state() == ClientTransactionState.EXPIRED);
+        };
+    assertThatThrownBy(() -> in.oneSecond(slow)).isInstanceOf(TransactionTimedOutException.class);
+    assertThat(committed()).isEmpty();
+  }
+
+  @Test
+  void refusals_areSpringsExceptions() {
+    put("a");
+    assertThatThrownBy(() -> in.readOnly(() -> put("b")))
+        .isInstanceOf(InvalidDataAccessApiUsageException.class);
+    assertThatThrownBy(() -> varve.get("tx/a", Integer.class))
+        .isInstanceOf(TypeMismatchDataAccessException.class);
+    assertThatThrownBy(() -> varve.execute(tx -> tx.run(VarveOperation.add("tx/a", 1))))
+        .isInstanceOf(DataIntegrityViolationException.class);
+  }
+}

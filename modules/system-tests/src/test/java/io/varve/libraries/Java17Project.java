@@ -1,0 +1,111 @@
+package io.varve.libraries;
+
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** A copy of a user's Maven project, on a JDK 17 and with the libraries of this build. */
+public final class Java17Project {
+  static final String VERSION = System.getProperty("varve.version");
+
+  private final Path jdk = Jdk17.require();
+  private final Path directory;
+  private final Path repository;
+
+  /** Copies {@code sources} into {@code directory}, and passes each file through {@code filter}. */
+  public Java17Project(Path sources, Path directory, UnaryOperator<String> filter)
+      throws IOException {
+    this.directory = directory;
+    this.repository =
+        Path.of("modules/system-tests/target", sources.getFileName() + "-repository")
+            .toAbsolutePath();
+    install(Path.of("pom.xml"), "varve-parent", "pom");
+    for (String module : List.of("client", "spring-boot-starter", "testcontainers")) {
+      install(Path.of("modules", module, "pom.xml"), "varve-" + module, "pom");
+      install(jar(module, ""), "varve-" + module, "jar");
+    }
+    for (Path file : files(sources)) {
+      Path copy = directory.resolve(sources.relativize(file));
+      Files.createDirectories(copy.getParent());
+      Files.writeString(copy, filter.apply(Files.readString(file)));
+    }
+  }
+
+  /** Returns the files of a project, without those that a build has made. */
+  public static List<Path> files(Path sources) throws IOException {
+    try (Stream<Path> files = Files.walk(sources)) {
+      return files
+          .filter(file -> Files.isRegularFile(file) && !file.startsWith(sources.resolve("target")))
+          .toList();
+    }
+  }
+
+  static Path jar(String module, String suffix) {
+    return Path.of(
+        "modules", module, "target", "varve-" + module + '-' + VERSION + suffix + ".jar");
+  }
+
+  /**
+   * Returns the project's local repository: the libraries of this build, and any downloads. Maven
+   * looks here first, and only reads the developer's own repository.
+   */
+  Path repository() {
+    return repository;
+  }
+
+  private void install(Path file, String artifact, String extension) throws IOException {
+    Path target = repository.resolve(Path.of("io", "varve", artifact, VERSION));
+    Files.createDirectories(target);
+    Files.copy(file, target.resolve(artifact + '-' + VERSION + '.' + extension), REPLACE_EXISTING);
+  }
+
+  /** Runs Maven, and returns its output. */
+  public String maven(String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of("mvnw").toAbsolutePath().toString());
+    command.addAll(List.of("--batch-mode", "--no-transfer-progress"));
+    command.add("-Dmaven.repo.local=" + repository);
+    command.add("-Dmaven.repo.local.tail=" + System.getProperty("varve.maven.repository"));
+    command.addAll(List.of(arguments));
+    return run(Duration.ofMinutes(10), command);
+  }
+
+  /** Returns the program {@code java} of the JDK 17. */
+  public String java() {
+    return jdk + "/bin/java";
+  }
+
+  /** Runs a command in the project until it ends by itself, and returns its output. */
+  public String run(Duration patience, List<String> command)
+      throws IOException, InterruptedException {
+    Path log = Files.createTempFile(directory, "output", ".log");
+    Process process = start(log, command);
+    try {
+      boolean hasEnded = process.waitFor(patience);
+      String output = Files.readString(log);
+      assertThat(hasEnded).as("%s ends; its output:%n%s", command.getFirst(), output).isTrue();
+      assertThat(process.exitValue()).as("exit code; the output:%n%s", output).isZero();
+      return output;
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  /** Starts a command in the project, with its output in {@code log}. */
+  public Process start(Path log, List<String> command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+    builder.environment().put("JAVA_HOME", jdk.toString());
+    builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    // Options for the JDK of the build may be unknown to this one, and a JVM echoes them.
+    builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
+    return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+  }
+}

@@ -1,0 +1,41 @@
+package example.accounts;
+
+import io.varve.spring.VarveLockRegistry;
+import io.varve.spring.VarveTemplate;
+import java.util.concurrent.TimeUnit;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+
+/**
+ * Records the total of all accounts. Of several instances of the application, one does at a time.
+ */
+@Component
+class Audit {
+  private final Bank bank;
+  private final VarveTemplate varve;
+  private final VarveLockRegistry locks;
+
+  Audit(Bank bank, VarveTemplate varve, VarveLockRegistry locks) {
+    this.bank = bank;
+    this.varve = varve;
+    this.locks = locks;
+  }
+
+  @Scheduled(initialDelay = 1, fixedDelay = 1, timeUnit = TimeUnit.HOURS)
+  void recordTotal() {
+    var lock = locks.obtain("audit");
+    if (lock.tryLock()) {
+      try {
+        long total = bank.total();
+        varve.execute(
+            transaction -> {
+              lock.held().fence(transaction);
+              transaction.putJson("audit/total", total);
+              return null;
+            });
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+}

@@ -1,0 +1,4 @@
+package example.accounts;
+
+/** An order to move an amount between two accounts. */
+record Transfer(String from, String to, long amount) {}

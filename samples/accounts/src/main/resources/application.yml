@@ -1,0 +1,11 @@
+varve:
+  client:
+    url: http://localhost:8080
+spring:
+  config:
+    import: optional:varve:config/accounts/
+  mvc:
+    problemdetails:
+      enabled: true
+server:
+  port: 8081

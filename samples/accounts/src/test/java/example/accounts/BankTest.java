@@ -1,0 +1,53 @@
+package example.accounts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.spring.VarveTemplate;
+import io.varve.testcontainers.VarveContainer;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.TestConfiguration;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
+import org.springframework.context.annotation.Bean;
+
+@SpringBootTest
+class BankTest {
+  @TestConfiguration
+  static class Containers {
+    @Bean
+    @ServiceConnection
+    VarveContainer varve() {
+      return new VarveContainer(System.getProperty("varve.image", "varve"));
+    }
+  }
+
+  @Autowired Bank bank;
+
+  @Test
+  void transfer_repeated_movesTheAmountOnce() {
+    bank.open("a", new Account("Ada", 100));
+    bank.open("b", new Account("Grace", 0));
+    bank.transfer("1", new Transfer("a", "b", 30));
+    bank.transfer("1", new Transfer("a", "b", 30));
+    assertThat(bank.find("a")).contains(new Account("Ada", 70));
+    assertThat(bank.find("b")).contains(new Account("Grace", 30));
+  }
+
+  @Test
+  void transfer_beyondTheBalance_rollsTheCreditBack() {
+    bank.open("c", new Account("Ada", 10));
+    bank.open("d", new Account("Grace", 0));
+    assertThatThrownBy(() -> bank.transfer("2", new Transfer("c", "d", 30)))
+        .isInstanceOf(RefusedException.class);
+    assertThat(bank.find("d")).contains(new Account("Grace", 0));
+  }
+
+  @Test
+  void audit_recordsTheTotal(@Autowired Audit audit, @Autowired VarveTemplate varve) {
+    bank.open("e", new Account("Ada", 5));
+    audit.recordTotal();
+    assertThat(varve.get("audit/total", Long.class)).contains(bank.total());
+  }
+}
