@@ -1,4 +1,4 @@
-# The settings of Varve that an operator usually sets. bin/varve reads this file when it starts a server.
+# The settings of Varve that an operator usually sets. `bin/varve serve` reads this file.
 #
 # Each is shown with its default; to change one, remove the "#" before its name. Environment variables and arguments
 # override this file. Relative paths begin in the working directory. docs/reference/settings.md in the sources lists all settings.

@@ -6,6 +6,8 @@ import io.varve.check.OfflineBackups;
 import io.varve.cli.Cli;
 import io.varve.process.DnsCacheTuning;
 import io.varve.process.SigtermHandler;
+import java.util.List;
+import java.util.Optional;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -42,7 +44,8 @@ public final class VarveApplication {
   private VarveApplication() {}
 
   public static void main(String[] args) {
-    if (Cli.isCommand(args)) {
+    Optional<List<String>> settings = Cli.serverSettings(args);
+    if (settings.isEmpty()) {
       // Without Spring, libraries would write their debug log among the results of a command.
       System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
       System.setProperty("slf4j.internal.verbosity", "WARN");
@@ -53,6 +56,6 @@ public final class VarveApplication {
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
         context -> SigtermHandler.install(context, status -> System.exit(status)));
-    application.run(args);
+    application.run(settings.orElseThrow().toArray(String[]::new));
   }
 }

@@ -16,7 +16,12 @@ public final class SettingsCheck {
   private static final Set<String> TOOL_VARIABLES =
       Set.of(
           "VARVE_CACHE_DIR",
+          "VARVE_CACERT",
+          "VARVE_CERT",
           "VARVE_CURL_OPTIONS",
+          "VARVE_FENCING_TOKEN",
+          "VARVE_KEY",
+          "VARVE_LOCK_KEY",
           "VARVE_MIRROR_URL",
           "VARVE_JAR",
           "VARVE_JAVA_OPTIONS",

@@ -27,6 +27,7 @@ record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
                 out,
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 isTerminal,
+                isTerminal,
                 environment),
             new CheckCommand(),
             new OfflineBackups(),

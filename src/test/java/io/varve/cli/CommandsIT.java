@@ -128,6 +128,7 @@ final class CommandsIT {
           put users/1 new --if-revision 999    | 3 | ''
           del users/1 --if-revision 999        | 3 | ''
           del users/9                          | 1 | *
+          delete users/9                       | 1 | *
           del                                  | 2 | ''
           del --prefix=                        | 2 | ''
           ls                                   | 0 | base64:YgA=;shop/;users/;
@@ -195,7 +196,21 @@ final class CommandsIT {
 
   @Test
   void noServer_isUnavailable() {
-    assertThat(shell.run("status", "--url", "http://127.0.0.1:1").code()).isEqualTo(5);
+    Ended ended = shell.run("status", "--url", "http://127.0.0.1:1");
+    assertThat(ended.code()).isEqualTo(5);
+    assertThat(ended.err()).startsWith("Cannot reach http://127.0.0.1:1 ");
+  }
+
+  @Test
+  void get_endsItsLineOnATerminal() {
+    var terminal = new CommandLineRunner(shell.environment(), true);
+    assertThat(terminal.run("get", "users/1").out()).isEqualTo("value of users/1\n");
+  }
+
+  @Test
+  void prune_asksFirst() {
+    assertThat(shell.runWith("n\n", "prune", "none/").code()).isEqualTo(2);
+    assertThat(shell.runWith("y\n", "prune", "none/").out()).contains("dryRun: false");
   }
 
   @Test

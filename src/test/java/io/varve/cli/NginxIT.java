@@ -88,7 +88,12 @@ final class NginxIT {
         var messages = new PrintStream(err, true, UTF_8);
         var shell =
             new ShellEnvironment(
-                InputStream.nullInputStream(), killing(server), messages, false, environment);
+                InputStream.nullInputStream(),
+                killing(server),
+                messages,
+                false,
+                false,
+                environment);
         assertThat(Cli.run(shell, new CheckCommand(), new OfflineBackups(), "export"))
             .isEqualTo(ExitCode.UNAVAILABLE.code);
         assertThat(err.toString(UTF_8)).contains("is incomplete", "without its end mark");

@@ -43,6 +43,11 @@ final class StalledRevert {
 
   static ShellEnvironment shell(PrintStream err) {
     return new ShellEnvironment(
-        InputStream.nullInputStream(), OutputStream.nullOutputStream(), err, false, Map.of());
+        InputStream.nullInputStream(),
+        OutputStream.nullOutputStream(),
+        err,
+        false,
+        false,
+        Map.of());
   }
 }

@@ -3,6 +3,7 @@ package io.varve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.FilenameFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,8 @@ final class LauncherIT {
     assertThat(run(THIS_JAVA, cache, link.toString(), "--prepare-cache"))
         .isEqualTo(new Result(0, ""));
     assertThat(commitLog).doesNotExist();
-    List<String> command = List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString());
+    List<String> command =
+        List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString(), "serve");
 
     Path other =
         Files.writeString(directory.resolve("other.yml"), "spring.application.name: other");
@@ -53,9 +55,13 @@ final class LauncherIT {
 
     try (ServerProcess server = ServerProcess.run(directory, "server", command, location)) {
       String url = "VARVE_URL=http://127.0.0.1:" + server.awaitStarted().port();
-      assertThat(run(THIS_JAVA, url, link.toString(), "put", "a key", "a value").status()).isZero();
-      assertThat(run(THIS_JAVA, url, link.toString(), "get", "a key"))
+      assertThat(run(THIS_JAVA, cache, url, link.toString(), "put", "a key", "a value").status())
+          .isZero();
+      assertThat(run(THIS_JAVA, cache, REQUIRE_CACHE, url, link.toString(), "get", "a key"))
           .isEqualTo(new Result(0, "a value"));
+      // This one needs more than the jars of the client.
+      assertThat(run(THIS_JAVA, cache, url, link.toString(), "backup", "file.tar").status())
+          .isZero();
       server.terminate();
       assertThat(server.awaitExit()).isZero();
       assertThat(server.log()).contains("[other]").doesNotContain("Preparing ", "WARNING");
@@ -64,7 +70,51 @@ final class LauncherIT {
     assertThat(home.resolve("LICENSE")).hasSameBinaryContentAs(Path.of("LICENSE"));
     assertThat(home.resolve("systemd/varve.service"))
         .content()
-        .contains("ExecStart=/opt/varve/bin/varve\n");
+        .contains("ExecStart=/opt/varve/bin/varve serve\n");
+  }
+
+  @Test
+  void commandCache_isMadeInTheBackground_andAgainIfItIsCorrupt() throws Exception {
+    String script = unpackArchive().resolve("bin/varve").toString();
+    Path caches = directory.resolve("the caches");
+    String cache = "VARVE_CACHE_DIR=" + caches;
+    String path = pathWith("nice", "shift 2; exec \"$@\"");
+    String logLoads = "VARVE_JAVA_OPTIONS=-Xlog:class+load";
+    String cached = "picocli.CommandLine source: shared objects file";
+
+    assertThat(run(THIS_JAVA, cache, path, script, "version"))
+        .isEqualTo(new Result(0, "varve " + VERSION));
+    Path file = awaitCache(caches).resolve("varve.aot");
+    assertThat(run(THIS_JAVA, cache, path, logLoads, script, "version").output()).contains(cached);
+
+    Files.delete(file);
+    Files.writeString(file, "corrupt");
+    assertThat(run(THIS_JAVA, cache, path, script, "version"))
+        .isEqualTo(new Result(0, "varve " + VERSION));
+    await().atMost(ServerProcess.PATIENCE).until(() -> file.toFile().length() > 1000);
+    assertThat(awaitCache(caches)).isEqualTo(file.getParent());
+  }
+
+  /** Returns the directory of a cache, once its draft and its log are gone. */
+  private static Path awaitCache(Path caches) {
+    FilenameFilter notItsJar = (_, name) -> !name.endsWith(".jar");
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> hasCache(caches) && caches.toFile().list(notItsJar).length == 1);
+    return caches.resolve(caches.toFile().list(notItsJar)[0]);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', Usage: varve", "--server.port=0, varve serve", "--verison, --version"})
+  void anythingButServe_startsNoServer(String argument, String message) throws Exception {
+    Result result =
+        argument.isEmpty()
+            ? run(THIS_JAVA, SCRIPT.toString())
+            : run(THIS_JAVA, SCRIPT.toString(), argument);
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.output()).contains(message);
+    assertThat(workingDirectory()).isEmptyDirectory();
   }
 
   @Test
@@ -106,7 +156,8 @@ final class LauncherIT {
             "JAVA_HOME=" + fakeJava("started", "99"),
             "VARVE_JAR=" + script,
             "VARVE_CACHE_DIR=" + script.resolve("below a file"),
-            script.toString());
+            script.toString(),
+            "serve");
 
     assertThat(result.status()).isZero();
     assertThat(result.output()).endsWith("started").doesNotContain("Preparing ");
@@ -133,12 +184,14 @@ final class LauncherIT {
   @Test
   void cacheThatWouldStopTheJvm_isNotUsed() throws Exception {
     Path cache = prepareFakeCache();
-    assertThat(withFakeCache("").output()).contains("-XX:AOTCache=");
+    assertThat(withFakeCache("", "serve").output()).contains("-XX:AOTCache=");
 
-    assertThat(withFakeCache("-Xshare:off").output()).doesNotContain("-XX:AOTCache=");
+    assertThat(withFakeCache("-Xshare:off", "serve").output()).doesNotContain("-XX:AOTCache=");
 
     Files.writeString(cache.resolve("varve.aot"), "changed\n");
-    assertThat(withFakeCache("").output()).contains("-jar").doesNotContain("-XX:AOTCache=");
+    assertThat(withFakeCache("", "serve").output())
+        .contains("-jar")
+        .doesNotContain("-XX:AOTCache=");
   }
 
   @Test
@@ -201,7 +254,8 @@ final class LauncherIT {
             pathWith("nproc", "echo " + processors),
             "JAVA_TOOL_OPTIONS=" + usersOptions,
             "VARVE_JAR=" + script,
-            script.toString());
+            script.toString(),
+            "serve");
 
     assertThat(result.status()).isZero();
     assertThat(result.output().contains("-Xms64m -XX:GCTimeRatio=3")).isEqualTo(hasSmallHeap);
@@ -230,6 +284,7 @@ final class LauncherIT {
             THIS_JAVA,
             "VARVE_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 -Dos.name=Linux -Dos.arch=ppc64le",
             SCRIPT.toString(),
+            "serve",
             "--server.port=0");
 
     assertThat(result.status()).isEqualTo(1);
@@ -346,7 +401,7 @@ final class LauncherIT {
     List<String> command = new ArrayList<>(List.of("env"));
     command.addAll(environment);
     command.addAll(
-        List.of(javaOptions, script.toString(), "--varve.log.dir=" + home.resolve("log")));
+        List.of(javaOptions, script.toString(), "serve", "--varve.log.dir=" + home.resolve("log")));
     try (ServerProcess server = ServerProcess.run(home, name, command, settings)) {
       server.awaitStarted();
       await()

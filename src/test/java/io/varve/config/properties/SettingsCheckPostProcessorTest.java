@@ -79,6 +79,8 @@ final class SettingsCheckPostProcessorTest {
         "VARVE_CLUSTER_MEMBERS_0_=a=localhost:1",
         "VARVE_MIRRORS_WEST_TOKEN_FILE=token",
         "VARVE_JAVA_OPTIONS=-Xmx1g",
+        "VARVE_CACERT=ca.crt",
+        "VARVE_FENCING_TOKEN=7",
         "VARVE_URL=http://localhost"
       })
   void knownSetting_isAccepted(String setting) {

@@ -3,13 +3,17 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
+import io.varve.cli.output.StatusViews;
 import io.varve.client.CheckpointInfo;
 import io.varve.client.ForbiddenException;
 import io.varve.client.HoldInfo;
+import io.varve.client.HotKey;
 import io.varve.client.MirrorInfo;
 import io.varve.client.PruneOptions;
 import io.varve.client.VarveAdmin;
+import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VerificationReport;
 import java.io.IOException;
@@ -27,17 +31,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that operate a server, most of which need the role admin. */
 final class AdminCommands {
-  private static final int HOT_KEYS = 5;
+  private static final int HOT_KEYS = 10;
 
   /** Clears the terminal and moves the cursor to its upper left corner. */
   private static final byte[] CLEAR = "\033[H\033[2J".getBytes(StandardCharsets.US_ASCII);
 
-  /** The members of the status that {@code top} shows, as JSON pointers. */
+  /** The members of the status that {@code top} prints as JSON, as JSON pointers. */
   private static final List<String> TOP =
       List.of(
           "/state",
@@ -119,14 +122,23 @@ final class AdminCommands {
       @Option(
               names = "--keep-age",
               paramLabel = "DURATION",
-              description = "Keep versions that were superseded within this time.")
+              description = "Keep versions that were superseded within this time, such as 7d.")
           @Nullable Duration keepAge,
       @Option(
               names = "--keep-versions",
               paramLabel = "N",
               description = "Keep the N newest versions of each key.")
           @Nullable Integer keepVersions,
-      @Option(names = "--dry-run", description = "Only count the versions.") boolean dryRun) {
+      @Option(names = "--dry-run", description = "Only count the versions.") boolean dryRun,
+      @Option(
+              names = {"-y", "--yes"},
+              description = "Prune without a prompt.")
+          boolean isConfirmed) {
+    if (!dryRun && !isConfirmed) {
+      context.confirm(
+          "This removes old versions permanently, and trims the commit log, so watches may be"
+              + " unable to resume.");
+    }
     print(
         context,
         context.admin().prune(new PruneOptions(prefix, keepVersions, keepAge, dryRun)).json());
@@ -138,39 +150,61 @@ final class AdminCommands {
       @Option(
               names = "--interval",
               paramLabel = "DURATION",
-              defaultValue = "PT2S",
+              defaultValue = "2s",
               description = "Time between refreshes (default: ${DEFAULT-VALUE}).")
           Duration interval,
       @Option(names = "--times", paramLabel = "N", description = "Exit after N refreshes.")
           @Nullable Long times)
       throws InterruptedException {
+    if (!interval.isPositive()) {
+      throw new CommandException(ExitCode.USAGE, "--interval must be positive, such as 2s.");
+    }
     Printer printer = context.printer();
     long views = times == null ? Long.MAX_VALUE : times;
     for (long view = 1; view <= views; view++) {
-      JsonNode status = parse(context.admin().status().json());
-      ObjectNode shown = CommandOutput.object();
-      TOP.forEach(pointer -> shown.set(pointer.substring(1).replace('/', '.'), status.at(pointer)));
-      shown.set("conflicts", conflicts(context.admin()));
-      if (printer.isText() && context.shell().showsProgress()) {
-        printer.raw(CLEAR);
+      CommandOutput shown;
+      try {
+        shown = topView(context.admin());
+      } catch (VarveException e) {
+        // On a screen, top outlasts a restart of the server.
+        if (view == 1 || times != null || !printer.isText() || !e.retryable()) {
+          throw e;
+        }
+        shown = new CommandOutput(CommandOutput.object(), context.explain(e));
       }
-      printer.one(CommandOutput.of(shown));
+      if (printer.isText() && context.shell().printsToTerminal() && views > 1) {
+        printer.raw(CLEAR);
+      } else if (printer.isText() && view > 1) {
+        printer.raw(new byte[] {'\n'});
+      }
+      printer.one(shown);
       if (view < views) {
         Thread.sleep(interval);
       }
     }
   }
 
-  /**
-   * Returns the keys with the most conflicts, or an empty object if the caller may not read keys.
-   */
-  private static JsonNode conflicts(VarveAdmin admin) {
+  private static CommandOutput topView(VarveAdmin admin) {
+    JsonNode status = parse(admin.status().json());
+    List<HotKey> hotKeys = hotKeys(admin);
+    ObjectNode json = CommandOutput.object();
+    TOP.forEach(pointer -> json.set(pointer.substring(1).replace('/', '.'), status.at(pointer)));
+    if (hotKeys == null) {
+      json.putObject("conflicts");
+    } else {
+      json.putArray("conflicts").addAll(hotKeys.stream().map(key -> parse(key.json())).toList());
+    }
+    JsonNode cluster = parse(admin.cluster().json());
+    return new CommandOutput(
+        json, KeyEscaping.forTerminal(StatusViews.top(status, cluster, hotKeys)));
+  }
+
+  /** Returns the keys with the most conflicts, or null if the caller may not read keys. */
+  private static @Nullable List<HotKey> hotKeys(VarveAdmin admin) {
     try {
-      ArrayNode keys = CommandOutput.object().arrayNode();
-      admin.hotKeys(HOT_KEYS).forEach(key -> keys.add(parse(key.json())));
-      return keys;
+      return admin.hotKeys(HOT_KEYS);
     } catch (ForbiddenException _) {
-      return CommandOutput.object();
+      return null;
     }
   }
 
@@ -240,7 +274,7 @@ final class AdminCommands {
       @Option(
               names = "--ttl",
               paramLabel = "DURATION",
-              defaultValue = "PT1H",
+              defaultValue = "1h",
               description = "Time until the hold expires (default: ${DEFAULT-VALUE}).")
           Duration ttl,
       @Option(names = "--revision", paramLabel = "N", description = "Default: the newest revision.")

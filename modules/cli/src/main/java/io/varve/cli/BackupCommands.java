@@ -6,14 +6,11 @@ import io.varve.cli.output.ExitCode;
 import io.varve.client.RestoreReport;
 import io.varve.client.StorePoint;
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -279,19 +276,13 @@ final class BackupCommands {
   }
 
   /** Returns the id of the store to replace: {@code given}, or else the one that the user types. */
-  private static String confirmed(CommandContext context, @Nullable String given)
-      throws IOException {
+  private static String confirmed(CommandContext context, @Nullable String given) {
     if (given != null) {
       return given;
     }
     String open = context.admin().storeId();
-    context
-        .shell()
-        .err()
-        .printf("This replaces store %s and all its data. Type its id to confirm: ", open);
-    context.shell().err().flush();
-    var in = new InputStreamReader(context.shell().in(), StandardCharsets.UTF_8);
-    if (!open.equals(new BufferedReader(in).readLine())) {
+    String question = "This replaces store " + open + " and all its data. Type its id to confirm: ";
+    if (!open.equals(context.ask(question))) {
       throw usage("Nothing was restored: the input does not match the id of the store.");
     }
     return open;

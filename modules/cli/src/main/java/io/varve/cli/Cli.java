@@ -1,28 +1,27 @@
 package io.varve.cli;
 
+import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.StorePoint;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
-import java.io.Console;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -30,12 +29,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IFactory;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.TypeConversionException;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The command line: runs one command, and returns an exit code that tells how it ended. */
 @Command(
@@ -44,8 +41,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     description = "A transactional key-value store that keeps its past.",
     footer = {
       "",
-      "Without a command, the jar starts the server and takes settings as arguments,",
-      "such as --server.port=9090.",
+      "'varve COMMAND --help' shows the options of a command.",
       "",
       "Exit codes: 0 success, 1 not found, 2 usage error,",
       "3 conflict or failed condition, 4 access denied, 5 unavailable."
@@ -58,54 +54,76 @@ public final class Cli {
           AuthorCommands.class,
           RevertCommands.class,
           TransferCommands.class,
+          LockCommands.class,
           AdminCommands.class,
+          MemberCommands.class,
           BackupCommands.class,
           Cli.class);
 
-  private static final Set<String> OPTIONS = Set.of("-h", "--help", "--version");
+  private static final String SERVE = "serve";
 
-  private final CommandContext context;
-  private final DirectoryCheck check;
-
-  private Cli(CommandContext context, DirectoryCheck check) {
-    this.context = context;
-    this.check = check;
-  }
-
-  /** Whether these arguments of the jar are a command, and not settings of the server. */
-  public static boolean isCommand(String[] arguments) {
-    return arguments.length > 0
-        && (!arguments[0].startsWith("-") || OPTIONS.contains(arguments[0]));
-  }
+  /** The scripts set this property, with which only {@code serve} starts a server. */
+  private static final String REQUIRES_COMMAND = "io.varve.command";
 
   /** In place of bytes that Java could not read in an argument. */
   private static final char UNREADABLE = '\uFFFD';
 
-  /** Runs a command in this process, and returns its exit code. */
-  @SuppressWarnings("SystemOut") // commands print to it
-  public static int run(String[] arguments, DirectoryCheck check, BackupCheck backups) {
-    // System.out would hide that a pipe is closed.
-    var out = new FileOutputStream(FileDescriptor.out);
-    return run(
-        new ShellEnvironment(System.in, out, System.err, isTerminal(), System.getenv()),
-        check,
-        backups,
-        arguments);
+  private final CommandContext context;
+  private final @Nullable DirectoryCheck check;
+
+  private Cli(CommandContext context, @Nullable DirectoryCheck check) {
+    this.context = context;
+    this.check = check;
   }
 
-  /** Whether standard error is a terminal. The JDK can tell this only for input and output. */
-  @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it is null again without a terminal.
-  private static boolean isTerminal() {
-    try {
-      return Files.readSymbolicLink(Path.of("/proc/self/fd/2")).startsWith("/dev/pts");
-    } catch (IOException _) { // not Linux
-      Console console = System.console();
-      return console != null && console.isTerminal();
+  /**
+   * Runs a command without the server's classes, which starts sooner. {@code serve}, {@code check},
+   * {@code backup} and {@code restore} need the main class of the server's jar instead.
+   */
+  public static void main(String[] arguments) {
+    System.exit(run(arguments, null, null));
+  }
+
+  /** Returns the settings if these arguments of the jar start a server, or else nothing. */
+  public static Optional<List<String>> serverSettings(String... arguments) {
+    List<String> all = List.of(arguments);
+    if (!all.isEmpty() && all.getFirst().equals(SERVE)) {
+      return Optional.of(all.subList(1, all.size()))
+          .filter(settings -> settings.stream().allMatch(Cli::isSetting));
     }
+    boolean serves =
+        !Boolean.getBoolean(REQUIRES_COMMAND) && (all.isEmpty() || isSetting(all.getFirst()));
+    return serves ? Optional.of(all) : Optional.empty();
+  }
+
+  /** Whether Spring Boot can use this argument. The name of each of its settings has a dot. */
+  private static boolean isSetting(String argument) {
+    return argument.matches("(?s)--([^=]+\\.[^=]+|debug|trace)(=.*)?");
+  }
+
+  /** Returns a part of the server's code, which is null if {@link #main} runs the command. */
+  static <T> T fromServerJar(@Nullable T part) {
+    if (part == null) {
+      throw new CommandException(
+          ExitCode.USAGE, "This command needs the server's code. Run it with java -jar varve.jar.");
+    }
+    return part;
+  }
+
+  /** Runs a command in this process, and returns its exit code. */
+  public static int run(
+      String[] arguments, @Nullable DirectoryCheck check, @Nullable BackupCheck backups) {
+    // Spares picocli the search for classes that no option uses.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    return run(ShellEnvironment.ofProcess(), check, backups, arguments);
   }
 
   static int run(
-      ShellEnvironment shell, DirectoryCheck check, BackupCheck backups, String... arguments) {
+      ShellEnvironment shell,
+      @Nullable DirectoryCheck check,
+      @Nullable BackupCheck backups,
+      String... arguments) {
     if (String.join("", arguments).indexOf(UNREADABLE) >= 0) {
       shell
           .err()
@@ -114,28 +132,53 @@ public final class Cli {
                   + " LC_ALL=C.UTF-8, or pass a key as base64:<encoded bytes>.");
       return ExitCode.USAGE.code;
     }
-    String first = arguments.length == 0 ? "--help" : arguments[0];
     try (CommandContext context = new CommandContext(shell, backups)) {
+      if (arguments.length == 0) {
+        commandLine(context, check, _ -> true).usage(shell.err());
+        return ExitCode.USAGE.code;
+      }
+      String first = arguments[0];
       // Setting up all commands takes longer than running most of them.
-      CommandLine root =
-          commandLine(context, check, name -> first.startsWith("-") || name.equals(first));
+      boolean needsAll = first.startsWith("-") && !first.equals("--version");
+      CommandLine root = commandLine(context, check, name -> needsAll || name.equals(first));
       root.setOut(new PrintWriter(shell.out(), true, StandardCharsets.UTF_8));
       root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
       root.setCaseInsensitiveEnumValuesAllowed(true);
       root.registerConverter(VarveKey.class, Cli::key);
-      Clock clock = Clock.system(ZoneId.systemDefault()); // the user's time and zone
-      root.registerConverter(Instant.class, text -> TimeArgument.parse(text, clock));
+      root.registerConverter(Instant.class, text -> TimeArgument.parse(text, usersClock()));
       root.registerConverter(Duration.class, TimeArgument::parseDuration);
-      root.registerConverter(StorePoint.class, text -> TimeArgument.parsePoint(text, clock));
-      root.setParameterExceptionHandler((e, _) -> misused(e));
-      root.setExecutionExceptionHandler((e, _, _) -> failed(e, shell.err()));
+      root.registerConverter(StorePoint.class, text -> TimeArgument.parsePoint(text, usersClock()));
+      root.setParameterExceptionHandler((e, _) -> UsageErrors.report(e, Cli::commandNames));
+      root.setExecutionExceptionHandler((e, _, _) -> failed(e, context));
       root.setExecutionStrategy(Cli::execute);
       return root.execute(arguments);
     }
   }
 
+  private static Clock usersClock() {
+    return Clock.system(ZoneId.systemDefault());
+  }
+
+  private static List<Method> commandMethods() {
+    List<Method> methods = new ArrayList<>();
+    COMMANDS.forEach(group -> methods.addAll(CommandLine.getCommandMethods(group, null)));
+    return methods;
+  }
+
+  private static List<String> commandNames() {
+    return commandMethods().stream()
+        .map(method -> method.getAnnotation(Command.class))
+        .filter(command -> !command.hidden())
+        .flatMap(Cli::names)
+        .toList();
+  }
+
+  private static Stream<String> names(Command command) {
+    return Stream.concat(Stream.of(command.name()), Stream.of(command.aliases()));
+  }
+
   private static CommandLine commandLine(
-      CommandContext context, DirectoryCheck check, Predicate<String> names) {
+      CommandContext context, @Nullable DirectoryCheck check, Predicate<String> isNeeded) {
     IFactory factory =
         new IFactory() {
           @Override
@@ -147,16 +190,15 @@ public final class Cli {
         };
     CommandLine root = withVersion(withHelp(new CommandLine(new Cli(context, check), factory)));
     root.setExpandAtFiles(false); // a key, a value or a message may begin with @
-    for (Class<?> group : COMMANDS) {
-      for (Method method : CommandLine.getCommandMethods(group, null)) {
-        String name = method.getAnnotation(Command.class).name();
-        if (names.test(name)) {
-          CommandLine command = new CommandLine(method, factory);
-          root.addSubcommand(
-              name.equals(NewTokenCommand.COMMAND)
-                  ? command.setUnmatchedOptionsArePositionalParams(true) // it parses them itself
-                  : withHelp(command));
-        }
+    for (Method method : commandMethods()) {
+      Command annotation = method.getAnnotation(Command.class);
+      if (names(annotation).anyMatch(isNeeded)) {
+        CommandLine command = new CommandLine(method, factory);
+        boolean isNewToken = annotation.name().equals(NewTokenCommand.COMMAND);
+        // These two parse their options themselves.
+        command.setUnmatchedOptionsArePositionalParams(
+            isNewToken || annotation.name().equals(SERVE));
+        root.addSubcommand(isNewToken ? command : withHelp(command));
       }
     }
     return root;
@@ -172,12 +214,13 @@ public final class Cli {
   private static CommandLine withVersion(CommandLine command) {
     OptionSpec option =
         OptionSpec.builder("--version").versionHelp(true).description("Shows the version.").build();
-    String version = Cli.class.getPackage().getImplementationVersion(); // null outside of a jar
-    command
-        .getCommandSpec()
-        .addOption(option)
-        .version("varve " + (version == null ? "(unpackaged)" : version));
+    command.getCommandSpec().addOption(option).version(versionLine());
     return command;
+  }
+
+  private static String versionLine() {
+    String version = Cli.class.getPackage().getImplementationVersion(); // null outside of a jar
+    return "varve " + (version == null ? "(unpackaged)" : version);
   }
 
   private static VarveKey key(String text) {
@@ -194,22 +237,13 @@ public final class Cli {
     return last.getExecutionResult() instanceof ExitCode end ? end.code : code;
   }
 
-  /** Reports wrong usage, without the value of an unknown option, which may be a token. */
-  private static int misused(ParameterException e) {
-    CommandLine command = e.getCommandLine();
-    String message =
-        e instanceof UnmatchedArgumentException unmatched
-            ? "Unknown argument: " + unmatched.getUnmatched().getFirst().replaceFirst("=.*", "")
-            : e.getMessage();
-    command.getErr().println(KeyEscaping.forTerminal(String.valueOf(message)));
-    command.getErr().println("See: " + command.getCommandSpec().qualifiedName() + " --help");
-    return ExitCode.USAGE.code;
-  }
-
-  private static int failed(Exception e, PrintStream err) {
+  private static int failed(Exception e, CommandContext context) {
     Exception cause =
         e instanceof UncheckedIOException && e.getCause() instanceof IOException io ? io : e;
-    String message = String.valueOf(cause.getMessage());
+    String message =
+        cause instanceof VarveException call
+            ? context.explain(call)
+            : String.valueOf(cause.getMessage());
     if (cause instanceof IOException && message.contains("Broken pipe")) {
       return ExitCode.OK.code; // the reader, such as head, has seen enough
     }
@@ -218,8 +252,45 @@ public final class Cli {
       message += " (" + field + ')';
     }
     String kind = cause instanceof IOException ? cause.getClass().getSimpleName() + ": " : "";
-    err.println(kind + KeyEscaping.forTerminal(message.replaceAll("\\p{Cntrl}+", " ")));
+    context
+        .shell()
+        .err()
+        .println(kind + KeyEscaping.forTerminal(message.replaceAll("\\p{Cntrl}+", " ")));
     return ExitCode.of(cause).code;
+  }
+
+  /** Runs only if {@link #serverSettings} has refused the arguments. */
+  @Command(
+      name = SERVE,
+      description = "Starts the server, by default on port 8080 with its store in ./data.")
+  void serve(
+      @Parameters(
+              arity = "0..*",
+              paramLabel = "--SETTING=VALUE",
+              description = "Such as --server.port=9090 or --varve.data-dir=/var/lib/varve.")
+          @Nullable List<String> settings) {
+    String wrong =
+        Stream.ofNullable(settings)
+            .flatMap(List::stream)
+            .filter(setting -> !isSetting(setting))
+            .findFirst()
+            .orElse(null);
+    throw new CommandException(
+        ExitCode.USAGE,
+        "'%s' is not a setting. Write settings as in --server.port=9090."
+            .formatted(fromServerJar(wrong).replaceFirst("(?s)=.*", "")));
+  }
+
+  @Command(name = "version", description = "Shows the version of this program.")
+  void version() {
+    context.printer().raw((versionLine() + '\n').getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Command(name = "help", description = "Shows this help, or that of a command.")
+  int help(@Parameters(arity = "0..1", paramLabel = "COMMAND") @Nullable String command) {
+    return command == null
+        ? run(context.shell(), check, null, "--help")
+        : run(context.shell(), check, null, command, "--help");
   }
 
   @Command(
@@ -239,11 +310,12 @@ public final class Cli {
               description = "The server's varve.checkpoint.dir (default: DIR/checkpoints).")
           @Nullable Path checkpoints) {
     boolean isIntact =
-        check.run(
-            directory,
-            logs == null ? directory.resolve("log") : logs,
-            checkpoints == null ? directory.resolve("checkpoints") : checkpoints,
-            new PrintStream(context.shell().out(), true, StandardCharsets.UTF_8));
+        fromServerJar(check)
+            .run(
+                directory,
+                logs == null ? directory.resolve("log") : logs,
+                checkpoints == null ? directory.resolve("checkpoints") : checkpoints,
+                new PrintStream(context.shell().out(), true, StandardCharsets.UTF_8));
     return isIntact ? ExitCode.OK : ExitCode.CONFLICT;
   }
 

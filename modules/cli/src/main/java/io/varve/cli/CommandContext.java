@@ -1,11 +1,22 @@
 package io.varve.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.varve.cli.connection.ConnectionFailures;
+import io.varve.cli.connection.ConnectionSettings;
+import io.varve.cli.connection.TlsFiles;
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.client.VarveAdmin;
 import io.varve.client.VarveClient;
-import java.net.URI;
+import io.varve.client.VarveException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -14,7 +25,7 @@ final class CommandContext implements AutoCloseable {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "URL of the server (default: VARVE_URL).")
+      description = "URL of the server (default: VARVE_URL, or http://localhost:8080).")
   private @Nullable String url;
 
   @Option(
@@ -24,9 +35,29 @@ final class CommandContext implements AutoCloseable {
   private @Nullable Path tokenFile;
 
   @Option(
+      names = "--cacert",
+      paramLabel = "FILE",
+      description = "PEM file with the authorities to trust (default: VARVE_CACERT).")
+  private @Nullable Path authorities;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "PEM file with the client certificate (default: VARVE_CERT).")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "PEM file with the client certificate's private key (default: VARVE_KEY).")
+  private @Nullable Path privateKey;
+
+  @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "Read URL and token from this profile in ~/.config/varve/config.properties.")
+      description =
+          "Read the URL, the token and the certificates from this profile in"
+              + " ~/.config/varve/config.properties.")
   private @Nullable String profile;
 
   @Option(
@@ -36,17 +67,17 @@ final class CommandContext implements AutoCloseable {
   private Printer.Format output = Printer.Format.TEXT;
 
   private final ShellEnvironment shell;
-  private final BackupCheck backupCheck;
+  private final @Nullable BackupCheck backupCheck;
   private @Nullable ConnectionSettings connection;
   private @Nullable VarveClient client;
 
-  CommandContext(ShellEnvironment shell, BackupCheck backupCheck) {
+  CommandContext(ShellEnvironment shell, @Nullable BackupCheck backupCheck) {
     this.shell = shell;
     this.backupCheck = backupCheck;
   }
 
   BackupCheck backupCheck() {
-    return backupCheck;
+    return Cli.fromServerJar(backupCheck);
   }
 
   ShellEnvironment shell() {
@@ -58,12 +89,19 @@ final class CommandContext implements AutoCloseable {
   }
 
   VarveClient client() {
+    return client(true);
+  }
+
+  /** Returns a client that skips the search for other nodes, since it would outlast the read. */
+  VarveClient clientForOneRead() {
+    return client(false);
+  }
+
+  private VarveClient client(boolean discoversNodes) {
     if (client == null) {
-      List<URI> urls = connection().urls();
-      VarveClient.Builder builder =
-          VarveClient.builder(urls.get(0), urls.stream().skip(1).toArray(URI[]::new));
-      String token = connection().token();
-      client = (token == null ? builder : builder.token(token)).build();
+      var tls = new TlsFiles(authorities, certificate, privateKey);
+      connection = ConnectionSettings.of(url, tokenFile, tls, profile, shell.environment());
+      client = connection.connect(discoversNodes);
     }
     return client;
   }
@@ -72,11 +110,34 @@ final class CommandContext implements AutoCloseable {
     return client().admin();
   }
 
-  private ConnectionSettings connection() {
-    if (connection == null) {
-      connection = ConnectionSettings.of(url, tokenFile, profile, shell.environment());
+  /** Returns the message of a failed call, with a remedy if the connection is at fault. */
+  String explain(VarveException failure) {
+    return connection == null
+        ? String.valueOf(failure.getMessage())
+        : ConnectionFailures.explain(failure, connection);
+  }
+
+  /** Prints a question, and returns the line that the user types; empty at the end of input. */
+  String ask(String question) {
+    shell.err().print(KeyEscaping.forTerminal(question));
+    shell.err().flush();
+    try {
+      String line = new BufferedReader(new InputStreamReader(shell.in(), UTF_8)).readLine();
+      if (line == null) {
+        shell.err().println();
+      }
+      return line == null ? "" : line;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return connection;
+  }
+
+  /** Asks for consent to an effect that cannot be undone, and ends the command without it. */
+  void confirm(String effect) {
+    if (!ask(effect + " Continue? [y/N] ").strip().matches("(?i)y|yes")) {
+      throw new CommandException(
+          ExitCode.USAGE, "Nothing was changed. To confirm without a prompt, add --yes.");
+    }
   }
 
   @Override

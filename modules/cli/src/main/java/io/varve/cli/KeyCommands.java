@@ -40,15 +40,21 @@ final class KeyCommands {
 
   private KeyCommands() {}
 
-  @Command(name = "get", description = "Prints a value, byte for byte.")
+  @Command(name = "get", description = "Prints the value of a key.")
   static void get(
       @Mixin CommandContext context,
       @Mixin AsOfOptions asOf,
       @Parameters(paramLabel = "KEY") VarveKey key) {
-    VarveEntry entry = asOf.of(context.client()).get(key).orElseThrow(() -> missing(key));
+    VarveEntry entry = asOf.of(context.clientForOneRead()).get(key).orElseThrow(() -> missing(key));
     Printer printer = context.printer();
     if (printer.isText()) {
-      printer.raw(entry.value().bytes());
+      byte[] value = entry.value().bytes();
+      printer.raw(value);
+      if (context.shell().printsToTerminal()
+          && value.length > 0
+          && value[value.length - 1] != '\n') {
+        printer.raw(new byte[] {'\n'}); // so that the prompt begins a line
+      }
     } else {
       printer.one(CommandOutput.entry(entry));
     }
@@ -103,7 +109,10 @@ final class KeyCommands {
     context.printer().one(CommandOutput.of(CommandOutput.object().put("revision", revision)));
   }
 
-  @Command(name = "del", description = "Deletes a key, or all keys with a prefix.")
+  @Command(
+      name = "del",
+      aliases = "delete",
+      description = "Deletes a key, or all keys with a prefix.")
   static ExitCode del(
       @Mixin CommandContext context,
       @Mixin MessageOption message,
@@ -151,7 +160,7 @@ final class KeyCommands {
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Option(names = "--limit", paramLabel = "N", description = "Maximum number of versions.")
           @Nullable Integer limit) {
-    KeyHistory history = context.client().history(key, limit);
+    KeyHistory history = context.clientForOneRead().history(key, limit);
     long versions = context.printer().all(history.versions().stream().map(CommandOutput::version));
     if (versions == 0) {
       throw missing(key);

@@ -1,8 +1,14 @@
 package io.varve.cli;
 
+import java.io.Console;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -12,6 +18,7 @@ import java.util.Map;
  * @param out results, and nothing else; must throw when the pipe behind it is closed
  * @param err messages and progress
  * @param showsProgress whether {@code err} is a terminal
+ * @param printsToTerminal whether {@code out} is a terminal
  * @param environment the environment variables
  */
 record ShellEnvironment(
@@ -19,4 +26,27 @@ record ShellEnvironment(
     OutputStream out,
     PrintStream err,
     boolean showsProgress,
-    Map<String, String> environment) {}
+    boolean printsToTerminal,
+    Map<String, String> environment) {
+
+  /** Returns the streams and the environment of this process. */
+  @SuppressWarnings("SystemOut") // commands print to it
+  static ShellEnvironment ofProcess() {
+    // System.out would hide that a pipe is closed.
+    var out = new FileOutputStream(FileDescriptor.out);
+    return new ShellEnvironment(
+        System.in, out, System.err, isTerminal(2), isTerminal(1), System.getenv());
+  }
+
+  /** The JDK can tell only whether input and output are both a terminal. */
+  @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it is null again without a terminal.
+  private static boolean isTerminal(int descriptor) {
+    try {
+      String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
+      return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
+    } catch (IOException _) { // not Linux
+      Console console = System.console();
+      return console != null && console.isTerminal();
+    }
+  }
+}

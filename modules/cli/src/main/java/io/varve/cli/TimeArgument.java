@@ -1,6 +1,7 @@
 package io.varve.cli;
 
 import io.varve.client.StorePoint;
+import java.math.BigDecimal;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -12,6 +13,9 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -20,10 +24,32 @@ import picocli.CommandLine.TypeConversionException;
 final class TimeArgument {
 
   /** The accepted forms, for the help of an option. */
-  static final String FORMS = "10m (ago; also s, h, d), 2026-12-01 or 2026-12-01T12:00:00Z";
+  static final String FORMS = "10m (ago; also s, h, d, w), 2026-12-01 or 2026-12-01T12:00:00Z";
 
-  private static final Pattern AGE =
-      Pattern.compile("(?=.)(?:(\\d{1,5})d)?(?:(\\d{1,6})h)?(?:(\\d{1,8})m)?(?:(\\d{1,9})s)?");
+  /** The units of a duration, from the largest to the smallest. */
+  private enum Unit {
+    WEEK("w|weeks?", Duration.ofDays(7)),
+    DAY("d|days?", Duration.ofDays(1)),
+    HOUR("h|hrs?|hours?", Duration.ofHours(1)),
+    MINUTE("m|mins?|minutes?", Duration.ofMinutes(1)),
+    SECOND("s|secs?|seconds?", Duration.ofSeconds(1)),
+    MILLISECOND("ms", Duration.ofMillis(1));
+
+    private final String names;
+    private final Duration length;
+
+    Unit(String names, Duration length) {
+      this.names = names;
+      this.length = length;
+    }
+  }
+
+  /** Has a group for the amount of each unit. */
+  private static final Pattern DURATION =
+      Pattern.compile(
+          Stream.of(Unit.values())
+              .map(unit -> "(?:(\\d{1,9}(?:\\.\\d{1,9})?) ?(?:" + unit.names + ") ?)?")
+              .collect(Collectors.joining("", "(?=.)", "")));
 
   private TimeArgument() {}
 
@@ -32,12 +58,9 @@ final class TimeArgument {
    * stands for the start of its day. Without an offset, the zone of {@code clock} applies.
    */
   static Instant parse(String text, Clock clock) {
-    Matcher age = AGE.matcher(text);
-    if (age.matches()) {
-      return clock.instant().minus(duration(age));
-    }
+    Duration age = duration(text.replaceFirst(" ago$", ""));
     try {
-      return calendarTime(text.replace(' ', 'T'), clock);
+      return age == null ? calendarTime(text.replace(' ', 'T'), clock) : clock.instant().minus(age);
     } catch (DateTimeException _) {
       throw new TypeConversionException("'" + text + "' is not a time. Write " + FORMS + '.');
     }
@@ -50,26 +73,36 @@ final class TimeArgument {
         : StorePoint.of(parse(text, clock));
   }
 
-  /** Parses a duration such as {@code 7d}, {@code 1h30m} or {@code PT30M}. */
+  /** Parses a duration such as {@code 500ms}, {@code 1h30m}, {@code 1.5 days} or {@code PT30M}. */
   static Duration parseDuration(String text) {
-    Matcher age = AGE.matcher(text);
-    try {
-      return age.matches() ? duration(age) : Duration.parse(text);
-    } catch (DateTimeException _) {
+    Duration duration = duration(text);
+    if (duration == null) {
       throw new TypeConversionException(
-          "'" + text + "' is not a duration. Write 10m (also s, h, d) or PT10M.");
+          "'" + text + "' is not a duration. Write 10m or 1h30m; the units are ms, s, m, h, d, w.");
     }
+    return duration;
   }
 
-  private static Duration duration(Matcher age) {
-    return Duration.ofDays(number(age, 1))
-        .plusHours(number(age, 2))
-        .plusMinutes(number(age, 3))
-        .plusSeconds(number(age, 4));
-  }
-
-  private static long number(Matcher age, int group) {
-    return age.group(group) == null ? 0 : Long.parseLong(age.group(group));
+  /** Returns null if the text is not a duration. */
+  private static @Nullable Duration duration(String text) {
+    Matcher amounts = DURATION.matcher(text);
+    if (!amounts.matches()) {
+      try {
+        return Duration.parse(text);
+      } catch (DateTimeException _) {
+        return null;
+      }
+    }
+    Duration sum = Duration.ZERO;
+    int group = 1;
+    for (Unit unit : Unit.values()) {
+      String amount = amounts.group(group++);
+      if (amount != null) {
+        BigDecimal unitMs = BigDecimal.valueOf(unit.length.toMillis());
+        sum = sum.plusMillis(new BigDecimal(amount).multiply(unitMs).longValue());
+      }
+    }
+    return sum;
   }
 
   private static Instant calendarTime(String text, Clock clock) {

@@ -14,6 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param baseUris the base URI of each given node: scheme, host and port, and the path that a proxy
  *     may add; no slash at the end
+ * @param discoversNodes whether to ask the nodes for the other members and the leader
  * @param requestTimeout the time limit for a response, connection included
  * @param idleTimeout how long a response that is read while it arrives may pause
  * @param jsonMapper converts typed values; null for the default
@@ -21,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record ClientSettings(
     List<String> baseUris,
+    boolean discoversNodes,
     Duration requestTimeout,
     Duration idleTimeout,
     @Nullable BearerToken token,

@@ -206,7 +206,9 @@ final class HttpTransport {
       throw new VarveException(
           Problem.of(0, Problem.NO_RESPONSE, detail, false), FailureKind.REFUSED, null);
     }
-    nodes.refresh(node -> cluster(node, call, request));
+    if (settings.discoversNodes()) {
+      nodes.refresh(node -> cluster(node, call, request));
+    }
     return abortable(sender.sendAsync(request, body));
   }
 

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -510,6 +511,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(5));
+    private boolean discoversNodes = true;
     private Duration requestTimeout = Duration.ofSeconds(30);
     private Duration idleTimeout = Duration.ofMinutes(1);
     private @Nullable BearerToken token;
@@ -522,6 +524,18 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
     private Builder(List<URI> nodes) {
       baseUris = nodes.stream().map(RequestPaths::base).toList();
+      if (nodes.stream().allMatch(node -> "http".equalsIgnoreCase(node.getScheme()))) {
+        http.sslContext(new LazySslContext()).sslParameters(new SSLParameters());
+      }
+    }
+
+    /**
+     * Sets whether the client finds the other nodes of a cluster and its leader; true by default.
+     * Otherwise it uses only the given nodes, which saves a short program those requests.
+     */
+    public Builder discoverNodes(boolean discover) {
+      discoversNodes = discover;
+      return this;
     }
 
     /** Sets how long making a connection may take; 5 s by default. */
@@ -644,6 +658,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       ClientSettings settings =
           new ClientSettings(
               baseUris,
+              discoversNodes,
               requestTimeout,
               idleTimeout,
               token,

@@ -90,6 +90,17 @@ final class NodeSelectorTest {
   }
 
   @Test
+  void withoutDiscovery_onlyTheGivenNodeIsAsked() {
+    acceptWrites(n1, 2);
+    try (var alone = VarveClient.builder(n1.uri()).discoverNodes(false).build(time.runtime())) {
+      alone.put("k", "v");
+      alone.put("k", "v");
+    }
+    assertThat(n1.asked()).containsExactly(PUT, PUT);
+    assertThat(all).allSatisfy(node -> assertThat(node.clusterQuestions()).isZero());
+  }
+
+  @Test
   void writesAndNewestReads_goToTheLeader() {
     findCluster();
     acceptWrites(n2, 1);

@@ -208,6 +208,7 @@ final class TokenTest {
       ClientSettings settings =
           new ClientSettings(
               List.of("http://localhost"),
+              true,
               Duration.ofSeconds(1),
               Duration.ofSeconds(1),
               token,

@@ -45,8 +45,8 @@ final class BackupDocumentIT {
       }
       varve() {
         case "$*" in
-          --*8090*) serve $SECOND_PORT "${@/8090/$SECOND_PORT}" ;;
-          --*) stop; serve ${VARVE_URL##*:} "$@"; await backed_up ;;
+          serve*8090*) serve $SECOND_PORT "${@/8090/$SECOND_PORT}" ;;
+          serve*) stop; serve ${VARVE_URL##*:} "$@"; await backed_up ;;
           restore* | import*) real_varve "$@"; await backed_up ;;
           *) real_varve "${@/localhost:8090/127.0.0.1:$SECOND_PORT}" ;;
         esac

@@ -1,0 +1,117 @@
+package io.varve.cli;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.VarveLock;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands that run a program under a lock. */
+final class LockCommands {
+  private LockCommands() {}
+
+  /** The arguments that {@code lock} and {@code elect} share. */
+  static final class LockOptions {
+    @Parameters(index = "0", paramLabel = "KEY", description = "Such as locks/report.")
+    private String key = "";
+
+    @Parameters(
+        index = "1..*",
+        paramLabel = "COMMAND",
+        description =
+            "The program, after --. It gets the fencing token in VARVE_FENCING_TOKEN. Without one,"
+                + " the token is printed, and the lock is held until interrupted.")
+    private @Nullable List<String> program;
+
+    @Option(
+        names = "--ttl",
+        paramLabel = "DURATION",
+        description = "Time until the lock is free if this process dies (default: 15s).")
+    private Duration lease = Duration.ofSeconds(15);
+
+    @Option(
+        names = "--kill-after",
+        paramLabel = "DURATION",
+        description = "Time for COMMAND to end when this process gets a signal (default: 10s).")
+    private Duration grace = Duration.ofSeconds(10);
+
+    @Option(
+        names = "--owner",
+        paramLabel = "TEXT",
+        description = "Identifies the holder, as by its address (default: the process id).")
+    private @Nullable String owner;
+
+    @Option(names = "--show", description = "Only print the current owner and its token.")
+    private boolean onlyShows;
+
+    private VarveLock lock(CommandContext context) {
+      if (lease.compareTo(Duration.ofSeconds(1)) < 0) {
+        throw new CommandException(ExitCode.USAGE, "--ttl must be at least 1s.");
+      }
+      VarveLock lock = context.client().lock(key).lease(lease);
+      return owner == null ? lock : lock.owner(owner);
+    }
+
+    private LockedProgram program(CommandContext context) {
+      return new LockedProgram(
+          context, lock(context), program == null ? List.of() : program, lease, grace);
+    }
+
+    private int show(CommandContext context) {
+      if (program != null) {
+        throw new CommandException(ExitCode.USAGE, "Specify --show or COMMAND, not both.");
+      }
+      VarveLock.Holder holder =
+          lock(context)
+              .holder()
+              .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, key + " has no holder."));
+      var json = CommandOutput.object().put("owner", holder.owner()).put("token", holder.token());
+      context.printer().one(CommandOutput.of(json));
+      return ExitCode.OK.code;
+    }
+  }
+
+  @Command(
+      name = "lock",
+      description = "Runs a command while holding a lock. Stops it if the lock is lost.",
+      customSynopsis = "varve lock [OPTIONS] KEY [-- COMMAND...]")
+  static int lock(
+      @Mixin CommandContext context,
+      @Mixin LockOptions options,
+      @Option(
+              names = "--timeout",
+              paramLabel = "DURATION",
+              description = "Exit with 3 if the lock is not free in this time; 0s tries once.")
+          @Nullable Duration timeout) {
+    if (options.onlyShows) {
+      return options.show(context);
+    }
+    try (LockedProgram program = options.program(context)) {
+      return program.run(timeout).orElse(ExitCode.CONFLICT.code);
+    }
+  }
+
+  @Command(
+      name = "elect",
+      description = "Runs a command while being the leader, and again after each new election.",
+      customSynopsis = "varve elect [OPTIONS] KEY [-- COMMAND...]")
+  static int elect(@Mixin CommandContext context, @Mixin LockOptions options) {
+    if (options.onlyShows) {
+      return options.show(context);
+    }
+    try (LockedProgram program = options.program(context)) {
+      OptionalInt code = program.run(null);
+      while (code.isEmpty()) {
+        code = program.runAgain();
+      }
+      return code.getAsInt();
+    }
+  }
+}

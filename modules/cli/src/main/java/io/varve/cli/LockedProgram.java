@@ -1,0 +1,207 @@
+package io.varve.cli;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import io.varve.client.HeldLock;
+import io.varve.client.VarveException;
+import io.varve.client.VarveLock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a program only while a lock is held. Until it is closed, a signal to this process stops the
+ * program and releases the lock before the process exits. Use it in one thread.
+ */
+final class LockedProgram implements AutoCloseable {
+  /** The exit code of shells for a program that cannot be started. */
+  private static final int NOT_STARTED = 127;
+
+  /** Stands for the exit code after a signal, which the JVM sets itself. */
+  private static final OptionalInt SIGNALED = OptionalInt.of(128);
+
+  /** The client reports a loss when a tenth of the lease is left. */
+  private static final int LEASE_PARTS = 10;
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+  private final CommandContext context;
+  private final VarveLock lock;
+  private final List<String> words;
+  private final Duration graceAfterLoss;
+  private final Duration graceAfterSignal;
+  private final CompletableFuture<Boolean> signaled = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private final Thread hook = new Thread(this::onSignal, "lock-signal");
+
+  /** The thread that waits for the lock. An interrupt at another time could abort the release. */
+  @GuardedBy("this")
+  private @Nullable Thread waiter;
+
+  /**
+   * Begins to handle signals.
+   *
+   * @param words the program and its arguments; empty to only hold the lock
+   * @param grace how long the program may take to end after a signal
+   */
+  LockedProgram(
+      CommandContext context, VarveLock lock, List<String> words, Duration lease, Duration grace) {
+    this.context = context;
+    this.lock = lock;
+    this.words = words;
+    this.graceAfterLoss = lease.dividedBy(LEASE_PARTS);
+    this.graceAfterSignal = grace;
+    Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  /**
+   * Acquires the lock, runs the program, and releases the lock.
+   *
+   * @param timeout how long to wait for the lock; null for no limit
+   * @return the exit code of the program, or nothing if the lock was lost
+   */
+  OptionalInt run(@Nullable Duration timeout) {
+    Optional<HeldLock> acquired = acquire(timeout);
+    if (acquired.isEmpty()) {
+      return SIGNALED;
+    }
+    try (HeldLock held = acquired.orElseThrow()) {
+      int code = signaled.isDone() ? 0 : runUnder(held);
+      if (held.release()) {
+        return signaled.isDone() ? SIGNALED : OptionalInt.of(code);
+      }
+      tell(
+          "The lock %s (token %s) was lost%s."
+              .formatted(
+                  lock.name(), held.token(), words.isEmpty() ? "" : " while the command ran"));
+      return OptionalInt.empty();
+    }
+  }
+
+  /** Runs like {@link #run} after a loss, which an outage may have caused that still lasts. */
+  OptionalInt runAgain() {
+    try {
+      return run(null);
+    } catch (VarveException e) {
+      if (ExitCode.of(e) != ExitCode.UNAVAILABLE) {
+        throw e;
+      }
+      tell(context.explain(e));
+      return await(signaled, RETRY_PAUSE) ? SIGNALED : OptionalInt.empty();
+    }
+  }
+
+  /** Returns nothing after a signal. */
+  private Optional<HeldLock> acquire(@Nullable Duration timeout) {
+    setWaiter(Thread.currentThread());
+    try {
+      if (signaled.isDone()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          timeout == null ? lock.acquire() : lock.tryAcquire(timeout).orElseThrow(this::taken));
+    } catch (InterruptedException _) {
+      return Optional.empty();
+    } finally {
+      setWaiter(null);
+      var _ = Thread.interrupted();
+    }
+  }
+
+  private CommandException taken() {
+    return new CommandException(
+        ExitCode.CONFLICT,
+        "The lock " + lock.name() + " is held by another process. Add --show to see its owner.");
+  }
+
+  private synchronized void setWaiter(@Nullable Thread thread) {
+    waiter = thread;
+  }
+
+  private int runUnder(HeldLock held) {
+    var lost = new CompletableFuture<Boolean>();
+    held.onLost(() -> lost.complete(true));
+    if (words.isEmpty()) {
+      context.printer().one(CommandOutput.of(CommandOutput.object().put("token", held.token())));
+      var _ = CompletableFuture.anyOf(lost, signaled).join();
+      return 0;
+    }
+    ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+    builder.environment().put("VARVE_LOCK_KEY", lock.name());
+    builder.environment().put("VARVE_FENCING_TOKEN", Long.toString(held.token()));
+    try {
+      Process process = builder.start();
+      var _ = CompletableFuture.anyOf(process.onExit(), lost, signaled).join();
+      if (process.isAlive()) {
+        stop(process.toHandle(), lost);
+      }
+      return process.onExit().join().exitValue();
+    } catch (IOException _) {
+      tell("Cannot run " + words.getFirst() + ". Check its path and permissions.");
+      return NOT_STARTED;
+    }
+  }
+
+  /** Sends SIGTERM to a process and its descendants, and SIGKILL to those that do not end. */
+  private void stop(ProcessHandle process, CompletableFuture<Boolean> lost) {
+    // The parent is first, so that a script does not continue with its next command.
+    List<ProcessHandle> all = withDescendants(process).toList();
+    all.forEach(ProcessHandle::destroy);
+    CompletableFuture<?> ended =
+        CompletableFuture.allOf(
+            all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new));
+    if (await(CompletableFuture.anyOf(ended, lost), graceAfterSignal)) {
+      var _ = await(ended, graceAfterLoss);
+    }
+    all.stream()
+        .filter(ProcessHandle::isAlive)
+        .flatMap(LockedProgram::withDescendants)
+        .toList()
+        .forEach(ProcessHandle::destroyForcibly);
+  }
+
+  private static Stream<ProcessHandle> withDescendants(ProcessHandle process) {
+    return Stream.concat(Stream.of(process), process.descendants());
+  }
+
+  /** Returns whether the event has happened in time. */
+  private static boolean await(CompletableFuture<?> event, Duration timeout) {
+    return event
+        .thenApply(_ -> true)
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private void tell(String message) {
+    context.shell().err().println(KeyEscaping.forTerminal(message));
+  }
+
+  private void onSignal() {
+    signaled.complete(true);
+    synchronized (this) {
+      if (waiter != null) {
+        waiter.interrupt();
+      }
+    }
+    var _ = closed.join();
+  }
+
+  @Override
+  public void close() {
+    closed.complete(true);
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException _) {
+      // The process is ending, and the hook has just been let go.
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.varve.cli.connection;
+
+import io.varve.client.Problem;
+import io.varve.client.UnknownOutcomeException;
+import io.varve.client.VarveException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpConnectTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Explains a call that did not reach the API, in terms of the options of the command line. */
+public final class ConnectionFailures {
+  private ConnectionFailures() {}
+
+  /** Returns the message of {@code failure}, with the URL and a remedy if the connection failed. */
+  public static String explain(VarveException failure, ConnectionSettings connection) {
+    String url =
+        connection.urls().stream()
+            .map(URI::toString)
+            .map(each -> each.replaceFirst("//[^/]*@", "//")) // may have a password
+            .collect(Collectors.joining(", "));
+    String message = String.valueOf(failure.getMessage());
+    if (failure.code().equals(Problem.TLS_FAILED)) {
+      return "The TLS handshake with " + url + " failed. " + tlsRemedy(failure, connection);
+    } else if (failure.code().equals(Problem.UNEXPECTED_RESPONSE)) {
+      boolean mayNeedTls = failure.status() == 400 && !connection.usesTls();
+      return message + " The server is " + url + (mayNeedTls ? "; it may need https://." : ".");
+    } else if (failure.status() != 0) {
+      return message;
+    } else if (!(failure instanceof UnknownOutcomeException)
+        && (has(failure, ConnectException.class)
+            || has(failure, HttpConnectTimeoutException.class))) {
+      return ("Cannot reach %s (%s). Start a server with 'varve serve', or name another with --url"
+              + " or VARVE_URL.")
+          .formatted(url, reason(failure));
+    } else if (mentions(failure, "plaintext")) {
+      return "The server at " + url + " does not use TLS. Write http:// in the URL.";
+    }
+    boolean mayNeedCertificate = connection.usesTls() && !has(failure, ConnectException.class);
+    return message
+        + " The server is "
+        + url
+        + (mayNeedCertificate ? "; it may require a client certificate that it trusts." : ".");
+  }
+
+  private static String reason(VarveException failure) {
+    if (has(failure, UnresolvedAddressException.class)) {
+      return "unknown host";
+    }
+    return has(failure, HttpConnectTimeoutException.class) ? "timeout" : "connection failed";
+  }
+
+  private static String tlsRemedy(VarveException failure, ConnectionSettings connection) {
+    if (has(failure, CertificateExpiredException.class)
+        || has(failure, CertificateNotYetValidException.class)) {
+      return "The server's certificate has expired or is not valid yet. Renew it, or correct the"
+          + " clock.";
+    } else if (has(failure, CertPathBuilderException.class)
+        || has(failure, CertPathValidatorException.class)) {
+      return "The server's certificate is not trusted. Name its authority with --cacert FILE.";
+    } else if (has(failure, CertificateException.class)) {
+      return "The server's certificate is not valid for this host. Use a name that it lists.";
+    }
+    return connection.tls().certificate() == null
+        ? "If the server requires a client certificate, name it with --cert FILE and --key FILE."
+        : "Check that the server trusts the client certificate, and that the key belongs to it.";
+  }
+
+  private static boolean has(Throwable failure, Class<? extends Throwable> type) {
+    return causes(failure).anyMatch(type::isInstance);
+  }
+
+  private static boolean mentions(Throwable failure, String word) {
+    return causes(failure).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(word));
+  }
+
+  private static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+  }
+}

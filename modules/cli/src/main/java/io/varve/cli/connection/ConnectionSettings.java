@@ -1,0 +1,168 @@
+package io.varve.cli.connection;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.io.Reader;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The address of a server, and the credentials for it.
+ *
+ * @param urls the address, or those of several nodes of a cluster; never empty
+ * @param token the bearer token to send, or null
+ * @param tls the files for a URL with https
+ */
+public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFiles tls) {
+  private static final String DEFAULT_URL = "http://localhost:8080";
+  private static final String DEFAULT_PROFILE = "default";
+  private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
+
+  public ConnectionSettings {
+    if (token != null && !TOKEN.matcher(token).matches()) { // HttpRequest's error would quote it
+      throw new CommandException(
+          ExitCode.USAGE,
+          "The token may contain only letters, digits and -._~+/. Check VARVE_TOKEN or the token"
+              + " file.");
+    }
+  }
+
+  /**
+   * Completes the options with the environment, and then with a profile.
+   *
+   * <p>Credentials go only where they were meant for: those of a profile are sent to the server of
+   * this profile alone. So a named profile replaces the environment, and the default profile is
+   * ignored as soon as another address is given.
+   */
+  public static ConnectionSettings of(
+      @Nullable String url,
+      @Nullable Path tokenFile,
+      TlsFiles tlsOptions,
+      @Nullable String profile,
+      Map<String, String> environment) {
+    if (url != null && profile != null) {
+      throw new CommandException(ExitCode.USAGE, "Specify --url or --profile, not both.");
+    }
+    Map<String, String> variables = profile == null ? environment : Map.of();
+    String address = url == null ? variables.get("VARVE_URL") : url;
+    Map<String, String> saved = address == null ? profile(profile, environment) : Map.of();
+    String token = variables.get("VARVE_TOKEN");
+    Path file = tokenFile == null && token == null ? path(saved.get("token-file")) : tokenFile;
+    var settings =
+        new ConnectionSettings(
+            parse(address == null ? saved.getOrDefault("url", DEFAULT_URL) : address),
+            file == null ? token : read(file),
+            tlsOptions
+                .or(tlsFiles(variables, "VARVE_CACERT", "VARVE_CERT", "VARVE_KEY"))
+                .or(tlsFiles(saved, "cacert", "cert", "key")));
+    if (!tlsOptions.isEmpty() && !settings.usesTls()) {
+      throw new CommandException(
+          ExitCode.USAGE, "--cacert, --cert and --key need a URL that begins with https://.");
+    }
+    return settings;
+  }
+
+  /**
+   * Creates a client, which the caller closes.
+   *
+   * @param discoversNodes whether it looks for the other nodes of a cluster
+   */
+  public VarveClient connect(boolean discoversNodes) {
+    VarveClient.Builder builder =
+        VarveClient.builder(urls.getFirst(), urls.subList(1, urls.size()).toArray(URI[]::new));
+    if (usesTls() && !tls.isEmpty()) {
+      builder.sslContext(tls.read());
+    }
+    return (token == null ? builder : builder.token(token)).discoverNodes(discoversNodes).build();
+  }
+
+  boolean usesTls() {
+    return "https".equalsIgnoreCase(urls.getFirst().getScheme());
+  }
+
+  /** Returns the settings of a profile, or of the default one, without its name before them. */
+  private static Map<String, String> profile(
+      @Nullable String name, Map<String, String> environment) {
+    String prefix = (name == null ? DEFAULT_PROFILE : name) + '.';
+    Properties all = settings(environment);
+    Map<String, String> profile = new HashMap<>();
+    for (String setting : all.stringPropertyNames()) {
+      if (setting.startsWith(prefix)) {
+        profile.put(setting.substring(prefix.length()), all.getProperty(setting));
+      }
+    }
+    if (name != null && !profile.containsKey("url")) {
+      throw new CommandException(
+          ExitCode.USAGE, "There is no " + name + ".url in " + settingsFile(environment) + '.');
+    }
+    return profile;
+  }
+
+  private static TlsFiles tlsFiles(
+      Map<String, String> settings, String authorities, String certificate, String key) {
+    return new TlsFiles(
+        path(settings.get(authorities)), path(settings.get(certificate)), path(settings.get(key)));
+  }
+
+  private static @Nullable Path path(@Nullable String name) {
+    return name == null || name.isEmpty() ? null : Path.of(name);
+  }
+
+  private static List<URI> parse(String addresses) {
+    List<URI> urls =
+        Stream.of(addresses.split(",", -1)).map(String::strip).map(URI::create).toList();
+    if (urls.stream().anyMatch(url -> !url.isAbsolute() || url.getHost() == null)) {
+      throw new CommandException(
+          ExitCode.USAGE,
+          "The URL of the server needs a scheme and a host, such as " + DEFAULT_URL + '.');
+    }
+    return urls;
+  }
+
+  private static Path settingsFile(Map<String, String> environment) {
+    String directory = environment.get("XDG_CONFIG_HOME");
+    return (directory == null || directory.isEmpty()
+            ? Path.of(environment.getOrDefault("HOME", ""), ".config")
+            : Path.of(directory))
+        .resolve(Path.of("varve", "config.properties"));
+  }
+
+  private static Properties settings(Map<String, String> environment) {
+    Properties settings = new Properties();
+    Path file = settingsFile(environment);
+    if (Files.exists(file)) {
+      try (Reader reader = Files.newBufferedReader(file)) {
+        settings.load(reader);
+      } catch (IOException e) {
+        throw new CommandException(ExitCode.USAGE, "Cannot read " + file + ": " + e.getMessage());
+      }
+    }
+    return settings;
+  }
+
+  private static String read(Path tokenFile) {
+    try {
+      return Files.readString(tokenFile).strip();
+    } catch (IOException _) { // its message may quote the content
+      throw new CommandException(
+          ExitCode.USAGE,
+          "Cannot read the token file " + tokenFile + ". Check its path and permissions.");
+    }
+  }
+
+  /** Leaves out the token. */
+  @Override
+  public String toString() {
+    return "Connection" + urls;
+  }
+}

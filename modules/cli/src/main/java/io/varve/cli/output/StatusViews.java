@@ -1,0 +1,141 @@
+package io.varve.cli.output;
+
+import com.google.errorprone.annotations.FormatMethod;
+import io.varve.client.HotKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The text of the commands {@code top} and {@code member}. */
+public final class StatusViews {
+  private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");
+
+  private StatusViews() {}
+
+  /**
+   * Returns one screen of {@code top}.
+   *
+   * @param status the response to {@code GET /v1/status}
+   * @param cluster the response to {@code GET /v1/cluster}
+   * @param hotKeys null if the caller may not read keys
+   */
+  public static String top(JsonNode status, JsonNode cluster, @Nullable List<HotKey> hotKeys) {
+    StringJoiner sections = new StringJoiner("\n\n");
+    sections.add(headline(status)).add(figures(status));
+    if (!cluster.path("members").isEmpty()) {
+      sections.add(members(cluster));
+    }
+    return sections.add(conflicts(hotKeys)).toString();
+  }
+
+  private static String headline(JsonNode status) {
+    String reason = status.path("stateReason").asString("");
+    return "Varve %s, store %s: %s, up %s%s"
+        .formatted(
+            status.path("version").asString(),
+            status.path("storeId").asString(),
+            status.path("state").asString(),
+            age(status.path("uptimeSeconds").asLong(0)),
+            reason.isEmpty() ? "" : "\n" + reason);
+  }
+
+  private static String figures(JsonNode status) {
+    JsonNode rates = status.path("transactions");
+    boolean isIdle = rates.path("perSecond").asDouble(0) == 0;
+    String rate =
+        format(
+            "%,.1f/s, %,.1f/s committed, %.1f%% succeeded, ",
+            rates.path("perSecond").asDouble(0),
+            rates.path("committedPerSecond").asDouble(0),
+            100 * rates.path("successRatio").asDouble(1));
+    String latency =
+        format(
+            "p50 %,.1f ms, p90 %,.1f ms, p99 %,.1f ms",
+            rates.path("p50Ms").asDouble(0),
+            rates.path("p90Ms").asDouble(0),
+            rates.path("p99Ms").asDouble(0));
+    return new Table()
+        .row(
+            "Transactions",
+            (isIdle ? "0/s, " : rate) + fill("# active", status, "activeTransactions"))
+        .row("Latency", isIdle ? "-" : latency)
+        .row("Revision", status.path("revision") + ", durable " + status.path("durableRevision"))
+        .row("Keys (estimated)", fill("#, with # versions", status, "keys", "versions"))
+        .row("Readers", fill("# snapshots, # holds", status, "openSnapshots", "holds"))
+        .row(
+            "Unflushed",
+            fill("# commits, #, ", status, "lag/revisions", "memtableBytes")
+                + "oldest "
+                + age(status.at("/lag/seconds").asLong(0)))
+        .row(
+            "Disk",
+            fill("# SST files, # log, # free", status, "sstBytes", "logBytes", "diskFreeBytes"))
+        .toString();
+  }
+
+  /** Replaces each # with the next member of {@code status}, as a size or a count. */
+  private static String fill(String template, JsonNode status, String... members) {
+    String text = template;
+    for (String member : members) {
+      long number = status.at('/' + member).asLong(0);
+      text = text.replaceFirst("#", member.endsWith("Bytes") ? size(number) : count(number));
+    }
+    return text;
+  }
+
+  private static String conflicts(@Nullable List<HotKey> hotKeys) {
+    if (hotKeys == null) {
+      return "Conflicts are shown only to a caller that may read keys.";
+    } else if (hotKeys.isEmpty()) {
+      return "No conflicts in the last five minutes.";
+    }
+    Table table = new Table().row("CONFLICTS", "KEY");
+    for (HotKey hot : hotKeys) {
+      table.row(format("%9s", count(hot.conflicts())), KeyEscaping.writeLine(hot.key().bytes()));
+    }
+    return table.toString();
+  }
+
+  /** Returns a table of the members in a response to {@code GET /v1/cluster}. */
+  public static String members(JsonNode cluster) {
+    Table table = new Table().row("ID", "STATE", "ADDRESS", "HTTP");
+    for (JsonNode member : cluster.path("members")) {
+      boolean isReachable = member.path("reachable").asBoolean(true);
+      table.row(
+          member.path("id").asString(),
+          isReachable ? member.path("state").asString("-") : "UNREACHABLE",
+          member.path("address").asString(),
+          member.path("http").asString());
+    }
+    return table.toString();
+  }
+
+  private static String count(long number) {
+    return format("%,d", number);
+  }
+
+  private static String size(long bytes) {
+    int unit = Math.min((63 - Long.numberOfLeadingZeros(bytes | 1)) / 10, BYTE_UNITS.size() - 1);
+    return unit == 0
+        ? bytes + " B"
+        : format("%.1f %s", bytes / Math.pow(1024, unit), BYTE_UNITS.get(unit));
+  }
+
+  private static String age(long seconds) {
+    Duration age = Duration.ofSeconds(seconds);
+    if (age.toDays() > 0) {
+      return age.toDays() + "d " + age.toHoursPart() + 'h';
+    } else if (age.toHours() > 0) {
+      return age.toHours() + "h " + age.toMinutesPart() + 'm';
+    }
+    return (age.toMinutes() > 0 ? age.toMinutes() + "m " : "") + age.toSecondsPart() + 's';
+  }
+
+  @FormatMethod
+  private static String format(String pattern, Object... values) {
+    return String.format(Locale.ROOT, pattern, values);
+  }
+}

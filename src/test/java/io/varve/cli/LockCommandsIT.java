@@ -1,0 +1,165 @@
+package io.varve.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.ServerProcess;
+import io.varve.cli.CommandLineRunner.Ended;
+import io.varve.client.HeldLock;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands {@code lock}, {@code elect} and {@code member}, against a cluster of one node. */
+@DisabledOnOs(OS.WINDOWS)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class LockCommandsIT {
+  private final Path temp;
+  private final ServerProcess server;
+  private final String url;
+  private final CommandLineRunner shell;
+  private final VarveClient client;
+
+  LockCommandsIT(@TempDir Path temp) throws IOException {
+    this.temp = temp;
+    server = ServerProcess.start(temp, "server", List.of("-Xmx256m"), ServerProcess.clusterOfOne());
+    server.awaitLeader();
+    url = "http://127.0.0.1:" + server.port();
+    shell = new CommandLineRunner(Map.of("VARVE_URL", url), false);
+    client = VarveClient.connect(URI.create(url));
+  }
+
+  @AfterAll
+  void stop() {
+    client.close();
+    server.close();
+  }
+
+  @Test
+  void lock_passesRisingTokens_returnsTheExitCode_andReleases() throws IOException {
+    Path seen = temp.resolve("tokens");
+    String script = "echo $VARVE_FENCING_TOKEN >> \"$0\"; [ $VARVE_LOCK_KEY = a ] && exit 42";
+    for (String command : List.of("lock", "elect")) {
+      assertThat(shell.run(command, "a", "--", "sh", "-c", script, seen.toString()))
+          .isEqualTo(new Ended(42, "", ""));
+    }
+    assertThat(numbers(seen)).hasSize(2).isSorted().doesNotHaveDuplicates();
+    assertThat(shell.run("lock", "a", "--", temp.resolve("nothing").toString()).code())
+        .isEqualTo(127);
+    assertThat(shell.run("lock", "a", "--show").code()).isEqualTo(1);
+  }
+
+  @Test
+  void lock_thatIsTaken_doesNotRunTheCommand() throws InterruptedException {
+    Path ran = temp.resolve("ran");
+    try (HeldLock held = client.lock("b").owner("node 7").acquire()) {
+      for (String timeout : List.of("0s", "200ms")) {
+        Ended ended = shell.run("lock", "b", "--timeout", timeout, "--", "touch", ran.toString());
+        assertThat(ended.code()).isEqualTo(3);
+      }
+      assertThat(shell.run("elect", "b", "--show").out())
+          .isEqualTo("owner: node 7\ntoken: " + held.token() + "\n");
+    }
+    assertThat(ran).doesNotExist();
+  }
+
+  @Test
+  void lock_thatIsLost_killsACommandThatIgnoresSigterm_withItsChildren() throws Exception {
+    Path pids = temp.resolve("lost");
+    String script = "trap '' TERM; sleep 600 & echo $! > \"$0\"; wait";
+    FutureTask<Ended> locked = start("lock", "c", "--", "sh", "-c", script, pids.toString());
+    awaitThat(() -> numbers(pids).size() == 1);
+
+    client.deleteRange(Scan.prefix("c/"));
+
+    Ended ended = locked.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    assertThat(ended.code()).isEqualTo(3);
+    assertThat(ended.err()).contains("The lock c", "was lost");
+    long child = numbers(pids).getFirst();
+    // A process that has ended, but is not reaped, has no command.
+    awaitThat(() -> ProcessHandle.of(child).flatMap(left -> left.info().command()).isEmpty());
+  }
+
+  @Test
+  void elect_runsTheCommandAgainAfterALoss() throws Exception {
+    Path seen = temp.resolve("terms");
+    String script =
+        "[ -s \"$0\" ] && last=exit; echo $VARVE_FENCING_TOKEN >> \"$0\"; $last; exec sleep 600";
+    FutureTask<Ended> leader = start("elect", "d", "--", "sh", "-c", script, seen.toString());
+    awaitThat(() -> numbers(seen).size() == 1);
+
+    client.deleteRange(Scan.prefix("d/"));
+
+    assertThat(leader.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS).code()).isZero();
+    assertThat(numbers(seen)).hasSize(2).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void signal_letsTheCommandEndUnderTheLock_andThenReleasesIt() throws Exception {
+    Path steps = temp.resolve("steps");
+    String script =
+        """
+        trap 'echo 2 >> "$0"; while [ -e "$0" ]; do sleep 0.1; done; exit' TERM
+        echo 1 > "$0"; sleep 600 & wait
+        """;
+    List<String> command = new ArrayList<>(ServerProcess.commandWithoutCache(List.of()));
+    command.addAll(List.of("lock", "e", "--url", url, "--ttl", "10m", "--kill-after", "10m"));
+    command.addAll(List.of("--", "sh", "-c", script, steps.toString()));
+    Process process = new ProcessBuilder(command).start();
+    try {
+      awaitThat(() -> numbers(steps).size() == 1);
+      process.toHandle().destroy();
+      awaitThat(() -> numbers(steps).size() == 2);
+      assertThat(client.lock("e").holder()).isPresent();
+
+      Files.delete(steps);
+
+      assertThat(process.waitFor(ServerProcess.PATIENCE)).isTrue();
+      assertThat(process.exitValue()).isEqualTo(143);
+      assertThat(client.lock("e").holder()).isEmpty();
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+
+  @Test
+  void member_listsTheNodes_andPassesOnARefusal() {
+    assertThat(shell.run("member").out())
+        .matches("ID +STATE +ADDRESS +HTTP\nn1 +LEADER +127.0.0.1:\\d+ +\\S+\n");
+    assertThat(shell.run("member", "rm", "n9", "--yes").err())
+        .contains("no member with this id")
+        .doesNotContain("y/N");
+  }
+
+  private FutureTask<Ended> start(String... arguments) {
+    FutureTask<Ended> task = new FutureTask<>(() -> shell.run(arguments));
+    Thread.ofPlatform().daemon().start(task);
+    return task;
+  }
+
+  private static void awaitThat(Callable<Boolean> condition) {
+    await().atMost(ServerProcess.PATIENCE).until(condition);
+  }
+
+  private static List<Long> numbers(Path file) throws IOException {
+    return Files.exists(file)
+        ? Files.readAllLines(file).stream().map(Long::valueOf).toList()
+        : List.of();
+  }
+}
