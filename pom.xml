@@ -45,6 +45,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <codemirror.version>5.65.21</codemirror.version>
     <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>

@@ -10,6 +10,7 @@
   <property name="repackaged" location="${work}/${name}.jar"/>
   <property name="home" location="${work}/archive/${name}"/>
   <property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar"/>
+  <property name="codemirror" value="codemirror-${codemirror.version}.jar"/>
 
   <!-- A zip file has local times. Ant reads this format as a local time, so it writes the same time in every zone. -->
   <loadresource property="zip.time">
@@ -17,7 +18,7 @@
     <filterchain><replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 AM"/></filterchain>
   </loadresource>
 
-  <target name="all" depends="clean, rocksdb, jar, archive">
+  <target name="all" depends="clean, rocksdb, codemirror, jar, archive">
     <delete dir="${work}"/>
   </target>
 
@@ -42,20 +43,36 @@
     </zip>
   </target>
 
-  <!-- The repackaged jar with that RocksDB. Spring Boot reads nested jars in place, so they are not compressed. -->
+  <!-- CodeMirror with the files that console/ui/editor.js loads, a seventh of its size. -->
+  <target name="codemirror">
+    <zip destfile="${home}/lib/${codemirror}" zip64Mode="never" modificationtime="${zip.time}">
+      <zipfileset src="${org.webjars.npm:codemirror:jar}">
+        <include name="META-INF/maven/"/>
+        <include name="**/LICENSE"/>
+        <include name="**/lib/codemirror.*"/>
+        <include name="**/addon/edit/matchbrackets.js"/>
+        <include name="**/mode/javascript/javascript.js"/>
+        <include name="**/mode/xml/xml.js"/>
+        <include name="**/mode/yaml/yaml.js"/>
+      </zipfileset>
+    </zip>
+  </target>
+
+  <!-- The repackaged jar with these two. Spring Boot reads nested jars in place, so they are not compressed. -->
   <target name="jar">
     <zip destfile="${target}/${name}.jar" compress="false" keepcompression="true" zip64Mode="never"
          modificationtime="${zip.time}">
       <zipfileset src="${repackaged}" includes="META-INF/MANIFEST.MF"/>
-      <zipfileset src="${repackaged}" excludes="META-INF/MANIFEST.MF BOOT-INF/lib/${rocksdb}"/>
+      <zipfileset src="${repackaged}" excludes="META-INF/MANIFEST.MF BOOT-INF/lib/${rocksdb} BOOT-INF/lib/${codemirror}"/>
       <zipfileset file="${home}/lib/${rocksdb}" prefix="BOOT-INF/lib"/>
+      <zipfileset file="${home}/lib/${codemirror}" prefix="BOOT-INF/lib"/>
     </zip>
   </target>
 
   <!-- lib/varve.jar is the plain jar, with the libraries beside it on its class path. -->
   <target name="lib">
     <unzip src="${repackaged}" dest="${home}/lib">
-      <patternset includes="BOOT-INF/lib/*.jar" excludes="**/${rocksdb} **/spring-boot-jarmode-tools-*"/>
+      <patternset includes="BOOT-INF/lib/*.jar" excludes="**/${rocksdb} **/${codemirror} **/spring-boot-jarmode-tools-*"/>
       <flattenmapper/>
     </unzip>
     <loadresource property="class.path">

@@ -182,6 +182,13 @@
       <version>5.1.0</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- Version 5 needs no bundler and no inline styles. packaging/build.xml keeps only the files that the console loads. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror</artifactId>
+      <version>${codemirror.version}</version>
+      <scope>runtime</scope>
+    </dependency>
 
     <dependency>
       <groupId>io.varve</groupId>

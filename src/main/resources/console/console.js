@@ -1,83 +1,84 @@
-/* The page: its views, and what is around them. */
+/*
+ * The entry point: shows the view that the address names, or the sign-in page.
+ *
+ * core/ talks to the server and knows no markup, ui/ has the shared templates, and keys/ and views/ have the pages.
+ */
 
-import {html, nothing, render} from './lib/lit-html/lit-html.js';
-import {isSignedIn} from './api.js';
-import {link, notice, place, start, notify, update} from './shell.js';
-import * as access from './access.js';
-import * as chain from './chain.js';
-import * as history from './history.js';
-import * as keys from './keys.js';
-import * as live from './live.js';
-import * as operate from './operate.js';
-import * as transaction from './transaction.js';
+import {html, render} from './lib/lit-html/lit-html.js';
+import {startMonitor} from './core/monitor.js';
+import {onUpdate, update} from './core/render.js';
+import {place, startRouter} from './core/router.js';
+import {restoreSession, session, signedIn} from './core/session.js';
+import * as keys from './keys/keys.js';
+import {confirmDiscard} from './ui/dialog.js';
+import {noticeView} from './ui/notice.js';
+import {sidebar} from './ui/sidebar.js';
+import * as access from './views/access.js';
+import * as chain from './views/chain.js';
+import * as history from './views/history.js';
+import * as live from './views/live.js';
+import * as operate from './views/operate.js';
+import * as overview from './views/overview.js';
+import {signInPage} from './views/sign-in.js';
+import * as transaction from './views/transaction.js';
 
 /**
- * Each has `open` with the parameters of its address, `close` if it goes on by itself, `isOffered` if not every
- * service has it, and `template`.
+ * A view has a `template`. It may have `open`, which gets the parameters of each address within it, `close`,
+ * `isOffered` if not every caller or server has it, and `hasUnsavedEdit`.
  */
-const VIEWS = new Map([
-  ['keys', {title: 'Keys', ...keys}],
-  ['history', {title: 'History', ...history}],
-  ['transaction', {title: 'Transaction', ...transaction}],
-  ['live', {title: 'Live', ...live}],
-  ['chain', {title: 'Chain', ...chain}],
-  ['operate', {title: 'Operate', ...operate}],
-  ['access', {title: 'Access', ...access}],
-]);
+const VIEWS = [
+  {name: 'overview', title: 'Overview', group: 'Store', ...overview},
+  {name: 'keys', title: 'Keys', group: 'Data', ...keys},
+  {name: 'history', title: 'History', group: 'Data', ...history},
+  {name: 'live', title: 'Live', group: 'Data', ...live},
+  {name: 'transaction', title: 'Transaction', group: 'Data', ...transaction},
+  {name: 'chain', title: 'Chain', group: 'Data', ...chain},
+  {name: 'operate', title: 'Operate', group: 'Administration', ...operate},
+  {name: 'access', title: 'Access', group: 'Administration', ...access},
+];
 
 let current = null;
 
 function follow() {
-  const next = VIEWS.get(place.view) ?? VIEWS.get('keys');
+  const next = VIEWS.find(view => view.name === place.view) ?? VIEWS[0];
   if (current !== next) {
     current?.close?.();
+    scrollTo(0, 0);
   }
   current = next;
-  document.title = `${current.title} – Varve`;
-  current.open(place.parameters);
+  current.open?.(place.parameters);
+  update();
 }
 
-function navigation() {
-  return html`
-    <header>
-      <a class="skip" href="#main" @click=${skip}>Skip to content</a>
-      <strong>Varve</strong>
-      <nav aria-label="Views">
-        ${[...VIEWS].filter(([, view]) => view.isOffered?.() ?? true).map(([name, view]) => html`
-          <a href=${link(name)} aria-current=${view === current ? 'page' : nothing}>${view.title}</a>`)}
-      </nav>
-      <span class="who">${isSignedIn() ? 'Signed in' : nothing}</span>
-    </header>`;
+const hasUnsavedEdit = () => current?.hasUnsavedEdit?.() ?? false;
+
+async function mayLeave() {
+  return !hasUnsavedEdit() || confirmDiscard();
 }
 
-function skip(event) {
-  event.preventDefault();
-  document.querySelector('main').focus();
-}
-
-function noticeBar() {
-  if (!notice) {
-    return nothing;
+function page() {
+  if (!session.isAccepted || !current) {
+    document.title = 'Varve';
+    return signInPage();
   }
-  const act = () => {
-    const {action} = notice;
-    notify(null);
-    action();
-  };
+  document.title = `${current.title} – Varve`;
   return html`
-    <p class=${notice.isProblem ? 'notice problem' : 'notice'}>
-      <span>${notice.text} ${notice.code ? html`<code>${notice.code}</code>` : nothing}</span>
-      ${notice.action ? html`<button @click=${act}>${notice.label}</button>` : nothing}
-      <button class="quiet" aria-label="Close this message" @click=${() => notify(null)}>×</button>
-    </p>`;
+    <div class="frame">
+      ${sidebar(VIEWS.filter(view => view.isOffered?.() ?? true), current, mayLeave)}
+      <main tabindex="-1">${current.template()}</main>
+    </div>
+    ${noticeView()}`;
 }
 
-start(
-  () => render(html`
-    ${navigation()}
-    <div role="status">${noticeBar()}</div>
-    <main tabindex="-1">${current.template()}</main>`, document.body),
-  follow,
-);
+onUpdate(() => render(page(), document.body));
+addEventListener('beforeunload', event => {
+  if (hasUnsavedEdit() && session.caller) {
+    event.preventDefault();
+  }
+});
+
+restoreSession();
+await signedIn();
+startMonitor();
+startRouter(follow, mayLeave);
 chain.discover();
-addEventListener('focus', update);

@@ -43,7 +43,7 @@ final class ProblemIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/", "/v1", "/v1/nothing", "/error", "/actuator/nothing", "/index.html"})
+  @ValueSource(strings = {"/v1", "/v1/nothing", "/error", "/actuator/nothing", "/index.html"})
   void unknownPath_isNotFound(String path) {
     assertProblem(
         api.get(path),

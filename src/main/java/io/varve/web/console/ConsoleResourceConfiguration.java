@@ -2,9 +2,13 @@ package io.varve.web.console;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.Resource;
 import org.springframework.http.CacheControl;
+import org.springframework.http.HttpStatus;
 import org.springframework.util.DigestUtils;
 import org.springframework.web.servlet.config.annotation.ResourceHandlerRegistry;
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
@@ -14,18 +18,27 @@ import org.springframework.web.servlet.resource.LiteWebJarsResourceResolver;
 /** Serves the console: its own files, and those of the libraries that it uses. */
 @Configuration(proxyBeanMethods = false)
 final class ConsoleResourceConfiguration implements WebMvcConfigurer {
-  private static final String LIBRARIES = "/console/lib/{library:lit-html|uplot|diff}/**";
+  private static final String LIBRARIES =
+      "/console/lib/{library:lit-html|uplot|diff|codemirror}/**";
+
+  @Bean
+  static ConsoleAddressLogger consoleAddressLogger(ServerProperties server) {
+    return new ConsoleAddressLogger(server);
+  }
 
   @Override
   public void addViewControllers(ViewControllerRegistry registry) {
-    registry.addRedirectViewController("/console", "/console/");
+    for (String path : List.of("/", "/console")) {
+      // With a status, the location stays relative, which is right behind a proxy that ends TLS.
+      registry.addRedirectViewController(path, "/console/").setStatusCode(HttpStatus.FOUND);
+    }
     registry.addViewController("/console/").setViewName("forward:/console/index.html");
   }
 
   @Override
   public void addResourceHandlers(ResourceHandlerRegistry registry) {
     registry
-        .addResourceHandler("/console/*")
+        .addResourceHandler("/console/**")
         .addResourceLocations("classpath:/console/")
         .setCacheControl(CacheControl.noCache())
         .setUseLastModified(false)

@@ -23,7 +23,7 @@ public final class RawRequestPath {
               + "|/swagger-ui/[A-Za-z0-9-]+(?:\\.[A-Za-z0-9-]+)*");
 
   private static final Pattern CONSOLE =
-      Pattern.compile("/console(?:/(?:[a-z-]+/)*(?:[A-Za-z0-9-]+(?:\\.[A-Za-z0-9-]+)+)?)?");
+      Pattern.compile("/|/console(?:/(?:[a-z-]+/)*(?:[A-Za-z0-9-]+(?:\\.[A-Za-z0-9-]+)+)?)?");
 
   private RawRequestPath() {}
 
@@ -31,7 +31,7 @@ public final class RawRequestPath {
   public enum Area {
     /** Health: open to all. */
     HEALTH,
-    /** The files of the console. They take no token, since a browser sends none for them. */
+    /** The files of the console, and the redirect to it. A browser sends no token for them. */
     CONSOLE,
     /** Metrics of the Actuator. */
     METRICS,

@@ -322,7 +322,7 @@ final class AccessMatrixIT {
         Endpoint.of("GET", "/v3/api-docs/swagger-config", "", ALL),
         Endpoint.of("GET", "/swagger-ui.html", "", ALL),
         new Endpoint("GET", "", "/swagger-ui/index.html", "", ALL),
-        new Endpoint("GET", "", "/", "", ADMIN),
+        new Endpoint("GET", "", "/index.html", "", ADMIN),
         new Endpoint("GET", "", "/nothing", "", ADMIN),
         new Endpoint("POST", "", "/actuator/prometheus", "", ADMIN),
         new Endpoint("GET", "", "/v1/nothing", "", ALL));

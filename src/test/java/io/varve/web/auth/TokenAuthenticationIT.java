@@ -97,7 +97,7 @@ final class TokenAuthenticationIT {
         "GET    | /v3/api-docs/swagger-config   | ''                                     | 200",
         "GET    | /swagger-ui.html              | ''                                     | 302",
         "GET    | /swagger-ui/index.html        | ''                                     | 200",
-        "GET    | /                             | ''                                     | 404",
+        "GET    | /index.html                   | ''                                     | 404",
         "GET    | /error                        | ''                                     | 404",
         "GET    | /nothing                      | ''                                     | 404",
         "GET    | /console/../v1/status         | ''                                     | 404",
@@ -122,11 +122,19 @@ final class TokenAuthenticationIT {
         "/livez?x=../v1/status",
         "/console/",
         "/console/console.js",
+        "/console/core/api.js",
         "/console/lib/lit-html/lit-html.js"
       })
   void healthAndConsole_areOpen(String path) {
     assertThat(api.get(path).status()).isEqualTo(200);
     assertThat(api.get(path, "Authorization", "Bearer wrong-token").status()).isEqualTo(200);
+  }
+
+  @Test
+  void root_leadsToTheConsoleWithoutAToken() {
+    var response = api.get("/");
+    assertThat(response.status()).isEqualTo(302);
+    assertThat(response.header("Location")).isEqualTo("/console/");
   }
 
   @ParameterizedTest

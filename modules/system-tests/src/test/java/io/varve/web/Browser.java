@@ -12,20 +12,25 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Dimension;
+import org.openqa.selenium.ElementNotInteractableException;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
@@ -33,9 +38,13 @@ import org.openqa.selenium.logging.LoggingPreferences;
 /** A real browser without a window. What a test looks for, it waits for. */
 final class Browser implements AutoCloseable {
   private static final int WIDTH = 1280;
-  private static final int HEIGHT = 800;
+  private static final int HEIGHT = 900;
+
+  /** Chromium drops its requests when any interface changes, as when a container starts. */
+  private static final String NETWORK_CHANGED = "ERR_NETWORK_CHANGED";
 
   private final ChromeDriver driver;
+  private final Queue<String> log = new ConcurrentLinkedQueue<>();
 
   private Browser(ChromeDriver driver) {
     this.driver = driver;
@@ -92,6 +101,19 @@ final class Browser implements AutoCloseable {
     driver.get(url);
   }
 
+  /** Loads a place of the console anew, which a change behind the # alone would not. */
+  void openConsole(int port, String place) {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> {
+              open("about:blank");
+              open("http://127.0.0.1:" + port + "/console/" + place);
+              return readLog().stream().noneMatch(message -> message.contains(NETWORK_CHANGED));
+            });
+  }
+
   void reload() {
     driver.navigate().refresh();
   }
@@ -104,8 +126,22 @@ final class Browser implements AutoCloseable {
     return Objects.requireNonNull(driver.getTitle());
   }
 
+  /** Sets the width of the page. A window could not be as narrow as a phone. */
   void resize(int width) {
-    driver.manage().window().setSize(new Dimension(width, HEIGHT));
+    driver.executeCdpCommand(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", HEIGHT, "deviceScaleFactor", 1, "mobile", false));
+  }
+
+  /** Forgets the files that were loaded, as before the first visit. */
+  void clearCache() {
+    driver.executeCdpCommand("Network.clearBrowserCache", Map.of());
+  }
+
+  void saveDownloadsIn(Path directory) {
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", directory.toString()));
   }
 
   /** Shows pages as in a browser whose user prefers {@code scheme}, "light" or "dark". */
@@ -123,16 +159,64 @@ final class Browser implements AutoCloseable {
   void awaitText(String text) {
     await()
         .atMost(ServerProcess.PATIENCE)
+        .pollDelay(Duration.ZERO)
         .ignoreException(StaleElementReferenceException.class)
         .untilAsserted(() -> assertThat(text()).contains(text));
   }
 
-  /** Clicks what has this name, be it a button, a link, or a row of a tree. */
+  /** Waits until the page no longer has {@code text}. */
+  void awaitNoText(String text) {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(text()).doesNotContain(text));
+  }
+
+  /** Clicks what has this name, be it a button, a link, an option, or a row of a tree. */
   void click(String name) {
-    find(By.xpath(
-            "//*[self::button or self::a or @role='treeitem'][normalize-space()='%1$s' or @aria-label='%1$s']"
-                .formatted(name)))
-        .click();
+    click(
+        By.xpath(
+            """
+            //*[self::button or self::a or self::option][normalize-space()='%1$s' or @aria-label='%1$s']
+            | //*[@role='treeitem']/*[contains(@class,'name')][.='%1$s']
+            """
+                .formatted(name)));
+  }
+
+  private void click(By by) {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptionsMatching(
+            e ->
+                e instanceof StaleElementReferenceException
+                    || e instanceof ElementNotInteractableException)
+        .untilAsserted(() -> find(by).click());
+  }
+
+  /** Clicks the first element of a CSS selector. */
+  void clickOn(String selector) {
+    click(By.cssSelector(selector));
+  }
+
+  /** Clicks a button of the dialog, and waits until the dialog has closed. */
+  void answer(String name) {
+    WebElement dialog = find("dialog");
+    click(By.xpath("//dialog//button[normalize-space()='%s']".formatted(name)));
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> !driver.findElements(By.tagName("dialog")).contains(dialog));
+  }
+
+  /** Types into the editor, in place of what is there. */
+  void type(String text) {
+    clickOn(".CodeMirror");
+    Keys command = System.getProperty("os.name").startsWith("Mac") ? Keys.COMMAND : Keys.CONTROL;
+    new Actions(driver).keyDown(command).sendKeys("a").keyUp(command).sendKeys(text).perform();
+  }
+
+  /** Chooses a file in the form that is open. */
+  void upload(Path file) {
+    find("label:has([type=file])").findElement(By.tagName("input")).sendKeys(file.toString());
   }
 
   /** Writes into the field of this label, in place of what is there. */
@@ -161,6 +245,7 @@ final class Browser implements AutoCloseable {
   private WebElement find(By by) {
     return await()
         .atMost(ServerProcess.PATIENCE)
+        .pollDelay(Duration.ZERO)
         .ignoreException(StaleElementReferenceException.class)
         .until(
             () -> driver.findElements(by).stream().filter(WebElement::isDisplayed).findFirst(),
@@ -183,10 +268,28 @@ final class Browser implements AutoCloseable {
     return ((Number) Objects.requireNonNull(number)).doubleValue();
   }
 
+  /** The text that a script returns. */
+  String evaluate(String script) {
+    return String.valueOf(driver.executeScript("return " + script));
+  }
+
+  /** Asserts that the page passes axe and does not overflow, on a phone and on a desktop. */
+  void assertAccessible(String page) {
+    for (int width : List.of(360, WIDTH)) {
+      resize(width);
+      assertThat(barriers()).as("%s, %s px", page, width).isEmpty();
+      assertThat(measure("document.documentElement.scrollWidth"))
+          .as("width of %s", page)
+          .isLessThanOrEqualTo(width);
+    }
+  }
+
   /** What axe-core finds that keeps people from using the page, by the rule that is broken. */
-  List<?> barriers() {
+  private List<?> barriers() {
     try (InputStream axe = Browser.class.getResourceAsStream("/axe.min.js")) {
-      run(new String(Objects.requireNonNull(axe).readAllBytes(), StandardCharsets.UTF_8));
+      if (evaluate("typeof axe").equals("undefined")) {
+        run(new String(Objects.requireNonNull(axe).readAllBytes(), StandardCharsets.UTF_8));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -203,10 +306,24 @@ final class Browser implements AutoCloseable {
 
   /** What the browser had to say since the last call, other than that a response was an error. */
   List<String> complaints() {
-    return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
-        .map(LogEntry::getMessage)
-        .filter(message -> !message.contains("the server responded with a status of"))
-        .toList();
+    readLog();
+    List<String> complaints =
+        log.stream()
+            .filter(message -> !message.contains("the server responded with a status of"))
+            .filter(message -> !message.contains(NETWORK_CHANGED))
+            .toList();
+    log.clear();
+    return complaints;
+  }
+
+  /** Adds the new messages of the browser to the log, and returns them. */
+  private List<String> readLog() {
+    List<String> messages =
+        driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+            .map(LogEntry::getMessage)
+            .toList();
+    log.addAll(messages);
+    return messages;
   }
 
   /**

@@ -158,20 +158,13 @@ final class ConsoleChainIT {
             "address=" + token + "&block=" + (receipt.blockNumber() - 1))) {
       open("#chain?" + page);
       browser.find("table");
-      for (int width : List.of(360, 1280)) {
-        browser.resize(width);
-        assertThat(browser.barriers()).as("%s, %d px", page, width).isEmpty();
-        assertThat(browser.measure("document.documentElement.scrollWidth"))
-            .as(page)
-            .isLessThanOrEqualTo(width);
-      }
+      browser.assertAccessible(page);
     }
     assertThat(browser.complaints()).isEmpty();
   }
 
   private void open(String place) {
-    browser.open("about:blank");
-    browser.open("http://127.0.0.1:" + port + "/console/" + place);
+    browser.openConsole(port, place);
   }
 
   private void search(Object query, String expected) {

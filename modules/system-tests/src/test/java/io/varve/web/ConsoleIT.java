@@ -9,6 +9,9 @@ import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -18,25 +21,22 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.WebElement;
+import org.openqa.selenium.Rectangle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.annotation.DirtiesContext;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * People look at a store in a real browser. With {@code -Dvarve.documents.write=true} the pictures
- * of {@code docs/use/console.md} are made anew.
- */
+/** Uses the console in a real browser, on a server without authentication. */
 @VarveServer
-@DirtiesContext // one test replaces the store
+@DirtiesContext // some tests replace the store
 final class ConsoleIT {
-  private static final String STATUS_POLLS =
-      "performance.getEntriesByName(new URL('/v1/status', location).href).length";
+  private static final String JSON = "application/json";
+  private static final String FILES = "performance.getEntriesByType('resource')";
   private static final Logger log = LoggerFactory.getLogger(ConsoleIT.class);
 
   /** In {@link #manyKeys_areReadAsTheyAreLookedAt}; a million are no more to the browser. */
@@ -69,8 +69,7 @@ final class ConsoleIT {
   }
 
   private void open(String place) {
-    browser.open("about:blank"); // an address that differs behind its # alone would load nothing
-    browser.open("http://127.0.0.1:" + port + "/console/" + place);
+    browser.openConsole(port, place);
   }
 
   private void awaitValue(String key, String value) {
@@ -80,37 +79,41 @@ final class ConsoleIT {
   }
 
   @Test
-  void key_isFoundChangedDeletedAndBroughtBack() throws IOException {
-    open("");
+  void key_isFoundChangedDeletedAndBroughtBack() {
+    open("#keys");
     browser.click("users/");
     browser.click("ada");
     browser.awaitText("\"name\": \"Ada\"");
-    browser.depict("keys");
 
     browser.click("Edit");
-    browser.write("Value", "Ada Lovelace");
+    browser.type("{\"name\":\"Ada Lovelace\"}");
     browser.click("Save");
     browser.awaitText("Saved.");
-    awaitValue("users/ada", "Ada Lovelace");
+    awaitValue("users/ada", "{\"name\":\"Ada Lovelace\"}");
 
     browser.click("Delete");
+    browser.answer("Cancel");
+    assertThat(api.get("/v1/kv/users/ada").status()).isEqualTo(200);
+    browser.click("Delete");
+    browser.answer("Delete key");
     browser.awaitText("users/ada was deleted.");
     assertThat(api.get("/v1/kv/users/ada").status()).isEqualTo(404);
     browser.click("Undo");
-    awaitValue("users/ada", "Ada Lovelace");
+    awaitValue("users/ada", "{\"name\":\"Ada Lovelace\"}");
   }
 
   @Test
   void newKey_doesNotReplaceAnotherOne() {
-    open("");
+    open("#keys");
     browser.click("New key");
     browser.write("Key", "note");
-    browser.write("Value", "mine");
+    browser.type("mine");
     browser.click("Save");
     browser.awaitText("The key already exists.");
     assertThat(api.get("/v1/kv/note").body()).isEqualTo("first\nsame\n");
     browser.write("Key", "note/2");
     browser.click("Save");
+    browser.awaitText("Saved.");
     awaitValue("note/2", "mine");
   }
 
@@ -124,24 +127,27 @@ final class ConsoleIT {
     api.put("/v1/kv/lines", "one\r\ntwo\r\n");
     open("#keys?key=lines");
     browser.click("Edit");
-    browser.write("Value", "one\ntwo\nthree\n");
+    browser.type("one\ntwo\nthree\n");
     browser.click("Save");
+    browser.awaitText("Saved.");
     awaitValue("lines", "one\r\ntwo\r\nthree\r\n");
   }
 
   @Test
-  void conflict_showsBothVersionsAndOverwritesNothing() throws IOException {
+  void conflict_showsBothVersionsAndOverwritesNothing() {
     open("#keys?key=users/bob");
     browser.click("Edit");
+    browser.find(".CodeMirror");
     api.put("/v1/kv/users/bob", "Robert");
-    browser.write("Value", "Bobby");
+    browser.awaitText("This key has changed since you began.");
+    browser.type("Bobby");
     browser.click("Save");
     browser.awaitText("Another client changed this key");
     browser.awaitText("Robert");
     browser.awaitText("Bobby");
-    browser.depict("conflict");
     assertThat(api.get("/v1/kv/users/bob").body()).isEqualTo("Robert");
     browser.click("Save yours");
+    browser.awaitText("Saved.");
     awaitValue("users/bob", "Bobby");
   }
 
@@ -158,24 +164,25 @@ final class ConsoleIT {
           .isEqualTo(200);
     }
     long began = System.nanoTime();
-    open("");
+    open("#keys");
     browser.awaitText("many/");
     log.info("First view of {} keys: {} ms", KEYS, (System.nanoTime() - began) / 1_000_000);
     browser.click("many/");
     browser.click("1/"); // shown only if the 10,000 keys of "0/" were skipped
-    browser.awaitText("More …");
+    browser.awaitText("Load more");
+    assertThat(browser.find("[aria-selected=true] .count").getText()).isEqualTo("10,000");
     log.info("Heap of the page: {} bytes", browser.measure("performance.memory.usedJSHeapSize"));
     assertThat(browser.count("[role=treeitem]")).isLessThan(200);
     assertThat(
             browser.measure(
                 "performance.getEntriesByType('resource').filter(r =>"
-                    + " r.name.includes('/v1/')).length"))
+                    + " r.name.includes('/v1/entries')).length"))
         .as("requests")
         .isLessThan(3 * 25); // a level takes up to 25
   }
 
   @Test
-  void history_tellsVersionsApartAndBringsOneBack() throws IOException {
+  void history_tellsVersionsApartAndBringsOneBack() {
     api.put("/v1/kv/plan", "first\nsame\n", "Content-Type", "text/plain");
     api.put(
         "/v1/kv/plan",
@@ -189,25 +196,26 @@ final class ConsoleIT {
     browser.awaitText("second\nsame");
     assertThat(browser.find(".diff del").getText()).isEqualTo("first");
     assertThat(browser.find(".diff ins").getText()).isEqualTo("second");
-    browser.depict("history");
-    browser.click("Restore");
+    browser.clickOn(".versions li:nth-child(2) button");
+    browser.click("Revert …");
+    assertThat(browser.find("dialog ins").getText()).isEqualTo("first");
+    browser.answer("Revert");
     awaitValue("plan", "first\nsame\n");
   }
 
   @Test
-  void past_canBeLookedAtAndNotChanged() throws IOException {
+  void past_canBeLookedAtAndNotChanged() {
     long before = api.get("/v1/kv/note").revision();
     long deleted = api.delete("/v1/kv/note").revision();
     open("#keys?key=note&travel=1&revision=" + before);
     browser.awaitText("Viewing the past: revision " + before);
     browser.awaitText("first\nsame");
-    assertThat(browser.text()).doesNotContain("Edit", "Delete", "New key");
-    WebElement slider = browser.find("input[type=range]");
-    browser.depict("time-travel");
-    slider.sendKeys(Keys.END);
+    assertThat(browser.text()).doesNotContain("Edit", "New key");
+    assertThat(browser.count("[aria-label=Delete]")).isZero();
+    browser.clickOn(".commit-list button");
     browser.awaitText("Viewing the past: revision " + deleted);
     browser.click("Back to now");
-    browser.awaitText("There is no such key.");
+    browser.awaitText("This key does not exist now.");
   }
 
   @Test
@@ -240,93 +248,106 @@ final class ConsoleIT {
     }
     browser.click("Next change");
     browser.awaitText("Viewing the past: revision " + revisions.get(1) + ",");
-    assertThat(browser.measure("Number(document.querySelector('input[type=range]').max)"))
-        .isGreaterThanOrEqualTo(11);
   }
 
   @Test
-  void history_withTheLongestMessage_keepsRestoreInView() {
+  void history_withTheLongestMessage_keepsTheDiffInView() {
     api.put("/v1/kv/note", "v".repeat(100), "Varve-Message", "x".repeat(256));
     open("#history?key=note");
-    browser.awaitText("Restore");
 
-    WebElement versions = browser.find("[aria-label=Versions]");
-    assertThat(versions.getDomProperty("scrollWidth"))
-        .isEqualTo(versions.getDomProperty("clientWidth"));
+    Rectangle diff = browser.find(".diff").getRect();
+    assertThat((double) diff.getX() + diff.getWidth()).isLessThan(browser.measure("innerWidth"));
+    assertThat((double) diff.getY()).isLessThan(browser.measure("innerHeight") / 2);
   }
 
   @Test
-  void transaction_isTriedAndThenRun() throws IOException {
+  void transaction_isTriedAndThenRun() {
     open("#transaction");
     browser.click("Dry run");
     browser.awaitText("Dry run: nothing was written");
     assertThat(api.get("/v1/kv/stock").status()).isEqualTo(404);
     browser.click("Run");
-    browser.awaitText("A comparison did not hold: failure ran.");
+    browser.awaitText("Done. A comparison did not hold: failure ran.");
     awaitValue("stock", "10");
     browser.click("Run");
     browser.awaitText("The comparisons held: success ran.");
-    browser.depict("transaction");
     awaitValue("stock", "9");
   }
 
   @Test
-  void commits_appearAsTheyAreMade() throws IOException {
+  void commits_appearAsTheyAreMade() {
     open("#live?prefix=users/");
-    browser.awaitText("Watching");
-    await()
-        .atMost(ServerProcess.PATIENCE)
-        .untilAsserted(
-            () -> {
-              api.put("/v1/kv/users/ada", "online", "Content-Type", "text/plain");
-              assertThat(browser.text()).contains("users/ada = online");
-            });
-    browser.depict("live");
+    browser.find(".card [role=status] .good");
+    api.put("/v1/kv/users/ada", "online", "Content-Type", "text/plain");
+    browser.awaitText("users/ada\nonline");
     browser.click("Pause");
     api.put("/v1/kv/users/ada", "meanwhile", "Content-Type", "text/plain");
     browser.awaitText("Paused");
     browser.click("Resume");
-    browser.awaitText("users/ada = meanwhile");
+    browser.awaitText("users/ada\nmeanwhile");
   }
 
   @Test
-  void chart_ofOneSample_spansAMinute() {
-    open("#operate");
+  void live_afterARestore_saysThatCommitsAreMissingAndContinues() {
+    String checkpoint =
+        "/v1/admin/checkpoints/"
+            + api.post("/v1/admin/checkpoints", "").json().get("id").asString();
+    open("#live");
+    browser.find(".card [role=status] .good");
+    String storeId = api.put("/v1/kv/note", "rolled back").storeId();
+    browser.awaitText("rolled back");
 
-    double seconds =
-        browser.measure(
+    api.post(checkpoint + "/restore", "{\"storeId\":\"" + storeId + "\"}");
+    api.delete(checkpoint);
+    browser.awaitText("Commits are missing");
+    browser.find(".card [role=status] .good");
+    api.put("/v1/kv/note", "after the restore");
+    browser.awaitText("after the restore");
+  }
+
+  @Test
+  void chart_ofOneSample_spansAMinuteWithDistinctTicks() {
+    open("");
+    browser.find(".uplot canvas");
+
+    String axes =
+        browser.evaluate(
             """
-            import('./chart.js').then(async ({Chart}) => {
-              const chart = new Chart('Test', ['line'], String);
+            import('./ui/chart.js').then(async ({Chart}) => {
+              const chart = new Chart('Test', [{label: 'line', read: () => 0}]);
+              chart.draw([{time: 1e9}]);
               document.body.append(chart.element);
-              chart.draw([[Date.now() / 1000], [1]]);
-              await new Promise(requestAnimationFrame);
-              chart.element.remove();
-              return chart.plot.scales.x.max - chart.plot.scales.x.min;
+              while (!chart.plot?.axes[1]._values) {
+                await new Promise(requestAnimationFrame);
+              }
+              const {scales: {x}, axes: [, y]} = chart.plot;
+              return `${x.max - x.min} s; ${y._values.join(' ')}`;
             })
             """);
 
-    assertThat(seconds).isEqualTo(60);
+    assertThat(axes).isEqualTo("60 s; 0 0.25 0.5 0.75 1");
   }
 
   @Test
-  void checkpoint_isMadeAndRestoredOnceItsStoreIsNamed() throws IOException {
+  void checkpoint_isMadeAndRestoredOnceItsStoreIsNamed() {
     open("#operate");
     browser.click("Create checkpoint");
-    browser.awaitText("Create checkpoint: done.");
-    browser.find(".uplot canvas");
-    await().atMost(ServerProcess.PATIENCE).until(() -> browser.measure(STATUS_POLLS) >= 4); // lines
-    browser.depict("operate");
+    browser.awaitText("Created checkpoint");
     api.put("/v1/kv/note", "made later");
     browser.click("Restore …");
     browser.write("Store ID", "0000000000000000");
-    browser.find(".danger .main").click();
+    browser.answer("Restore");
     browser.awaitText("PRECONDITION_FAILED");
     assertThat(api.get("/v1/kv/note").body()).isEqualTo("made later");
+    browser.click("Restore …");
     browser.write("Store ID", api.get("/v1/status").json().get("storeId").asString());
-    browser.find(".danger .main").click();
+    browser.answer("Restore");
     browser.awaitText("The store was restored to revision");
     assertThat(api.get("/v1/kv/note").body()).isEqualTo("first\nsame\n");
+
+    browser.click("Delete …");
+    browser.answer("Delete checkpoint");
+    browser.awaitText("No checkpoints");
   }
 
   /** Whoever may write chooses keys, values and content types. */
@@ -341,6 +362,7 @@ final class ConsoleIT {
     String parameter = URLEncoder.encode("a" + markup, StandardCharsets.UTF_8);
     for (String place : List.of("#keys?key=", "#history?key=", "#live?prefix=")) {
       open(place + parameter);
+      browser.find(place.startsWith("#live") ? ".card [role=status] .good" : ".panes");
       api.post("/v1/batch", "{\"operations\":[" + entry.formatted(quoted) + "]}");
       browser.awaitText("<script>document.title='run'</script>");
       assertThat(browser.count("main img, main script")).isZero();
@@ -374,30 +396,246 @@ final class ConsoleIT {
     assertThat(browser.title()).isEqualTo("Keys – Varve");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"light", "dark"})
-  void everyView_canBeUsedByEverybody(String scheme) {
-    browser.prefer(scheme);
-    for (int width : List.of(360, 1280)) {
-      browser.resize(width);
-      for (String view :
-          List.of(
-              "keys?key=note&travel=1",
-              "history?key=note",
-              "transaction",
-              "live",
-              "operate",
-              "access")) {
-        open("#" + view);
-        browser.find("h1");
-        browser.awaitText(view.startsWith("operate") ? "Free disk" : "Varve");
-        assertThat(browser.barriers()).as("%s, %s, %d px", view, scheme, width).isEmpty();
-        assertThat(browser.measure("document.documentElement.scrollWidth"))
-            .as(view)
-            .isLessThanOrEqualTo(width);
-      }
+  @Test
+  void openValue_followsItsKey() {
+    open("#keys?key=users/bob");
+    browser.awaitText("Bob");
+    api.put("/v1/kv/users/bob", "Robert");
+    browser.awaitText("Robert");
+    api.delete("/v1/entries?prefix=users/");
+    browser.awaitText("This key does not exist now.");
+  }
+
+  @Test
+  void editor_isLoadedOnDemandAndValidatesAndFormatsJson() {
+    String editorFiles = FILES + ".filter(file => file.name.includes('codemirror')).length";
+    open("#keys?key=users/ada");
+    browser.find(".json-name");
+    assertThat(browser.measure(editorFiles)).isZero();
+    browser.complaints();
+
+    browser.click("Edit");
+    browser.type("{\"id\":9007199254740993,}");
+    assertThat(browser.measure(editorFiles)).isPositive();
+    browser.awaitText("Invalid JSON");
+    browser.find(".invalid-line");
+    browser.click("Save");
+    browser.awaitText("Save invalid JSON?");
+    browser.answer("Keep editing");
+    assertThat(api.get("/v1/kv/users/ada").body()).isEqualTo("{\"name\":\"Ada\"}");
+
+    browser.type("{\"id\":9007199254740993}");
+    browser.awaitText("Valid JSON");
+    assertThat(browser.find(".cm-number").getText()).isEqualTo("9007199254740993");
+    browser.click("Format");
+    browser.click("Save");
+    browser.awaitText("Saved.");
+    awaitValue("users/ada", "{\n  \"id\": 9007199254740993\n}");
+    assertThat(browser.complaints()).as("violations of the content policy").isEmpty();
+  }
+
+  @Test
+  void edit_isNotDroppedWithoutAQuestion() {
+    open("#keys?key=users/bob");
+    browser.click("Edit");
+    browser.type("a draft");
+    browser.click("note");
+    browser.answer("Keep editing");
+    browser.click("Overview");
+    browser.answer("Keep editing");
+    browser.click("Cancel");
+    browser.answer("Keep editing");
+    assertThat(browser.text()).contains("a draft");
+    assertThat(browser.evaluate("location.hash")).isEqualTo("#keys?key=users/bob");
+
+    browser.click("note");
+    browser.answer("Discard");
+    browser.awaitText("first\nsame");
+    assertThat(api.get("/v1/kv/users/bob").body()).isEqualTo("Bob");
+  }
+
+  @Test
+  void file_isUploadedUnderABinaryKeyAndDownloaded(@TempDir Path directory) throws IOException {
+    byte[] bytes = {0, (byte) 0xff, '\r', '\n', (byte) 0x80};
+    open("#keys?create=1");
+    browser.write("Key", "base64:/y9ibG9i"); // FF, then "/blob"
+    browser.upload(Files.write(directory.resolve("upload"), bytes));
+    browser.awaitText("00 ff 0d 0a 80");
+    browser.click("Save");
+    browser.awaitText("Saved.");
+    assertThat(api.get("/v1/kv-b64/_y9ibG9i").bytes()).isEqualTo(bytes);
+
+    browser.saveDownloadsIn(directory);
+    browser.click("Download");
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(directory.resolve("blob")).hasBinaryContent(bytes));
+  }
+
+  @Test
+  void expiry_isSetKeptAndRemoved() {
+    open("#keys?key=note");
+    browser.click("Edit");
+    browser.click("After a duration");
+    browser.write("Time to live", "2h");
+    saveAndAwait("in two hours");
+    String expiresAt = expiryOfNote();
+    Instant written = Instant.parse(newestVersionOf("note").get("time").asString());
+    assertThat(Instant.parse(expiresAt))
+        .isBetween(written.plusSeconds(3_600), written.plusSeconds(7_201));
+
+    browser.click("Edit");
+    saveAndAwait("still in two hours");
+    assertThat(expiryOfNote()).isEqualTo(expiresAt);
+
+    browser.click("Edit");
+    browser.click("Never");
+    saveAndAwait("never");
+    assertThat(expiryOfNote()).isEmpty();
+  }
+
+  private void saveAndAwait(String value) {
+    browser.type(value);
+    browser.click("Save");
+    browser.awaitText("Saved.");
+    awaitValue("note", value);
+  }
+
+  private String expiryOfNote() {
+    return api.get("/v1/entries/note").json().path("expiresAt").asString("");
+  }
+
+  private JsonNode newestVersionOf(String key) {
+    return api.get("/v1/history?key=" + key).json().get("versions").get(0);
+  }
+
+  @Test
+  void folder_isCountedDeletedAndBroughtBack() {
+    open("#keys");
+    browser.click("users/");
+    browser.awaitText("2 keys");
+    browser.click("Delete folder");
+    browser.answer("Cancel");
+    assertThat(api.get("/v1/kv/users/bob").status()).isEqualTo(200);
+
+    browser.click("Delete folder");
+    browser.answer("Delete 2 keys");
+    browser.awaitText("Deleted 2 keys.");
+    browser.awaitNoText("users/");
+    assertThat(api.get("/v1/count").json().get("keys").asInt()).isOne();
+    browser.click("Undo");
+    awaitValue("users/bob", "Bob");
+  }
+
+  @Test
+  void separators_areChosenAndRemembered() {
+    api.put("/v1/kv/session:1", "");
+    api.put("/v1/kv/app.name", "");
+    open("#keys");
+    browser.awaitText("app.name\nnote\nsession:\n1\nusers/\n2");
+    try {
+      browser.write("Separators", ".");
+      browser.awaitText("app.\n1\nnote\nsession:1\nusers/ada");
+      browser.reload();
+      browser.awaitText("app.\n1\nnote\nsession:1\nusers/ada");
+    } finally {
+      browser.run("localStorage.clear()");
     }
-    assertThat(browser.complaints()).isEmpty();
+  }
+
+  @Test
+  void tree_worksByKeyboard() {
+    open("#keys");
+    browser.find("[role=treeitem]").sendKeys(Keys.END, Keys.ARROW_RIGHT);
+    browser.awaitText("bob");
+    browser.find(":focus").sendKeys(Keys.ARROW_DOWN, Keys.ENTER);
+    browser.awaitText("\"name\": \"Ada\"");
+  }
+
+  @Test
+  void jsonDiff_comparesTheStructure() {
+    open("#access");
+
+    assertThat(diff("{'id':9007199254740993,'a':1}", "{'a':1,'id':9007199254740992}"))
+        .isEqualTo("id: 9007199254740993 > 9007199254740992");
+    assertThat(diff("{'a':{'b c':[1,2,3]}}", "{'a':{'b c':[0,1,2,3]}}"))
+        .isEqualTo("a[\"b c\"][0]: - > 0");
+    assertThat(diff("[{'n':1},{'n':2},7]", "[{'n':1},{'n':3}]"))
+        .isEqualTo("[1].n: 2 > 3; [2]: 7 > -");
+    assertThat(diff("{'a':[],'b':'1'}", "{'a':{},'b':1}")).isEqualTo("a: [] > {}; b: \"1\" > 1");
+    assertThat(diff("{'a':1,'b':',:'}", "{ 'b': ',:', 'a': 1 }")).isEmpty();
+  }
+
+  /** Compares two JSON texts that are written with single quotes. */
+  private static String diff(String before, String after) {
+    return browser.evaluate(
+        """
+        import('./core/json-diff.js').then(({diffJson}) => diffJson('%s', '%s')
+          .map(({path, before = '-', after = '-'}) => `${path}: ${before} > ${after}`).join('; '))
+        """
+            .formatted(before.replace('\'', '"'), after.replace('\'', '"')));
+  }
+
+  @Test
+  void pastState_isComparedWithNowAndRevertedAfterAPreview() {
+    long good = api.get("/v1/kv/note").revision();
+    api.put("/v1/kv/users/ada", "{\"name\":\"Eve\"}", "Content-Type", JSON);
+    api.delete("/v1/kv/users/bob");
+    api.put("/v1/kv/users/new", "added");
+    api.put("/v1/kv/note", "outside");
+    open("#keys?prefix=users/&revision=" + good);
+    browser.click("Compare with now");
+    browser.awaitText("3 keys changed");
+    assertThat(browser.find(".change").getText()).isEqualTo("name\n\"Ada\"\n→\n\"Eve\"");
+
+    browser.click("Revert …");
+    browser.awaitText("1 added, 1 changed, 1 removed");
+    assertThat(browser.find("dialog .change").getText()).isEqualTo("name\n\"Eve\"\n→\n\"Ada\"");
+    api.put("/v1/kv/users/late", "after the preview");
+    browser.answer("Revert");
+    browser.awaitText("Another client wrote since the preview");
+    assertThat(api.get("/v1/kv/users/bob").status()).isEqualTo(404);
+
+    browser.click("Revert …");
+    browser.awaitText("1 added, 1 changed, 2 removed");
+    browser.answer("Revert");
+    browser.awaitText("Reverted to revision " + good);
+    assertThat(newestVersionOf("users/bob").get("message").asString())
+        .isEqualTo("Revert to revision " + good);
+    assertThat(api.get("/v1/kv/users/new").status()).isEqualTo(404);
+    assertThat(api.get("/v1/kv/note").body()).isEqualTo("outside");
+  }
+
+  @Test
+  void transaction_thatDeletes_asksFirst() {
+    open("#transaction");
+    browser.type("{\"success\":[{\"delete\":{\"key\":\"note\"}}]}");
+    browser.click("Run");
+    browser.answer("Cancel");
+    assertThat(api.get("/v1/kv/note").status()).isEqualTo(200);
+    browser.click("Run");
+    browser.answer("Run and delete");
+    browser.awaitText("success ran.");
+    assertThat(api.get("/v1/kv/note").status()).isEqualTo(404);
+  }
+
+  @Test
+  void prune_asksFirstAndNamesTheLog() {
+    long runs = pruneRuns();
+    open("#operate");
+    browser.click("Prune …");
+    browser.awaitText("It also trims the commit log");
+    browser.answer("Cancel");
+    assertThat(pruneRuns()).isEqualTo(runs);
+
+    browser.click("Prune …");
+    browser.answer("Prune and trim the log");
+    browser.awaitText("Pruned 0 versions.");
+    assertThat(pruneRuns()).isEqualTo(runs + 1);
+  }
+
+  private long pruneRuns() {
+    return api.get("/v1/status").json().at("/prune/runs").asLong();
   }
 
   @Test
@@ -408,15 +646,18 @@ final class ConsoleIT {
   }
 
   @Test
-  void page_isSmall() {
-    open("#operate");
+  void firstView_isTheOverviewAndSmall() {
+    browser.clearCache();
+    open("");
     browser.find(".uplot canvas");
-    assertThat(
-            browser.measure(
-                "performance.getEntriesByType('resource').filter(r => r.name.includes('/console/'))"
-                    + ".reduce((sum, r) => sum + r.transferSize, 0)"))
-        .as("bytes")
-        .isBetween(10_000.0, 150_000.0);
+    browser.awaitText("Local checkpoints");
+    assertThat(browser.text()).contains("Healthy", "Keys (estimated)", "Standalone", "7 d");
+
+    double bytes =
+        browser.measure(
+            "performance.getEntries().reduce((sum, each) => sum + (each.transferSize ?? 0), 0)");
+    log.info("The first view transfers {} bytes", bytes);
+    assertThat(bytes).isBetween(80_000.0, 200_000.0);
   }
 
   @Test

@@ -2,6 +2,9 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.ContextConfiguration;
@@ -26,74 +29,127 @@ import org.springframework.test.context.TestPropertySource;
       "varve.security.tokens.watcher.roles=metrics"
     })
 final class ConsoleSignInIT {
+  private static Browser browser;
+
   @LocalServerPort private int port;
 
-  @Test
-  void eachRole_seesWhatItMay() {
-    Api api = new Api(port);
+  @BeforeAll
+  static void startBrowser() {
+    browser = Browser.start();
+  }
+
+  @AfterAll
+  static void closeBrowser() {
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  @BeforeEach
+  void openWithoutAToken() {
+    String[] token = {"Authorization", "Bearer " + TokenFixture.TOKEN};
     for (String key : new String[] {"orders/1", "salaries/1"}) {
-      String[] token = {"Authorization", "Bearer " + TokenFixture.TOKEN};
-      assertThat(api.put("/v1/kv/" + key, "value of " + key, token).status()).isEqualTo(201);
+      new Api(port).put("/v1/kv/" + key, "value of " + key, token);
     }
-    try (Browser browser = Browser.start()) {
-      browser.open("http://127.0.0.1:" + port + "/console/");
-      browser.awaitText("UNAUTHENTICATED");
-      assertThat(browser.text()).doesNotContain("orders/");
-      browser.click("Sign in");
+    browser.openConsole(port, "");
+    browser.run("sessionStorage.clear()");
+    browser.open("http://127.0.0.1:" + port + "/");
+    browser.awaitText("Sign in to Varve");
+  }
 
-      signIn(browser, "wrong-token");
-      browser.awaitText("UNAUTHENTICATED");
+  @Test
+  void signIn_tellsAWrongTokenFromAMissingOne() {
+    assertThat(browser.text()).contains("requires an access token").doesNotContain("orders/");
+    assertThat(browser.count("[role=alert]")).isZero();
 
-      signIn(browser, "clerk-token");
-      browser.awaitText("Signed in as clerk.");
-      browser.click("Keys");
-      browser.click("orders/");
-      browser.click("1");
-      browser.awaitText("value of orders/1");
-      assertThat(browser.text()).doesNotContain("salaries/", "Chain");
-      browser.click("Time travel");
-      browser.awaitText("For a slider, enter a prefix");
-      browser.write("Prefix", "orders/");
-      browser.click("Show");
-      assertThat(browser.find("input[type=range]").getDomAttribute("max"))
-          .as("one stop, for the one commit of this prefix")
-          .isEqualTo("0");
+    signIn("wrong-token");
+    browser.awaitText("The server does not accept this token.");
+    assertThat(browser.measure("sessionStorage.length")).isZero();
+    browser.assertAccessible("sign-in");
+  }
 
-      browser.click("Access");
-      browser.click("Sign out");
-      signIn(browser, "watcher-token");
-      browser.awaitText("Signed in as watcher.");
-      browser.click("Operate");
-      browser.awaitText("Open transactions");
-      browser.click("Keys");
-      browser.awaitText("FORBIDDEN");
+  @Test
+  void signIn_leadsToTheSharedAddressAndLastsUntilSignOut() {
+    browser.openConsole(port, "#keys?key=salaries/1");
+    signIn(TokenFixture.TOKEN);
+    browser.awaitText("value of salaries/1");
+    browser.reload();
+    browser.awaitText("value of salaries/1");
+    assertThat(browser.evaluate("JSON.stringify([localStorage, document.cookie, location.href])"))
+        .doesNotContain(TokenFixture.TOKEN);
 
-      browser.click("Access");
-      browser.click("Sign out");
-      signIn(browser, TokenFixture.TOKEN);
-      browser.awaitText("Audit log");
-      browser.awaitText("GET /v1/admin/checkpoints");
+    browser.click("Sign out");
+    browser.awaitText("Sign in to Varve");
+    assertThat(browser.measure("sessionStorage.length")).isZero();
+  }
 
-      browser.reload();
-      browser.awaitText("UNAUTHENTICATED");
-    }
+  @Test
+  void tokenThatIsNoLongerAccepted_asksAgainAndKeepsTheEdit() {
+    browser.openConsole(port, "#keys?key=salaries/1");
+    signIn(TokenFixture.TOKEN);
+    browser.click("Edit");
+    browser.type("a draft");
+    browser.run("import('./core/api.js').then(api => api.credentials.token = 'revoked')");
+    browser.awaitText("The server no longer accepts your token.");
+    assertThat(browser.text()).doesNotContain("salaries/");
+
+    signIn(TokenFixture.NEXT_TOKEN);
+    browser.awaitText("a draft");
+    browser.click("Save");
+    browser.awaitText("Saved.");
+  }
+
+  @Test
+  void reader_seesOnlyTheirPrefixes() {
+    signIn("clerk-token");
+    browser.awaitText("Healthy");
+    browser.awaitText("Size, rates and retention need the role metrics");
+    assertThat(browser.text()).contains("Your rights", "orders/").doesNotContain("Operate");
+
+    browser.click("Keys");
+    browser.click("orders/");
+    browser.click("1");
+    browser.awaitText("Revision");
+    assertThat(browser.text())
+        .contains("value of orders/1")
+        .doesNotContain("salaries/", "Chain", "Edit", "New key");
+    browser.click("Time travel");
+    browser.awaitText("Enter a prefix whose keys you may all read.");
+    browser.write("Prefix", "orders/\n");
+    browser.awaitText("Put orders/1");
+    assertThat(browser.text()).contains("token:app").doesNotContain("salaries/");
+  }
+
+  @Test
+  void observer_seesTheOverviewAndNoKeys() {
+    signIn("watcher-token");
+    browser.awaitText("Keys (estimated)");
+    assertThat(browser.find("nav").getText()).doesNotContain("Keys", "Operate");
+    assertThat(browser.text()).doesNotContain("Backup", "Not permitted");
+
+    browser.openConsole(port, "#keys");
+    browser.awaitText("Not permitted");
+  }
+
+  @Test
+  void administrator_seesTheAuditLog() {
+    signIn(TokenFixture.TOKEN);
+    browser.awaitText("Local checkpoints");
+    browser.click("Access");
+    browser.awaitText("GET /v1/admin/checkpoints");
   }
 
   @Test
   void readerOfTheChain_seesBlocksButCannotHoldThem() {
-    try (Browser browser = Browser.start()) {
-      browser.open("http://127.0.0.1:" + port + "/console/#chain");
-      browser.click("Sign in");
-      signIn(browser, "auditor-token");
-      browser.click("Chain");
-      browser.click("0");
-      browser.awaitText("Block 0");
-      assertThat(browser.text()).doesNotContain("Hold this block");
-    }
+    signIn("auditor-token");
+    browser.click("Chain");
+    browser.click("0");
+    browser.awaitText("Block 0");
+    assertThat(browser.text()).doesNotContain("Hold this block");
   }
 
-  private static void signIn(Browser browser, String token) {
+  private static void signIn(String token) {
     browser.write("Token", token);
-    browser.find("main .main").click();
+    browser.click("Sign in");
   }
 }

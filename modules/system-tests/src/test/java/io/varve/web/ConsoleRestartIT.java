@@ -1,0 +1,66 @@
+package io.varve.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.FreePorts;
+import io.varve.ServerProcess;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console of a packaged server, which is killed while two browsers show it. */
+final class ConsoleRestartIT {
+  private static final String LIVE = ".card .dotted.good";
+
+  @Test
+  void openPages_outlastACrash(@TempDir Path directory) throws Exception {
+    int port = FreePorts.find(1).getFirst();
+    String setting = "--server.port=" + port;
+    try (Browser feed = Browser.start();
+        Browser value = Browser.start()) {
+      long before;
+      try (ServerProcess server = ServerProcess.start(directory, "first", List.of(), setting)) {
+        assertThat(server.log())
+            .contains("The console is at http://127.0.0.1:" + port + "/console/");
+        before = server.api().put("/v1/kv/flag", "before the crash").revision();
+        feed.openConsole(port, "#live");
+        feed.find(LIVE);
+        value.openConsole(port, "#keys?key=flag");
+        value.awaitText("before the crash");
+
+        server.kill();
+        feed.awaitText("Reconnecting");
+        value.awaitText("Unreachable");
+      }
+      long after;
+      try (ServerProcess server = ServerProcess.start(directory, "second", List.of(), setting)) {
+        after = server.api().put("/v1/kv/flag", "after the crash").revision();
+        feed.awaitText("after the crash");
+        value.awaitText("after the crash");
+        value.awaitText("Healthy");
+        assertThat(feed.text()).doesNotContain("before the crash", "Commits are missing");
+        assertThat(after - before).as("revisions that the crash skipped").isGreaterThan(1_000);
+
+        assertTimelineHasOnlyCommits(value, before, after);
+        assertEditorIsShipped(value);
+      }
+    }
+  }
+
+  private static void assertTimelineHasOnlyCommits(Browser browser, long before, long after) {
+    browser.click("Time travel");
+    browser.awaitText("2 commits");
+    browser.clickOn(".histogram g");
+    browser.awaitText("Viewing the past: revision " + before + ",");
+    browser.awaitText("before the crash");
+    browser.click("Next change");
+    browser.awaitText("Viewing the past: revision " + after + ",");
+  }
+
+  /** The jar has only some files of the editor's WebJar. */
+  private static void assertEditorIsShipped(Browser browser) {
+    browser.click("Transaction");
+    browser.find(".cm-property");
+  }
+}

@@ -1,0 +1,120 @@
+/* Reads and writes of keys. Keys and values are bytes as in bytes.js, and a range has a `start` and an `end`. */
+
+import {call, send} from './api.js';
+import {ofJson, prefixEnd, toArray, toBase64Url, toJson} from './bytes.js';
+
+const VERSIONS_A_PAGE = 50;
+const DIFFERENCES_A_PAGE = 50;
+
+export const prefixRange = prefix => ({start: prefix, end: prefixEnd(prefix)});
+export const keyRange = key => ({start: key, end: `${key}\0`});
+
+/** Decodes a range of the API, in which a missing bound is left out. */
+export function decodeRange({start = '', end}) {
+  return {start: ofJson(start), end: end === undefined ? null : ofJson(end)};
+}
+
+/** Returns the query parameters of a range. An empty `start` and a null `end` are no bounds. */
+export function rangeQuery({start, end}) {
+  return {start: toBase64Url(start), end: end && toBase64Url(end), encoding: 'base64url'};
+}
+
+export const keyQuery = key => ({key: toBase64Url(key), encoding: 'base64url'});
+
+/** Decodes the key and the value of an entry, a version or a change. */
+export function decode(json) {
+  return json && {
+    ...json,
+    key: json.key === undefined ? undefined : ofJson(json.key),
+    value: json.value === undefined ? undefined : ofJson(json.value),
+  };
+}
+
+/** Returns the entry of a key at a revision or now, with its `tag`; null if there is none. */
+export async function readEntry(key, revision) {
+  try {
+    const response = await send('GET', `/v1/entries-b64/${toBase64Url(key)}`, {query: {revision}});
+    return {...decode(await response.json()), tag: response.headers.get('ETag')};
+  } catch (problem) {
+    if (problem.code === 'KEY_NOT_FOUND') {
+      return null;
+    }
+    throw problem;
+  }
+}
+
+/**
+ * Puts a value, unless the key has changed. `tag` is that of the version to replace, or null if the key must be new.
+ * `expiresAt` is a time or a duration.
+ */
+export function writeEntry(key, {value, contentType, expiresAt}, tag, message) {
+  const headers = {
+    ...tag === null ? {'If-None-Match': '*'} : {'If-Match': tag},
+    ...contentType && {'Content-Type': contentType},
+    ...expiresAt && {'Varve-Expires': expiresAt},
+  };
+  return call('PUT', `/v1/kv-b64/${toBase64Url(key)}`, {headers, message, body: toArray(value)});
+}
+
+export function deleteEntry(key, tag, message) {
+  return call('DELETE', `/v1/kv-b64/${toBase64Url(key)}`, {headers: {'If-Match': tag}, message});
+}
+
+/** Returns a page of a range. `options` are `limit`, `revision` and `keysOnly`. */
+export async function readEntries(range, options) {
+  const page = await call('GET', '/v1/entries', {query: {...rangeQuery(range), ...options}});
+  return {...page, entries: page.entries.map(decode)};
+}
+
+export async function countKeys(range, revision, signal) {
+  const {keys} = await call('GET', '/v1/count', {query: {...rangeQuery(range), revision}, signal});
+  return keys;
+}
+
+export function deleteRange(range) {
+  return call('DELETE', '/v1/entries', {query: {...rangeQuery(range), countAll: true}});
+}
+
+/** Returns a page of the versions of a key, newest first. */
+export async function readHistory(key, before) {
+  const history = await call('GET', '/v1/history', {query: {...keyQuery(key), limit: VERSIONS_A_PAGE, before}});
+  return {...history, versions: history.versions.map(decode)};
+}
+
+/** Returns the time, author, message and operations of a commit, as far as the server still has them. */
+export function readCommit(revision, key) {
+  const query = key === undefined ? {} : keyQuery(key);
+  return call('GET', `/v1/revisions/${encodeURIComponent(revision)}`, {query}).catch(() => ({}));
+}
+
+/** Counts the commits of a range in buckets of time. `options` are `from`, `to` and `buckets`. */
+export function readTimeline(range, options) {
+  return call('GET', '/v1/timeline', {query: {...rangeQuery(range), ...options}});
+}
+
+/** Returns the time of a revision, also if the commit log no longer has it. The caller must be a reader of `prefix`. */
+export async function readTime(revision, prefix) {
+  const timeline = await readTimeline(keyRange(prefix || '\0'), {from: revision, to: revision, buckets: 1});
+  return timeline.buckets[0]?.to;
+}
+
+/** Returns a page of the keys that differ between two revisions, each with its entry `before` and `after`. */
+export async function readDifferences(range, from, to, pageToken) {
+  const query = pageToken ? {pageToken} : {...rangeQuery(range), from, to, values: true, limit: DIFFERENCES_A_PAGE};
+  const page = await call('GET', '/v1/diff', {query});
+  if (!page.differences.length && page.nextPageToken) {
+    return readDifferences(range, from, to, page.nextPageToken);
+  }
+  const differences = page.differences.map(({key, before, after}) => ({
+    key: ofJson(key),
+    before: decode(before),
+    after: decode(after),
+  }));
+  return {...page, differences};
+}
+
+/** Makes the keys with a prefix what they were at a revision. `options` are `dryRun` and `ifUnchangedSince`. */
+export function revertPrefix(prefix, revision, options, message) {
+  const range = prefix ? {prefix: toJson(prefix)} : {whole: true};
+  return call('POST', '/v1/revert', {json: {...range, revision: Number(revision), ...options}, message});
+}

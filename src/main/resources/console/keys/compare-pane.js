@@ -1,0 +1,59 @@
+/* What has changed between a past revision and now, in one key or under a prefix. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {counted} from '../core/format.js';
+import {Resource} from '../core/render.js';
+import {prefixRange, readDifferences, readEntry} from '../core/store.js';
+import {differenceList} from '../ui/diff.js';
+import {acting} from '../ui/notice.js';
+import {button, card, emptyState, keyName, linkButton, loaded, padded, prefixName} from '../ui/parts.js';
+
+export class ComparePane {
+  #scope;
+  #page;
+  #comparison;
+
+  /** `scope` has a `key` or a `prefix`. */
+  constructor(scope, page) {
+    this.#scope = scope;
+    this.#page = page;
+    this.#comparison = new Resource(() => scope.key === undefined ? this.#comparePrefix() : this.#compareKey());
+  }
+
+  #comparePrefix(pageToken) {
+    return readDifferences(prefixRange(this.#scope.prefix), this.#page.revision, undefined, pageToken);
+  }
+
+  /** A version that the history lists can be read by key even where the range around it is pruned. */
+  async #compareKey() {
+    const {key} = this.#scope;
+    const [before, after] = await Promise.all([readEntry(key, this.#page.revision), readEntry(key)]);
+    return {differences: before?.revision === after?.revision ? [] : [{key, before, after}]};
+  }
+
+  async #loadMore({differences, nextPageToken}) {
+    const next = await this.#comparePrefix(nextPageToken);
+    this.#comparison.value = {...next, differences: [...differences, ...next.differences]};
+  }
+
+  #list(comparison) {
+    const {differences, nextPageToken} = comparison;
+    if (!differences.length) {
+      return emptyState('check', 'No differences', `Nothing here has changed since revision ${this.#page.revision}.`);
+    }
+    const keys = `${nextPageToken ? 'At least ' : ''}${counted(differences.length, 'key')}`;
+    return padded(html`
+      <p class="note">${keys} changed between revision ${this.#page.revision} and now.</p>
+      ${differenceList(differences)}
+      ${nextPageToken ? html`<div>${button('Load more', acting(() => this.#loadMore(comparison)))}</div>` : nothing}`);
+  }
+
+  template() {
+    const {key, prefix} = this.#scope;
+    const wider = this.#page.link({key: undefined, folder: undefined, compare: 1});
+    return card(
+      html`Changes to ${key === undefined ? prefixName(prefix) : keyName(key)}`,
+      loaded(this.#comparison, comparison => this.#list(comparison)),
+      wider === location.hash ? nothing : linkButton('Compare the whole tree', wider, 'compare'));
+  }
+}

@@ -1,0 +1,161 @@
+/* One key: what it holds, and what can be done with it. In the present, it follows every change of the key. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {toLine, toParameter} from '../core/bytes.js';
+import {localTime, size} from '../core/format.js';
+import {batched, Resource, update} from '../core/render.js';
+import {link} from '../core/router.js';
+import {may} from '../core/session.js';
+import {deleteEntry, keyQuery, keyRange, readCommit, readEntry, writeEntry} from '../core/store.js';
+import {Watch} from '../core/watch.js';
+import {ask} from '../ui/dialog.js';
+import {acting, notify} from '../ui/notice.js';
+import {
+  authorBadge, button, callout, card, emptyState, facts, iconButton, keyName, linkButton, loaded, padded, timeView,
+  watchBadge,
+} from '../ui/parts.js';
+import {download, valueContent, ValueViewer} from '../ui/value.js';
+import {EntryForm} from './entry-form.js';
+
+export class EntryPane {
+  #key;
+  #page;
+  #entry;
+  #watch = null;
+  #viewer = new ValueViewer();
+
+  /** While the key is edited: the `form`, and the `tag` of the version that the edit began with. */
+  #edit = null;
+
+  /** After a save was refused: the version that is `stored`, and `mine`. */
+  #conflict = null;
+
+  constructor(key, page) {
+    this.#key = key;
+    this.#page = page;
+    this.#entry = new Resource(() => this.#read());
+    if (!page.revision && may('read', keyRange(key))) {
+      const reload = batched(() => this.#entry.reload());
+      this.#watch = new Watch({...keyQuery(key), values: false}, {onConnect: reload, onCommit: reload});
+    }
+  }
+
+  get hasUnsavedEdit() {
+    return this.#edit?.form.isChanged ?? false;
+  }
+
+  close() {
+    this.#watch?.pause();
+  }
+
+  async #read() {
+    const entry = await readEntry(this.#key, this.#page.revision);
+    const shown = this.#entry.value;
+    if (entry && entry.tag === shown?.tag) {
+      return shown;
+    }
+    return entry && {...entry, commit: await readCommit(entry.revision, this.#key)};
+  }
+
+  async #beginEdit(entry) {
+    const form = await EntryForm.create(entry, {
+      save: mine => this.#save(mine, entry.tag),
+      cancel: () => this.#endEdit(),
+    });
+    this.#edit = {form, tag: entry.tag};
+  }
+
+  #endEdit() {
+    this.#edit = null;
+    this.#conflict = null;
+    update();
+  }
+
+  async #save(mine, tag) {
+    try {
+      await writeEntry(this.#key, mine, tag, mine.message);
+    } catch (problem) {
+      if (problem.code !== 'PRECONDITION_FAILED') {
+        throw problem;
+      }
+      this.#conflict = {mine, stored: await readEntry(this.#key)};
+      return;
+    }
+    await this.#entry.reload();
+    this.#endEdit();
+    this.#page.changed({key: this.#key});
+    notify('Saved.');
+  }
+
+  async #delete(entry) {
+    const key = this.#key;
+    const body = html`<p>${keyName(key)} will be deleted. Its history stays as long as the retention allows.</p>`;
+    if (!await ask({title: 'Delete this key?', body, confirm: 'Delete key'})) {
+      return;
+    }
+    await deleteEntry(key, entry.tag);
+    this.#page.changed({});
+    const undo = async () => {
+      await writeEntry(key, entry, null);
+      this.#page.changed({key});
+    };
+    notify(`${toLine(key)} was deleted.`, {label: 'Undo', run: undo});
+  }
+
+  #actions(entry) {
+    const isWritable = entry && !this.#page.revision && may('write', keyRange(this.#key));
+    return html`
+      ${isWritable ? button('Edit', acting(() => this.#beginEdit(entry)), {iconName: 'edit'}) : nothing}
+      ${linkButton('History', link('history', {key: toParameter(this.#key)}), 'history')}
+      ${entry ? iconButton('Download', 'download', () => download(this.#key, entry.value)) : nothing}
+      ${isWritable ? iconButton('Delete', 'delete', acting(() => this.#delete(entry))) : nothing}`;
+  }
+
+  #details(entry) {
+    if (!entry) {
+      const when = this.#page.revision ? `at revision ${this.#page.revision}` : 'now';
+      return emptyState('entry', 'No such key', `This key does not exist ${when}. Its history may have versions.`);
+    }
+    const {time, author, message} = entry.commit;
+    return padded(html`
+      ${facts({
+        'Revision': entry.revision,
+        'Changed': time && timeView(time),
+        'Author': author && authorBadge(author),
+        'Size': size(entry.value.length),
+        'Content type': entry.contentType,
+        'Expires': entry.expiresAt ? localTime(entry.expiresAt) : 'Never',
+        'Message': message,
+      })}
+      ${this.#viewer.template(entry)}`);
+  }
+
+  #editView() {
+    const isOvertaken = this.#entry.value !== undefined && this.#entry.value?.tag !== this.#edit.tag;
+    return padded(html`
+      ${isOvertaken ? callout('warn', 'This key has changed since you began. Save shows both versions.') : nothing}
+      ${this.#edit.form.template()}`);
+  }
+
+  #conflictView({stored, mine}) {
+    const event = stored ? `changed this key, at revision ${stored.revision}` : 'deleted this key';
+    return padded(html`
+      ${callout('warn', `Another client ${event}. Nothing is overwritten yet.`)}
+      <div class="beside">
+        <section><h3>Stored now</h3>${valueContent(stored ?? {value: ''}, 'Stored value')}</section>
+        <section><h3>Yours</h3>${valueContent(mine, 'Your value')}</section>
+      </div>
+      <div class="bar">
+        ${button('Save yours', acting(() => this.#save(mine, stored?.tag ?? null)), {kind: 'primary'})}
+        ${button('Discard yours', () => this.#endEdit())}
+      </div>`);
+  }
+
+  template() {
+    const title = html`${keyName(this.#key)} ${this.#watch ? watchBadge(this.#watch) : nothing}`;
+    if (this.#edit) {
+      return card(title, this.#conflict ? this.#conflictView(this.#conflict) : this.#editView());
+    }
+    return card(title, loaded(this.#entry, entry => this.#details(entry)), this.#actions(this.#entry.value));
+  }
+}

@@ -1,0 +1,188 @@
+/* The view Keys: a tree, and beside it a pane for what is selected; now, or at a past revision. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {keyed} from '../lib/lit-html/directives/keyed.js';
+import {ofParameter, ofText, toParameter} from '../core/bytes.js';
+import {localTime} from '../core/format.js';
+import {Resource} from '../core/render.js';
+import {link} from '../core/router.js';
+import {may} from '../core/session.js';
+import {keyRange, prefixRange, readEntry, readTime} from '../core/store.js';
+import {icon} from '../ui/icons.js';
+import {acting, notify, submitting} from '../ui/notice.js';
+import {button, callout, emptyState, iconButton, linkButton, pageHeader} from '../ui/parts.js';
+import {ComparePane} from './compare-pane.js';
+import {EntryPane} from './entry-pane.js';
+import {FolderPane} from './folder-pane.js';
+import {NewKeyPane} from './new-key-pane.js';
+import {revertFolder, revertKey} from './revert.js';
+import {Timeline} from './timeline.js';
+import {Tree} from './tree.js';
+
+const SEPARATORS_KEY = 'varve.separators';
+
+/** The parameters of the address: `prefix`, `revision`, `travel`, `key` or `folder`, and `compare` or `create`. */
+let at = {};
+let tree = null;
+let pane = null;
+let timeline = null;
+let pastTime = null;
+let separators = localStorage.getItem(SEPARATORS_KEY) ?? '/:';
+
+export const isOffered = () => may('read');
+export const hasUnsavedEdit = () => pane?.hasUnsavedEdit ?? false;
+
+export function open(parameters) {
+  const before = tree ? at : null;
+  const differs = (...names) => !before || names.some(name => before[name] !== at[name]);
+  at = parameters;
+  tree ??= new Tree(selected => move({...addressOf(selected), compare: at.compare}));
+  if (differs('prefix', 'revision')) {
+    loadTree();
+    pastTime = at.revision && new Resource(() => readTime(at.revision, ofParameter(at.key ?? at.folder ?? at.prefix)));
+  }
+  if (differs('prefix', 'travel')) {
+    timeline = at.travel && new Timeline(ofParameter(at.prefix), at.revision, travelTo);
+  } else if (differs('revision')) {
+    timeline?.show(at.revision);
+  }
+  pane?.close?.();
+  pane = createPane();
+}
+
+export function close() {
+  pane?.close?.();
+  tree.close();
+  [pane, tree, timeline] = [null, null, null];
+}
+
+/** Returns the selected `key` or `folder`, as bytes. */
+function selection() {
+  return {key: at.key && ofParameter(at.key), folder: at.folder && ofParameter(at.folder)};
+}
+
+function addressOf({key, folder}) {
+  return {key: key && toParameter(key), folder: folder && toParameter(folder)};
+}
+
+/** Returns what a comparison or a revert applies to: the selected key, or else a prefix. */
+function scope() {
+  return at.key ? {key: ofParameter(at.key)} : {prefix: ofParameter(at.folder ?? at.prefix)};
+}
+
+const linkTo = changes => link('keys', {...at, compare: undefined, create: undefined, ...changes});
+
+function move(changes) {
+  location.hash = linkTo(changes);
+}
+
+function travelTo(revision) {
+  move({revision, compare: at.compare});
+}
+
+function loadTree({key, folder} = selection()) {
+  const prefix = ofParameter(at.prefix);
+  tree.load({prefix, revision: at.revision, separators: [...separators].map(ofText), selected: key ?? folder});
+}
+
+/** Follows a write by a pane, and selects a `key`, a `folder`, or nothing. */
+function changed(selected) {
+  if (tree) {
+    loadTree(selected);
+    timeline?.reload();
+    move(addressOf(selected));
+  }
+}
+
+function createPane() {
+  const page = {revision: at.revision, link: linkTo, changed};
+  const {key, folder} = selection();
+  if (at.create && !at.revision) {
+    return new NewKeyPane(ofParameter(at.folder ?? at.prefix), page);
+  }
+  if (at.compare && at.revision) {
+    return new ComparePane(scope(), page);
+  }
+  if (key) {
+    return new EntryPane(key, page);
+  }
+  return folder ? new FolderPane(folder, page) : null;
+}
+
+async function revert() {
+  const {key, prefix} = scope();
+  const {revision} = at;
+  const hasWritten = key
+    ? await revertKey(key, revision, await readEntry(key, revision))
+    : await revertFolder(prefix, revision);
+  if (hasWritten) {
+    timeline?.reload();
+    move({revision: undefined});
+    notify(`Reverted to revision ${revision}.`);
+  }
+}
+
+function chooseSeparators(event) {
+  separators = event.target.value;
+  localStorage.setItem(SEPARATORS_KEY, separators);
+  loadTree();
+}
+
+function pageActions() {
+  const travel = at.travel
+    ? linkButton('Close timeline', linkTo({travel: undefined, revision: undefined}), 'close')
+    : linkButton('Time travel', linkTo({travel: 1}), 'history');
+  const create = button('New key', () => move({create: 1}), {iconName: 'plus', kind: 'primary'});
+  return html`${travel} ${!at.revision && may('write') ? create : nothing}`;
+}
+
+function pastBanner() {
+  const {key, prefix} = scope();
+  const time = pastTime.value;
+  const mayRevert = may('write', key ? keyRange(key) : prefixRange(prefix));
+  const text = html`
+    <strong>Viewing the past: revision ${at.revision}${time ? `, ${localTime(time)}` : ''}.</strong> Read-only.`;
+  return callout('past', text, html`
+    ${at.compare
+      ? linkButton('Close comparison', linkTo({}), 'close')
+      : linkButton('Compare with now', linkTo({compare: 1}), 'compare')}
+    ${mayRevert ? button('Revert …', acting(revert), {iconName: 'revert'}) : nothing}
+    ${linkButton('Back to now', linkTo({revision: undefined}))}`);
+}
+
+function treeTools() {
+  const filter = ({prefix}) => move({prefix, key: undefined, folder: undefined, compare: at.compare});
+  return html`
+    <div class="tree-tools">
+      <form role="search" @submit=${submitting(filter)}>
+        <label class="search">${icon('search')}<span class="hidden">Prefix</span>
+          <input name="prefix" type="search" placeholder="Prefix" .value=${at.prefix ?? ''} autocomplete="off"
+                 spellcheck="false" @search=${event => event.target.form.requestSubmit()}>
+        </label>
+      </form>
+      ${iconButton('Refresh the keys', 'refresh', () => loadTree())}
+    </div>`;
+}
+
+function separatorField() {
+  return html`
+    <label class="card-footer separators" title="Each of these characters ends the name of a folder.">Separators
+      <input .value=${separators} placeholder="none" autocomplete="off" spellcheck="false" @input=${chooseSeparators}>
+    </label>`;
+}
+
+function nothingSelected() {
+  const hint = !at.revision && may('write') ? 'Or create one with New key.' : nothing;
+  return html`<div class="card">${emptyState('keys', 'Select a key or a folder', hint)}</div>`;
+}
+
+export function template() {
+  return html`
+    ${pageHeader('Keys', 'Browse and edit the store, now or as it was.', pageActions())}
+    ${timeline ? timeline.template() : nothing}
+    ${at.revision ? pastBanner() : nothing}
+    <div class="panes">
+      <div class="card">${treeTools()} ${tree.template(selection())} ${separatorField()}</div>
+      ${keyed(pane, pane?.template() ?? nothingSelected())}
+    </div>`;
+}

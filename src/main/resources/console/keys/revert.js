@@ -1,0 +1,71 @@
+/* Brings an earlier state back as a new commit, after a preview. It fails if the keys have changed since. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {Problem} from '../core/api.js';
+import {counted, size, whole} from '../core/format.js';
+import {deleteEntry, prefixRange, readDifferences, readEntry, revertPrefix, writeEntry} from '../core/store.js';
+import {ask} from '../ui/dialog.js';
+import {differenceList} from '../ui/diff.js';
+import {keyName, prefixName, textField} from '../ui/parts.js';
+
+/** Reverts a key to its `version` at a revision, or to its absence if that is null. Returns whether it wrote. */
+export async function revertKey(key, revision, version) {
+  const now = await readEntry(key);
+  if (now?.revision === version?.revision) {
+    throw nothingToRevert(revision);
+  }
+  const hasTimeLeft = Date.parse(version?.expiresAt) > Date.now();
+  const after = version && {...version, expiresAt: hasTimeLeft ? version.expiresAt : undefined};
+  const summary = html`${keyName(key)} gets this change, as a new version.`;
+  const answer = await preview(revision, summary, [{key, before: now, after}]);
+  if (answer) {
+    const tag = now?.tag ?? null;
+    await unlessChanged(after ? writeEntry(key, after, tag, answer.message) : deleteEntry(key, tag, answer.message));
+  }
+  return answer !== null;
+}
+
+/** Reverts all keys with a prefix to a revision. Returns whether it wrote. */
+export async function revertFolder(prefix, revision) {
+  const plan = await revertPrefix(prefix, revision, {dryRun: true});
+  const total = plan.added + plan.changed + plan.removed;
+  if (!total) {
+    throw nothingToRevert(revision);
+  }
+  if (plan.tooLarge) {
+    throw Problem.of(`A revert of ${counted(total, 'key')} (${size(plan.bytes)}) is too large for one commit. `
+      + 'Choose a longer prefix, or run varve revert --in-parts.');
+  }
+  const {differences, nextPageToken} = await readDifferences(prefixRange(prefix), revision, plan.revision);
+  const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
+  const hasExpiredKeys = undone.some(({after}) => Date.parse(after?.expiresAt) < Date.now());
+  const summary = html`
+    One new commit reverts ${prefixName(prefix)}:
+    ${whole(plan.added)} added, ${whole(plan.changed)} changed, ${whole(plan.removed)} removed.
+    ${nextPageToken ? `The first ${undone.length} are shown.` : nothing}
+    ${hasExpiredKeys ? 'Expired keys do not come back.' : nothing}`;
+  const answer = await preview(revision, summary, undone);
+  if (answer) {
+    await unlessChanged(revertPrefix(prefix, revision, {ifUnchangedSince: plan.revision}, answer.message));
+  }
+  return answer !== null;
+}
+
+const nothingToRevert = revision => Problem.of(`There is nothing to revert: no key differs from revision ${revision}.`);
+
+function preview(revision, summary, differences) {
+  const body = html`
+    <p>${summary}</p>
+    ${differenceList(differences)}
+    ${textField('Message', 'message', {value: `Revert to revision ${revision}`})}`;
+  return ask({title: `Revert to revision ${revision}?`, body, confirm: 'Revert', isWide: true});
+}
+
+function unlessChanged(write) {
+  return write.catch(problem => {
+    const isOvertaken = problem.code === 'PRECONDITION_FAILED';
+    throw isOvertaken
+      ? Problem.of('Another client wrote since the preview, so nothing was reverted. Try again.')
+      : problem;
+  });
+}

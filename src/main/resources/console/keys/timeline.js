@@ -1,0 +1,161 @@
+/* Time travel: the commits of a prefix over time, and those near the chosen moment with their authors. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {call} from '../core/api.js';
+import {ofJson, toLine} from '../core/bytes.js';
+import {counted, localTime, timeOfDay} from '../core/format.js';
+import {Resource, update} from '../core/render.js';
+import {may} from '../core/session.js';
+import {prefixRange, rangeQuery, readCommit, readTime, readTimeline} from '../core/store.js';
+import {BARS, histogram} from '../ui/histogram.js';
+import {attempt, submitting} from '../ui/notice.js';
+import {authorBadge, button, card, choice, emptyState, iconButton, loaded} from '../ui/parts.js';
+import {Commits} from './commits.js';
+
+const LISTED_COMMITS = 5;
+const PERIOD_SECONDS = {'All': null, '24 h': 86_400, '1 h': 3600, '5 min': 300};
+
+export class Timeline {
+  #range;
+  #travel;
+  #revision;
+  #period = 'All';
+  #commits;
+  #bars;
+  #nearby;
+
+  /** `travel` is called with the revision that the user chooses. */
+  constructor(prefix, revision, travel) {
+    this.#range = prefixRange(prefix);
+    this.#revision = Number(revision ?? Infinity);
+    this.#travel = travel;
+    this.reload();
+  }
+
+  reload() {
+    if (may('read', this.#range)) {
+      this.#commits = Commits.read(this.#range);
+      this.#bars = new Resource(() => this.#readBars());
+      this.#nearby = new Resource(() => this.#readNearby());
+      update();
+    }
+  }
+
+  /** Marks a revision, or the present if it is undefined. */
+  show(revision) {
+    this.#revision = Number(revision ?? Infinity);
+    this.#nearby?.reload();
+  }
+
+  async #readBars() {
+    const seconds = PERIOD_SECONDS[this.#period];
+    const {timeline} = await this.#commits;
+    if (seconds === null || !timeline.buckets.length) {
+      return timeline;
+    }
+    const from = new Date(Date.parse(timeline.buckets.at(-1).to) - seconds * 1000).toISOString();
+    return readTimeline(this.#range, {from, buckets: BARS});
+  }
+
+  async #stopsNearby() {
+    const commits = await this.#commits;
+    return commits.around(this.#revision, LISTED_COMMITS);
+  }
+
+  async #readNearby() {
+    const stops = await this.#stopsNearby();
+    const describe = async ({revision}) => {
+      const commit = await readCommit(revision);
+      return {...commit, revision, time: commit.time ?? await readTime(revision, this.#range.start)};
+    };
+    return Promise.all(stops.map(describe));
+  }
+
+  /** Returns the index of the commit whose state is shown. */
+  #shownIndex(stops) {
+    return stops.findLastIndex(stop => stop.revision <= this.#revision);
+  }
+
+  async #step(direction) {
+    const stops = await this.#stopsNearby();
+    const target = stops[this.#shownIndex(stops) + direction];
+    if (target) {
+      this.#travel(target.revision);
+    }
+  }
+
+  async #goToTime({time}) {
+    const query = {...rangeQuery(this.#range), at: new Date(time).toISOString(), limit: 1, keysOnly: true};
+    const {revision} = await call('GET', '/v1/entries', {query});
+    this.#travel(revision);
+  }
+
+  #choosePeriod(period) {
+    this.#period = period;
+    this.#bars.reload();
+    update();
+  }
+
+  #barsView({commits, buckets, partial}) {
+    if (!commits) {
+      return emptyState('clock', 'No commits in this period');
+    }
+    return html`
+      <p class="note">${partial ? 'More than ' : ''}${counted(commits, 'commit')}. Select a bar to travel there.</p>
+      ${histogram(buckets, this.#travel, this.#revision)}`;
+  }
+
+  #timeForm() {
+    return html`
+      <form class="bar" @submit=${submitting(fields => this.#goToTime(fields))}>
+        <label><span class="hidden">Time</span><input type="datetime-local" name="time" step="1" required></label>
+        <button>Go to time</button>
+      </form>`;
+  }
+
+  #commitList(commits) {
+    const shown = commits[this.#shownIndex(commits)];
+    const item = commit => html`
+      <li>
+        <button aria-current=${commit === shown} @click=${() => this.#travel(commit.revision)}>
+          <time title=${localTime(commit.time)}>${shortTime(commit.time)}</time>
+          <span class="cut grow">${summaryOf(commit)}</span>
+          ${authorBadge(commit.author)}
+        </button>
+      </li>`;
+    return html`<ol class="commit-list" aria-label="Commits">${commits.toReversed().map(item)}</ol>`;
+  }
+
+  template() {
+    if (!this.#commits) {
+      return card('Timeline', emptyState('lock', 'No timeline', 'Enter a prefix whose keys you may all read.'));
+    }
+    const actions = html`
+      ${button('Previous change', () => attempt(() => this.#step(-1)), {iconName: 'left'})}
+      ${button('Next change', () => attempt(() => this.#step(1)), {iconName: 'right'})}
+      ${choice('Period', Object.keys(PERIOD_SECONDS), this.#period, period => this.#choosePeriod(period))}
+      ${iconButton('Refresh the timeline', 'refresh', () => this.reload())}`;
+    return card('Timeline', html`
+      <div class="timeline">
+        <div class="card-body">${loaded(this.#bars, bars => this.#barsView(bars))} ${this.#timeForm()}</div>
+        ${this.#nearby.problem ? nothing : loaded(this.#nearby, commits => this.#commitList(commits))}
+      </div>`, actions);
+  }
+}
+
+function shortTime(time) {
+  const date = new Date(time);
+  const isToday = date.toDateString() === new Date().toDateString();
+  return isToday ? timeOfDay(date) : date.toLocaleString(undefined, {dateStyle: 'short', timeStyle: 'short'});
+}
+
+/** Returns the message of a commit, or else what it wrote. */
+function summaryOf({message, operations, revision}) {
+  if (message || !operations?.length) {
+    return message ?? `Revision ${revision}`;
+  }
+  const [{put, delete: deletion, deleteRange}] = operations;
+  const key = toLine(ofJson((put ?? deletion)?.key ?? deleteRange?.start ?? ''));
+  const rest = operations.length > 1 ? ` and ${operations.length - 1} more` : '';
+  return `${put ? 'Put' : 'Delete'} ${key}${deleteRange ? '…' : ''}${rest}`;
+}

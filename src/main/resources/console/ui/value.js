@@ -1,0 +1,101 @@
+/* Shows a value as JSON, text, a picture or hex. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {guard} from '../lib/lit-html/directives/guard.js';
+import {head, toArray, toHex, toLine, toText} from '../core/bytes.js';
+import {size} from '../core/format.js';
+import {indent, isStructured, tokenize} from '../core/json.js';
+import {update} from '../core/render.js';
+import {choice} from './parts.js';
+
+/** Of a larger value, only the beginning is shown. */
+const SHOWN_BYTES = 64 * 1024;
+const PREVIEW_BYTES = 160;
+const DOWNLOAD_START_MS = 60_000;
+
+/** Pictures that browsers show. SVG is among them since a picture runs no script. */
+const PICTURE = /^image\/(png|jpeg|gif|webp|avif|svg\+xml)\b/;
+
+export const preview = value => toLine(head(value, PREVIEW_BYTES));
+
+/** Colors valid JSON. */
+export function highlight(json) {
+  return tokenize(json).map((token, i, tokens) => {
+    const kind = tokenKind(token, tokens[i + 1]);
+    return kind ? html`<span class=${kind}>${token}</span>` : token;
+  });
+}
+
+function tokenKind(token, next) {
+  if (token.startsWith('"')) {
+    return next === ':' ? 'json-name' : 'json-string';
+  }
+  if (/^[-\d]/.test(token)) {
+    return 'json-number';
+  }
+  return /^[a-z]/.test(token) ? 'json-atom' : null;
+}
+
+export function codeBlock(label, content) {
+  return html`<pre class="value" role="group" tabindex="0" aria-label=${label}>${content}</pre>`;
+}
+
+/** Returns the formats that suit an entry, the best one first. */
+function formatsOf({value, contentType = ''}) {
+  const text = toText(head(value, SHOWN_BYTES));
+  const suits = {
+    Image: PICTURE.test(contentType),
+    JSON: text !== null && isStructured(text),
+    Text: text !== null,
+    Hex: true,
+  };
+  return Object.keys(suits).filter(format => suits[format]);
+}
+
+/** Shows an entry in a format, by default in its best one. */
+export function valueContent(entry, label, format = formatsOf(entry)[0]) {
+  if (format === 'Image') {
+    // A blob would have the origin of the console, also as an SVG with scripts in a tab of its own.
+    const address = `data:${PICTURE.exec(entry.contentType)[0]};base64,${btoa(entry.value)}`;
+    return html`<div class="picture"><img class="value" src=${address} alt=${label}></div>`;
+  }
+  const shown = head(entry.value, SHOWN_BYTES);
+  if (format === 'Hex') {
+    return html`<div class="hex">${codeBlock(label, toHex(shown))}</div>`;
+  }
+  return codeBlock(label, format === 'JSON' ? highlight(indent(toText(shown))) : toText(shown));
+}
+
+/** Shows values with a choice of formats, and remembers the choice. */
+export class ValueViewer {
+  #format = null;
+
+  template(entry) {
+    return guard([entry, this.#format], () => this.#view(entry));
+  }
+
+  #view(entry) {
+    const formats = formatsOf(entry);
+    const format = formats.includes(this.#format) ? this.#format : formats[0];
+    const choose = chosen => {
+      this.#format = chosen;
+      update();
+    };
+    const isCut = format !== 'Image' && entry.value.length > SHOWN_BYTES;
+    return html`
+      <div class="bar">
+        ${choice('Value format', formats, format, choose)}
+        ${isCut ? html`<span class="note">The first ${size(SHOWN_BYTES)} are shown. Download has all.</span>` : nothing}
+      </div>
+      ${valueContent(entry, 'Value', format)}`;
+  }
+}
+
+/** Saves a value as a file, named after the end of its key. */
+export function download(key, value) {
+  const anchor = document.createElement('a');
+  anchor.download = toLine(key).split('/').at(-1) || 'value';
+  anchor.href = URL.createObjectURL(new Blob([toArray(value)], {type: 'application/octet-stream'}));
+  anchor.click();
+  setTimeout(() => URL.revokeObjectURL(anchor.href), DOWNLOAD_START_MS);
+}

@@ -1,0 +1,148 @@
+/* The versions of a key, and beside them what the selected one has changed. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {ofParameter, toParameter} from '../core/bytes.js';
+import {localTime} from '../core/format.js';
+import {Resource, update, updating} from '../core/render.js';
+import {go, link} from '../core/router.js';
+import {may} from '../core/session.js';
+import {keyRange, readCommit, readHistory} from '../core/store.js';
+import {revertKey} from '../keys/revert.js';
+import {diffView} from '../ui/diff.js';
+import {icon} from '../ui/icons.js';
+import {acting, notify, submitting} from '../ui/notice.js';
+import {
+  authorBadge, badge, button, card, emptyState, facts, iconButton, linkButton, loaded, padded, pageHeader, timeView,
+} from '../ui/parts.js';
+import {preview, ValueViewer} from '../ui/value.js';
+
+const [PREVIOUS, NOW] = ['previous', 'now'];
+const viewer = new ValueViewer();
+
+let key = null;
+let history = null;
+
+/** The index of the selected version, its commit, and what it is compared with: `PREVIOUS`, `NOW` or an index. */
+let selected = 0;
+let commit = null;
+let base = PREVIOUS;
+
+export const isOffered = () => may('read');
+
+export function open(parameters) {
+  key = parameters.key ? ofParameter(parameters.key) : null;
+  load();
+}
+
+function load() {
+  history = key && new Resource(() => readHistory(key));
+  [selected, commit, base] = [0, null, PREVIOUS];
+  update();
+}
+
+async function loadOlder() {
+  const shown = history;
+  const older = await readHistory(key, shown.value.versions.at(-1).revision);
+  shown.value = {...older, versions: [...shown.value.versions, ...older.versions]};
+}
+
+async function revert(version) {
+  if (await revertKey(key, version.revision, existing(version))) {
+    load();
+    notify(`Reverted to revision ${version.revision}.`);
+  }
+}
+
+const existing = version => version && !version.deleted ? version : null;
+
+function versionItem(version, index) {
+  const select = updating(() => {
+    [selected, commit] = [index, null];
+  });
+  return html`
+    <li>
+      <button aria-current=${index === selected} @click=${select}>
+        <span class="bar">
+          <strong>Revision ${version.revision}</strong>
+          ${version.deleted ? badge('Deleted', 'bad') : nothing}
+          <span class="grow"></span>
+          ${authorBadge(version.author)}
+        </span>
+        <span class="cut">${version.message ?? html`<code>${preview(version.value ?? '')}</code>`}</span>
+        <span class="note">${timeView(version.time)}</span>
+      </button>
+    </li>`;
+}
+
+function baseField(versions) {
+  const choose = updating(event => {
+    base = event.target.value;
+  });
+  const option = (value, label) => html`<option value=${value} .selected=${value === base}>${label}</option>`;
+  return html`
+    <label class="bar">Compare with
+      <select @change=${choose}>
+        ${option(PREVIOUS, 'Previous version')}
+        ${option(NOW, 'Now')}
+        ${versions.map((version, index) => option(String(index), `Revision ${version.revision}`))}
+      </select>
+    </label>`;
+}
+
+/** Compares the older of the two versions with the newer one. */
+function comparison({versions, more}) {
+  const other = {[PREVIOUS]: selected + 1, [NOW]: 0}[base] ?? Number(base);
+  const [newer, older] = [versions[Math.min(selected, other)], versions[Math.max(selected, other)]];
+  const first = more ? 'The previous version is not loaded yet' : 'The oldest retained version';
+  return html`
+    <div class="bar">
+      ${baseField(versions)}
+      <span class="note">${older ? `Revision ${older.revision} → ${newer.revision}` : first}</span>
+    </div>
+    ${diffView(existing(older), existing(newer))}`;
+}
+
+function versionCard(page) {
+  const version = page.versions[selected];
+  const {revision, time, author, message} = version;
+  commit ??= new Resource(() => readCommit(revision, key));
+  const mayRevert = selected > 0 && may('write', keyRange(key));
+  const actions = html`
+    ${version.deleted ? nothing : linkButton('Open', link('keys', {key: toParameter(key), revision}), 'entry')}
+    ${mayRevert ? button('Revert …', acting(() => revert(version)), {iconName: 'revert'}) : nothing}`;
+  const label = commit.value?.label ?? commit.value?.transactionId;
+  return card(`Revision ${revision}`, padded(html`
+    ${facts({'Time': time && localTime(time), 'Author': author, 'Transaction': label, 'Message': message})}
+    ${comparison(page)}
+    ${version.deleted ? nothing : viewer.template(version)}`), actions);
+}
+
+function versionsView(page) {
+  if (!page.versions.length) {
+    return emptyState('history', 'No versions', 'This key never existed, or it was deleted and pruned.');
+  }
+  const list = html`
+    <ol class="commit-list versions" aria-label="Versions">${page.versions.map(versionItem)}</ol>
+    ${page.more ? html`<div class="card-footer">${button('Older versions', acting(loadOlder))}</div>` : nothing}`;
+  return html`
+    <div class="panes">
+      ${card('Versions', list, iconButton('Refresh', 'refresh', load))}
+      ${versionCard(page)}
+    </div>`;
+}
+
+export function template() {
+  const current = key ? linkButton('Current value', link('keys', {key: toParameter(key)}), 'keys') : nothing;
+  return html`
+    ${pageHeader('History', 'Who changed a key, when, and how.', current)}
+    <form class="bar" role="search" @submit=${submitting(fields => go('history', fields))}>
+      <label class="search">${icon('search')}<span class="hidden">Key</span>
+        <input name="key" placeholder="Key" required .value=${key ? toParameter(key) : ''} autocomplete="off"
+               spellcheck="false">
+      </label>
+      <button>Show</button>
+    </form>
+    ${history
+      ? loaded(history, versionsView)
+      : emptyState('history', 'Enter a key', 'Or select one under Keys, and choose History.')}`;
+}

@@ -1,0 +1,169 @@
+/* Maintenance, checkpoints, holds and mirrors. Whatever removes data asks first. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {call, send} from '../core/api.js';
+import {counted, localTime, sentenceCase, size} from '../core/format.js';
+import {Resource} from '../core/render.js';
+import {may} from '../core/session.js';
+import {ask} from '../ui/dialog.js';
+import {acting, notify, submitting, warn} from '../ui/notice.js';
+import {
+  button, callout, card, emptyState, holdTimeField, loaded, pageHeader, statusBadge, table, textField, timeView,
+} from '../ui/parts.js';
+
+const MIRROR_TONES = {FOLLOWING: 'good', BLOCKED: 'bad', CONNECTING: 'warn', COPYING: 'warn'};
+
+let checkpoints = null;
+let holds = null;
+let mirrors = null;
+
+export const isOffered = () => may('operate');
+
+export function open() {
+  const list = name => new Resource(async () => (await call('GET', `/v1/admin/${name}`))[name]);
+  if (isOffered()) {
+    [checkpoints, holds, mirrors] = ['checkpoints', 'holds', 'mirrors'].map(list);
+  }
+}
+
+async function flush() {
+  await call('POST', '/v1/admin/flush');
+  notify('The memtable was flushed.');
+}
+
+async function compact() {
+  await call('POST', '/v1/admin/compact');
+  notify('The compaction has started.');
+}
+
+async function prune() {
+  const plan = await call('POST', '/v1/admin/prune', {json: {dryRun: true}});
+  const body = html`
+    <p>This removes ${counted(plan.versions, 'version')} (${size(plan.bytes)}) beyond the retention, for good.</p>
+    ${callout('warn', 'It also trims the commit log to the last five minutes. '
+      + 'A watch or a mirror that is further behind cannot resume, and must read its keys again.')}`;
+  if (await ask({title: 'Prune now?', body, confirm: 'Prune and trim the log'})) {
+    const {versions, logTrimmedToRevision: trimmedTo} = await call('POST', '/v1/admin/prune', {json: {}});
+    const trimmed = trimmedTo ? `The log is trimmed up to revision ${trimmedTo}.` : '';
+    notify(`Pruned ${counted(versions, 'version')}. ${trimmed}`);
+  }
+}
+
+function maintenanceCard() {
+  const job = (name, description, control) => html`
+    <li><div class="grow"><h3>${name}</h3><p class="note">${description}</p></div>${control}</li>`;
+  return card('Maintenance', html`
+    <ul class="jobs">
+      ${job('Flush', 'Writes the memtable to SST files.', button('Flush', acting(flush)))}
+      ${job('Compact', 'Frees the disk space of pruned versions.', button('Compact', acting(compact)))}
+      ${job('Prune', 'Removes versions beyond the retention, and trims the commit log.',
+        button('Prune …', acting(prune), {kind: 'danger'}))}
+    </ul>`, html`<span class="note">All three also run by themselves.</span>`);
+}
+
+const checkpointPath = ({id}) => `/v1/admin/checkpoints/${encodeURIComponent(id)}`;
+
+async function createCheckpoint() {
+  const {id} = await call('POST', '/v1/admin/checkpoints');
+  await checkpoints.reload();
+  notify(`Created checkpoint ${id}.`);
+}
+
+async function verifyCheckpoint(checkpoint) {
+  const {ok, problems} = await call('POST', `${checkpointPath(checkpoint)}/verify`);
+  if (ok) {
+    notify('The checkpoint is valid.');
+  } else {
+    warn(`The checkpoint is corrupt: ${problems.join(' ')}`);
+  }
+}
+
+async function restoreCheckpoint(checkpoint) {
+  const storeId = (await send('GET', '/v1/caller')).headers.get('Varve-Store-Id');
+  const body = html`
+    ${callout('bad', `All writes after revision ${checkpoint.revision} will be lost.`)}
+    <p>To confirm, type the ID of the current store: <code>${storeId}</code></p>
+    ${textField('Store ID', 'storeId', {isRequired: true})}`;
+  const answer = await ask({title: `Restore ${checkpoint.id}?`, body, confirm: 'Restore'});
+  if (answer) {
+    await call('POST', `${checkpointPath(checkpoint)}/restore`, {json: {storeId: answer.storeId.trim()}});
+    open();
+    notify(`The store was restored to revision ${checkpoint.revision}.`);
+  }
+}
+
+async function deleteCheckpoint(checkpoint) {
+  const body = html`<p><code>${checkpoint.id}</code> will be deleted for good.</p>`;
+  if (await ask({title: 'Delete this checkpoint?', body, confirm: 'Delete checkpoint'})) {
+    await call('DELETE', checkpointPath(checkpoint));
+    await checkpoints.reload();
+  }
+}
+
+function checkpointRow(checkpoint) {
+  const adminActions = html`
+    ${button('Restore …', acting(() => restoreCheckpoint(checkpoint)))}
+    ${button('Delete …', acting(() => deleteCheckpoint(checkpoint)), {kind: 'danger'})}`;
+  const actions = html`
+    ${button('Verify', acting(() => verifyCheckpoint(checkpoint)))} ${may('administer') ? adminActions : nothing}`;
+  const {id, createdAt, revision, bytes} = checkpoint;
+  return [html`<code>${id}</code>`, localTime(createdAt), revision, size(bytes), actions];
+}
+
+function checkpointsCard() {
+  const empty = emptyState('backup', 'No checkpoints', 'A checkpoint is a local copy of the store at one revision.');
+  const head = ['ID', 'Created', 'Revision', 'Size', 'Actions'];
+  const view = all => table('Checkpoints', head, all.map(checkpointRow), empty);
+  const create = button('Create checkpoint', acting(createCheckpoint), {iconName: 'plus'});
+  return card('Checkpoints', loaded(checkpoints, view), create);
+}
+
+async function createHold({label, ttl}, form) {
+  await call('POST', '/v1/admin/holds', {json: {label, ttl}});
+  form.reset();
+  await holds.reload();
+}
+
+async function releaseHold({id, revision}) {
+  const body = html`<p>The next prune may then remove the state of revision ${revision}.</p>`;
+  if (await ask({title: 'Release this hold?', body, confirm: 'Release hold'})) {
+    await call('DELETE', `/v1/admin/holds/${id}`);
+    await holds.reload();
+  }
+}
+
+function holdsCard() {
+  const release = hold => button('Release …', acting(() => releaseHold(hold)), {kind: 'danger'});
+  const row = hold => [hold.label, hold.revision, timeView(hold.expiresAt), release(hold)];
+  const empty = emptyState('lock', 'No holds', 'A hold keeps a revision readable, whatever the retention.');
+  return card('Holds', html`
+    ${loaded(holds, all => table('Holds', ['Label', 'Revision', 'Expires', 'Actions'], all.map(row), empty))}
+    <form class="card-footer fields" @submit=${submitting(createHold)}>
+      ${textField('Label', 'label', {isRequired: true})}
+      ${holdTimeField()}
+      <button>Hold the newest revision</button>
+    </form>`);
+}
+
+function mirrorRow({name, state, reason, revision}) {
+  const command = state === 'PAUSED' ? 'resume' : 'pause';
+  const run = async () => {
+    await call('POST', `/v1/admin/mirrors/${encodeURIComponent(name)}/${command}`);
+    await mirrors.reload();
+  };
+  const status = html`${statusBadge(sentenceCase(state), MIRROR_TONES[state])} ${reason ?? nothing}`;
+  return [name, status, revision, button(sentenceCase(command), acting(run))];
+}
+
+function mirrorsCard() {
+  const head = ['Name', 'State', 'Source revision', 'Actions'];
+  return card('Mirrors', table('Mirrors', head, mirrors.value.map(mirrorRow)));
+}
+
+export function template() {
+  const header = pageHeader('Operate', 'Maintenance, checkpoints, holds and mirrors.');
+  if (!isOffered() || !checkpoints) {
+    return html`${header} ${emptyState('lock', 'Not permitted', 'This page needs the role operator or admin.')}`;
+  }
+  return [header, maintenanceCard(), checkpointsCard(), holdsCard(), mirrors.value?.length ? mirrorsCard() : nothing];
+}

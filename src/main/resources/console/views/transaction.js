@@ -1,0 +1,202 @@
+/* A transaction of one request, composed by hand, tried, and run. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {guard} from '../lib/lit-html/directives/guard.js';
+import {call, Problem} from '../core/api.js';
+import {ofJson} from '../core/bytes.js';
+import {counted} from '../core/format.js';
+import {parseExactly} from '../core/json.js';
+import {Resource} from '../core/render.js';
+import {may} from '../core/session.js';
+import {ask, confirmDiscard} from '../ui/dialog.js';
+import {Editor} from '../ui/editor.js';
+import {acting, submitting} from '../ui/notice.js';
+import {button, callout, card, emptyState, keyName, loaded, padded, pageHeader, textField} from '../ui/parts.js';
+import {codeBlock, highlight} from '../ui/value.js';
+
+const EXAMPLE = {
+  compare: [{key: 'stock', exists: true}],
+  success: [{add: {key: 'stock', delta: -1}}, {get: {key: 'stock'}}],
+  failure: [{put: {key: 'stock', value: '10'}}],
+};
+
+/** What the form can add, by its name; `value` is what the person wrote. */
+const PARTS = {
+  'Compare: value is': (key, value) => ['compare', {key, value: {eq: value}}],
+  'Compare: number is at least': (key, value) => ['compare', {key, number: {ge: integer(value)}}],
+  'Compare: exists': key => ['compare', {key, exists: true}],
+  'Compare: does not exist': key => ['compare', {key, exists: false}],
+  'Put': (key, value) => [null, {put: {key, value}}],
+  'Add to a number': (key, value) => [null, {add: {key, delta: integer(value)}}],
+  'Get': key => [null, {get: {key}}],
+  'Scan prefix': prefix => [null, {scan: {prefix}}],
+  'Delete': key => [null, {delete: {key}}],
+};
+
+const DELETING_OPERATIONS = ['delete', 'deleteRange', 'pop'];
+
+/** The request stays in the editor while the user visits other views. */
+let editor = null;
+let outcome = null;
+
+export const isOffered = () => may('read');
+
+export function open() {
+  editor ??= new Resource(() => Editor.create('Request', write(EXAMPLE), 'application/json'));
+}
+
+function integer(text) {
+  if (!/^-?(0|[1-9]\d*)$/.test(text)) {
+    throw Problem.of('The value must be a whole number, such as 5 or -1.');
+  }
+  return parseExactly(text);
+}
+
+/** A request with a line for each part. */
+function write(request) {
+  const members = Object.entries(request).map(([name, value]) => {
+    const parts = Array.isArray(value) && value.map(part => `    ${JSON.stringify(part)}`).join(',\n');
+    return `  ${JSON.stringify(name)}: ${parts ? `[\n${parts}\n  ]` : JSON.stringify(value)}`;
+  });
+  return `{\n${members.join(',\n')}\n}`;
+}
+
+function read() {
+  try {
+    return parseExactly(editor.value.text);
+  } catch (error) {
+    throw Problem.of(`The request is not valid JSON: ${error.message}`);
+  }
+}
+
+function add({part, key, value, branch}) {
+  const request = read();
+  const [list, content] = PARTS[part](key, value);
+  (request[list ?? branch] ??= []).push(content);
+  editor.value.text = write(request);
+}
+
+async function clear() {
+  if (editor.value.text === write(EXAMPLE) || await confirmDiscard()) {
+    editor.value.text = '{}';
+    outcome = null;
+  }
+}
+
+async function confirmDeletions(request) {
+  const operations = [request?.success, request?.failure].flat();
+  const deletions = operations.filter(operation => DELETING_OPERATIONS.some(name => operation?.[name]));
+  const body = html`
+    <p>It has ${counted(deletions.length, 'operation')} that can delete keys:</p>
+    ${codeBlock('Operations', highlight(deletions.map(each => JSON.stringify(each)).join('\n')))}`;
+  return !deletions.length || ask({title: 'Run this transaction?', body, confirm: 'Run and delete'});
+}
+
+async function run() {
+  const request = read();
+  if (!await confirmDeletions(request)) {
+    return;
+  }
+  outcome = null;
+  try {
+    outcome = {title: 'Done', response: await call('POST', '/v1/txn', {json: request, exact: true})};
+  } catch (problem) {
+    if (!problem.body?.conflicts) {
+      throw problem;
+    }
+    outcome = {conflicts: problem.body.conflicts};
+  }
+}
+
+/** Does all that the request would do, in a transaction that is rolled back. */
+async function dryRun() {
+  outcome = null;
+  const request = read();
+  const {succeeded} = await call('POST', '/v1/txn', {json: {compare: request.compare ?? []}});
+  const operations = (succeeded ? request.success : request.failure) ?? [];
+  const {id} = await call('POST', '/v1/transactions', {json: {label: 'console: dry run'}});
+  try {
+    const response = operations.length
+      ? await call('POST', `/v1/transactions/${id}/operations`, {json: {operations}, exact: true})
+      : {results: []};
+    outcome = {title: 'Dry run: nothing was written', response: {succeeded, ...response}};
+  } finally {
+    await call('POST', `/v1/transactions/${id}/rollback`);
+  }
+}
+
+const REASONS = {
+  WRITE_WRITE: 'both wrote this key',
+  READ_WRITE: 'the other one wrote what this one had read',
+  RANGE: 'the other one wrote a key in a range that this one had read',
+  TOO_OLD: 'this one is too old to be checked',
+  EXPIRED: 'this key expired before the commit',
+};
+
+/** Shows for each conflict what this transaction had read, and what came between. */
+function conflictView(conflict) {
+  const other = conflict.label ?? conflict.transactionId ?? 'Another transaction';
+  const event = conflict.kind === 'EXPIRED'
+    ? 'The key expired'
+    : `${other} committed revision ${conflict.conflictRevision}`;
+  return html`
+    <li>
+      <strong>${conflict.key === undefined ? 'All keys' : keyName(ofJson(conflict.key))}</strong>:
+      ${REASONS[conflict.kind]}
+      <ol class="sequence">
+        <li>This transaction read revision ${conflict.snapshotRevision}</li>
+        <li class="other">${event}</li>
+        <li>This transaction was refused</li>
+      </ol>
+    </li>`;
+}
+
+function outcomeView() {
+  if (!outcome) {
+    return emptyState('transaction', 'No result yet', 'A dry run shows the result, and writes nothing.');
+  }
+  const {title, response, conflicts} = outcome;
+  if (conflicts) {
+    return padded(html`
+      ${callout('bad', 'Conflict: nothing was written. Run it again to read the newest state.')}
+      <ul class="stack">${conflicts.map(conflictView)}</ul>`);
+  }
+  const branch = response.succeeded ? 'The comparisons held: success ran.' : 'A comparison did not hold: failure ran.';
+  return padded(html`
+    ${callout(response.succeeded ? 'good' : 'warn', html`<strong>${title}.</strong> ${branch}`)}
+    ${codeBlock('Response', highlight(JSON.stringify(response, null, 2)))}`);
+}
+
+function partForm() {
+  return html`
+    <form class="fields" aria-label="Add a condition or an operation" @submit=${submitting(add)}>
+      <label class="field narrow">Type
+        <select name="part">${Object.keys(PARTS).map(part => html`<option>${part}</option>`)}</select>
+      </label>
+      ${textField('Key', 'key', {isRequired: true})}
+      ${textField('Value', 'value')}
+      <label class="field narrow">Branch
+        <select name="branch"><option>success</option><option>failure</option></select>
+      </label>
+      <button>Add</button>
+    </form>`;
+}
+
+function workbench(request) {
+  const actions = html`
+    ${button('Clear', acting(clear), {kind: 'quiet'})}
+    ${button('Dry run', acting(dryRun))}
+    ${button('Run', acting(run), {iconName: 'play', kind: 'primary'})}`;
+  return html`
+    <div class="card">${padded(partForm())}</div>
+    <div class="columns">
+      ${card('Request', padded(request.template()), actions)}
+      ${card('Result', html`<div aria-live="polite">${guard([outcome], outcomeView)}</div>`)}
+    </div>`;
+}
+
+export function template() {
+  const summary = html`
+    If all of <code>compare</code> holds, <code>success</code> runs, otherwise <code>failure</code>: all or nothing.`;
+  return [pageHeader('Transaction', summary), loaded(editor, workbench)];
+}
