@@ -4,15 +4,16 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.resilience.annotation.Retryable;
+import org.springframework.transaction.CannotCreateTransactionException;
 
-/** Runs a transactional method again after a conflict or an outage, for up to a minute. */
+/** Runs a transactional method again after a conflict, or after a restart of the server. */
 @Retention(RetentionPolicy.RUNTIME)
 @Retryable(
     includes = TransientDataAccessException.class,
+    excludes = CannotCreateTransactionException.class,
     maxRetries = 1000,
-    timeout = 60_000,
     delay = 10,
     jitter = 5,
     multiplier = 2,
-    maxDelay = 250)
+    maxDelay = 500)
 @interface RetryTransaction {}

@@ -209,7 +209,7 @@ final class SampleApplicationIT {
       Transfer transfer = new Transfer("load-" + from, "load-" + to, random.nextInt(1, 100));
       String id = "load-" + seed + "-" + i;
       for (int attempt = 1; !isAcknowledged(put("/transfers/" + id, transfer)); attempt++) {
-        assertThat(attempt).as("requests for one transfer").isLessThan(10);
+        assertThat(attempt).as("requests for one transfer").isLessThan(100);
         repeatedRequests.incrementAndGet();
       }
       acknowledged.put(id, transfer);
