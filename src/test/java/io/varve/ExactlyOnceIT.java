@@ -137,7 +137,11 @@ final class ExactlyOnceIT {
     private final VarveClient client;
 
     WithClient(int port) {
-      client = VarveClient.builder(URI.create("http://127.0.0.1:" + port)).retry(RETRY).build();
+      client =
+          VarveClient.builder(URI.create("http://127.0.0.1:" + port))
+              .retry(RETRY)
+              .conflictRetry(RETRY)
+              .build();
     }
 
     @Override
