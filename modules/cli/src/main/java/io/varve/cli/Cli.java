@@ -113,6 +113,8 @@ public final class Cli {
   /** Runs a command in this process, and returns its exit code. */
   public static int run(
       String[] arguments, @Nullable DirectoryCheck check, @Nullable BackupCheck backups) {
+    // A warning of the client is one line, like the other messages.
+    System.setProperty("java.util.logging.SimpleFormatter.format", "%5$s%n");
     // Spares picocli the search for classes that no option uses.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
@@ -262,12 +264,13 @@ public final class Cli {
   /** Runs only if {@link #serverSettings} has refused the arguments. */
   @Command(
       name = SERVE,
-      description = "Starts the server, by default on port 8080 with its store in ./data.")
+      description = "Starts the server.",
+      footer = "By default, it listens on port 8080 and keeps its store in ./data.")
   void serve(
       @Parameters(
               arity = "0..*",
               paramLabel = "--SETTING=VALUE",
-              description = "Such as --server.port=9090 or --varve.data-dir=/var/lib/varve.")
+              description = "Such as --server.port=9090.")
           @Nullable List<String> settings) {
     String wrong =
         Stream.ofNullable(settings)

@@ -25,7 +25,7 @@ final class CommandContext implements AutoCloseable {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "URL of the server (default: VARVE_URL, or http://localhost:8080).")
+      description = "URL of the server (default: VARVE_URL, or localhost:8080).")
   private @Nullable String url;
 
   @Option(

@@ -3,6 +3,7 @@ package io.varve.cli.connection;
 import io.varve.client.Problem;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
@@ -12,7 +13,6 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,7 +44,7 @@ public final class ConnectionFailures {
     } else if (mentions(failure, "plaintext")) {
       return "The server at " + url + " does not use TLS. Write http:// in the URL.";
     }
-    boolean mayNeedCertificate = connection.usesTls() && !has(failure, ConnectException.class);
+    boolean mayNeedCertificate = connection.usesTls() && has(failure, IOException.class);
     return message
         + " The server is "
         + url
@@ -83,6 +83,7 @@ public final class ConnectionFailures {
   }
 
   private static Stream<Throwable> causes(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+    Throwable cause = failure.getCause();
+    return Stream.concat(Stream.of(failure), cause == null ? Stream.empty() : causes(cause));
   }
 }

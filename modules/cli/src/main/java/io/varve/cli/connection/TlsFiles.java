@@ -144,7 +144,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
    */
   private static byte[] pkcs8(byte[] key, PublicKey publicKey) {
     byte[] info = publicKey.getEncoded();
-    int start = 2 + ((info[1] & DER_LONG_LENGTH) == 0 ? 0 : info[1] & 0x7f);
+    int start = 2 + ((info[1] & DER_LONG_LENGTH) == 0 ? 0 : (info[1] & 0x7f));
     var sequence = new ByteArrayOutputStream();
     sequence.writeBytes(new byte[] {2, 1, 0});
     sequence.writeBytes(Arrays.copyOfRange(info, start, start + 2 + info[start + 1]));

@@ -83,7 +83,7 @@ public final class StatusViews {
       long number = status.at('/' + member).asLong(0);
       text = text.replaceFirst("#", member.endsWith("Bytes") ? size(number) : count(number));
     }
-    return text;
+    return text.replaceAll("(?<![\\d,])(1 [a-z]+)s\\b", "$1"); // 1 hold
   }
 
   private static String conflicts(@Nullable List<HotKey> hotKeys) {
