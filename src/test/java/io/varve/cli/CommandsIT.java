@@ -120,6 +120,7 @@ final class CommandsIT {
       textBlock =
           """
           get users/1                          | 0 | value of users/1
+          get base64:?                         | 2 | ''
           get users/9                          | 1 | ''
           get base64:YgA= --output ndjson      | 0 | {"key":"b\\u0000","value":{"base64":"/3Y="},"revision":6};
           get base64:YgA= --revision 5         | 1 | ''

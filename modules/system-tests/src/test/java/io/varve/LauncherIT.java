@@ -43,8 +43,10 @@ final class LauncherIT {
     Path link = onPath.resolve("varve");
     Files.createSymbolicLink(link, onPath.relativize(home.resolve("bin/varve")));
     String cache = "XDG_CACHE_HOME=" + Files.createDirectory(directory.resolve("the caches"));
-    assertThat(run(THIS_JAVA, cache, link.toString(), "--prepare-cache"))
-        .isEqualTo(new Result(0, ""));
+    for (String kind : List.of("commands", "server")) {
+      assertThat(run(THIS_JAVA, cache, link.toString(), "--prepare-cache", kind))
+          .isEqualTo(new Result(0, ""));
+    }
     assertThat(commitLog).doesNotExist();
     List<String> command =
         List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString(), "serve");

@@ -17,10 +17,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -136,39 +134,64 @@ public final class Cli {
     }
     try (CommandContext context = new CommandContext(shell, backups)) {
       if (arguments.length == 0) {
-        commandLine(context, check, _ -> true).usage(shell.err());
+        commandLine(context, check, commandMethods().toList()).usage(shell.err());
         return ExitCode.USAGE.code;
       }
-      String first = arguments[0];
-      // Setting up all commands takes longer than running most of them.
-      boolean needsAll = first.startsWith("-") && !first.equals("--version");
-      CommandLine root = commandLine(context, check, name -> needsAll || name.equals(first));
-      root.setOut(new PrintWriter(shell.out(), true, StandardCharsets.UTF_8));
-      root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
-      root.setCaseInsensitiveEnumValuesAllowed(true);
-      root.registerConverter(VarveKey.class, Cli::key);
-      root.registerConverter(Instant.class, text -> TimeArgument.parse(text, usersClock()));
-      root.registerConverter(Duration.class, TimeArgument::parseDuration);
-      root.registerConverter(StorePoint.class, text -> TimeArgument.parsePoint(text, usersClock()));
-      root.setParameterExceptionHandler((e, _) -> UsageErrors.report(e, Cli::commandNames));
-      root.setExecutionExceptionHandler((e, _, _) -> failed(e, context));
-      root.setExecutionStrategy(Cli::execute);
-      return root.execute(arguments);
+      boolean isPlainGet =
+          arguments.length == 2 && arguments[0].equals("get") && !arguments[1].startsWith("-");
+      return isPlainGet ? plainGet(context, arguments[1]) : parseAndRun(context, check, arguments);
     }
+  }
+
+  /** Runs the most frequent command without the parser, which would take a quarter of its time. */
+  private static int plainGet(CommandContext context, String key) {
+    try {
+      KeyCommands.get(context, new AsOfOptions(), VarveKey.of(KeyEscaping.read(key)));
+      return ExitCode.OK.code;
+    } catch (RuntimeException e) {
+      return failed(e, context);
+    }
+  }
+
+  private static int parseAndRun(
+      CommandContext context, @Nullable DirectoryCheck check, String[] arguments) {
+    String first = arguments[0];
+    // Setting up all commands takes longer than running most of them.
+    boolean needsAll = first.startsWith("-") && !first.equals("--version");
+    CommandLine root =
+        commandLine(context, check, needsAll ? commandMethods().toList() : commandNamed(first));
+    ShellEnvironment shell = context.shell();
+    root.setOut(new PrintWriter(shell.out(), true, StandardCharsets.UTF_8));
+    root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
+    root.setCaseInsensitiveEnumValuesAllowed(true);
+    root.registerConverter(VarveKey.class, Cli::key);
+    root.registerConverter(Instant.class, text -> TimeArgument.parse(text, usersClock()));
+    root.registerConverter(Duration.class, TimeArgument::parseDuration);
+    root.registerConverter(StorePoint.class, text -> TimeArgument.parsePoint(text, usersClock()));
+    root.setParameterExceptionHandler((e, _) -> UsageErrors.report(e, Cli::commandNames));
+    root.setExecutionExceptionHandler((e, _, _) -> failed(e, context));
+    root.setExecutionStrategy(Cli::execute);
+    return root.execute(arguments);
   }
 
   private static Clock usersClock() {
     return Clock.system(ZoneId.systemDefault());
   }
 
-  private static List<Method> commandMethods() {
-    List<Method> methods = new ArrayList<>();
-    COMMANDS.forEach(group -> methods.addAll(CommandLine.getCommandMethods(group, null)));
-    return methods;
+  private static Stream<Method> commandMethods() {
+    return COMMANDS.stream().flatMap(group -> CommandLine.getCommandMethods(group, null).stream());
+  }
+
+  /** Returns the command with this name, or none. Reads no annotations of later classes. */
+  private static List<Method> commandNamed(String name) {
+    return commandMethods()
+        .filter(method -> names(method.getAnnotation(Command.class)).anyMatch(name::equals))
+        .limit(1)
+        .toList();
   }
 
   private static List<String> commandNames() {
-    return commandMethods().stream()
+    return commandMethods()
         .map(method -> method.getAnnotation(Command.class))
         .filter(command -> !command.hidden())
         .flatMap(Cli::names)
@@ -180,7 +203,7 @@ public final class Cli {
   }
 
   private static CommandLine commandLine(
-      CommandContext context, @Nullable DirectoryCheck check, Predicate<String> isNeeded) {
+      CommandContext context, @Nullable DirectoryCheck check, List<Method> commands) {
     IFactory factory =
         new IFactory() {
           @Override
@@ -192,16 +215,13 @@ public final class Cli {
         };
     CommandLine root = withVersion(withHelp(new CommandLine(new Cli(context, check), factory)));
     root.setExpandAtFiles(false); // a key, a value or a message may begin with @
-    for (Method method : commandMethods()) {
+    for (Method method : commands) {
       Command annotation = method.getAnnotation(Command.class);
-      if (names(annotation).anyMatch(isNeeded)) {
-        CommandLine command = new CommandLine(method, factory);
-        boolean isNewToken = annotation.name().equals(NewTokenCommand.COMMAND);
-        // These two parse their options themselves.
-        command.setUnmatchedOptionsArePositionalParams(
-            isNewToken || annotation.name().equals(SERVE));
-        root.addSubcommand(isNewToken ? command : withHelp(command));
-      }
+      CommandLine command = new CommandLine(method, factory);
+      boolean isNewToken = annotation.name().equals(NewTokenCommand.COMMAND);
+      // These two parse their options themselves.
+      command.setUnmatchedOptionsArePositionalParams(isNewToken || annotation.name().equals(SERVE));
+      root.addSubcommand(isNewToken ? command : withHelp(command));
     }
     return root;
   }
@@ -273,8 +293,7 @@ public final class Cli {
               description = "Such as --server.port=9090.")
           @Nullable List<String> settings) {
     String wrong =
-        Stream.ofNullable(settings)
-            .flatMap(List::stream)
+        (settings == null ? Stream.<String>empty() : settings.stream())
             .filter(setting -> !isSetting(setting))
             .findFirst()
             .orElse(null);
@@ -324,7 +343,8 @@ public final class Cli {
 
   @Command(name = "completion", description = "Prints the completion script for bash and zsh.")
   void completion() {
-    String script = AutoComplete.bash("varve", commandLine(context, check, _ -> true));
+    String script =
+        AutoComplete.bash("varve", commandLine(context, check, commandMethods().toList()));
     context.printer().raw(script.getBytes(StandardCharsets.UTF_8));
   }
 

@@ -23,6 +23,7 @@ final class CommandTraining {
   private static final List<String> COMMANDS =
       List.of(
           "get key",
+          "get key --revision 1",
           "get key --at 5m --output json",
           "put key value --ttl 1h",
           "put key value --if-absent",
