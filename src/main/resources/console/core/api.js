@@ -29,6 +29,7 @@ export async function send(method, path, {query = {}, headers = {}, json, body, 
   const request = {
     method,
     signal,
+    cache: 'no-store', // values stay off the disk, and a large one cannot overflow the cache
     body: json === undefined ? body : JSON.stringify(json),
     headers: {
       Accept: 'application/json',

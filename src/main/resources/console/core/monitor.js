@@ -31,7 +31,8 @@ async function poll() {
   if (status) {
     addSample(status.transactions);
   }
-  return healthOf(status, cluster, await isUp('/readyz'), await acceptsWrites());
+  const forwardsWrites = cluster.leader !== cluster.node;
+  return healthOf(status, cluster, await isUp('/readyz'), forwardsWrites || await acceptsWrites());
 }
 
 async function isUp(probe) {
@@ -56,6 +57,9 @@ function healthOf(status, cluster, isReady, isWritable) {
   if (status && !SERVING_STATES.includes(status.state)) {
     return {tone: 'bad', label: 'Unavailable', detail: status.stateReason ?? `The store is ${status.state}.`};
   }
+  if (cluster.node && !cluster.leader) {
+    return {tone: 'bad', label: 'No leader', detail: 'The cluster takes no writes until a majority elects one.'};
+  }
   if (!isReady) {
     return {tone: 'bad', label: 'Not ready', detail: 'This node does not serve requests now.'};
   }
@@ -66,9 +70,9 @@ function healthOf(status, cluster, isReady, isWritable) {
 }
 
 function warningOf(status, cluster) {
-  const unreachable = cluster.members.find(member => member.reachable === false);
-  if (unreachable) {
-    return `Node ${unreachable.id} is unreachable.`;
+  const ailing = cluster.members.find(member => !['LEADER', 'FOLLOWER'].includes(member.state));
+  if (ailing) {
+    return `Node ${ailing.id} is ${ailing.state ?? 'unreachable'}.`;
   }
   if (status?.retention.shortened) {
     return 'History is shortened for lack of space.';

@@ -40,6 +40,8 @@ export function open(parameters) {
   if (differs('prefix', 'revision')) {
     loadTree();
     pastTime = at.revision && new Resource(() => readTime(at.revision, ofParameter(at.key ?? at.folder ?? at.prefix)));
+  } else if (at.key ?? at.folder) {
+    tree.reveal(ofParameter(at.key ?? at.folder));
   }
   if (differs('prefix', 'travel')) {
     timeline = at.travel && new Timeline(ofParameter(at.prefix), at.revision, travelTo);

@@ -35,6 +35,15 @@ export class Tree {
     }
   }
 
+  /** Opens the folders above a key or a folder, as after a link to it. */
+  async reveal(selected) {
+    const isAbove = folder => selected !== folder.prefix && selected.startsWith(folder.prefix);
+    if (this.#root) {
+      await openFolders(this.#root, isAbove);
+      update();
+    }
+  }
+
   close() {
     this.#source?.close();
   }
@@ -125,7 +134,9 @@ function rootFolder(source, prefix) {
 
 async function openFolders(folder, shouldOpen) {
   folder.isOpen = true;
-  await folder.loadMore();
+  if (!folder.rows.length) {
+    await folder.loadMore();
+  }
   for (const child of folder.folders.filter(shouldOpen)) {
     await openFolders(child, shouldOpen);
   }

@@ -136,10 +136,10 @@ function nodesCard({members, node, name}) {
     html`<strong>${id}</strong> ${id === node ? badge('This node') : nothing}`,
     reachable && state ? statusBadge(sentenceCase(state), nodeTone(state)) : statusBadge('Unreachable', 'bad'),
     html`<code>${http}</code>`,
-    missing ?? '–',
+    missing === undefined ? '–' : whole(missing),
   ];
   const standalone = padded(facts({'Mode': 'Standalone', 'Nodes': 1, 'Address': html`<code>${location.host}</code>`}));
-  const nodes = table('Nodes', ['Node', 'Role', 'Address', 'Lag (entries)'], members.map(row), standalone);
+  const nodes = table('Nodes', ['Node', 'Role', 'Address', 'Lag'], members.map(row), standalone);
   return card('Nodes', nodes, name ? badge(name) : nothing);
 }
 

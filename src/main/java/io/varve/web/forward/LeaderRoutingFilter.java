@@ -33,7 +33,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** Calls about this node, or that work on its own files. Any node runs a comparison. */
   private static final Pattern LOCAL_PATHS =
       Pattern.compile(
-          "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush|(?:backups/)?restore))");
+          "/v1/(?:status|limits|caller|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush|(?:backups/)?restore))");
 
   /** Reads that need nothing but the versions of keys, which all nodes have alike. */
   private static final Pattern FOLLOWER_READ_PATHS =

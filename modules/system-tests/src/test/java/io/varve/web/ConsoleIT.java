@@ -393,7 +393,36 @@ final class ConsoleIT {
     browser.awaitText("first");
     browser.back();
     browser.awaitText("\"name\": \"Ada\"");
+    assertThat(browser.find("[aria-selected=true][aria-level='2']").getText()).isEqualTo("ada");
     assertThat(browser.title()).isEqualTo("Keys – Varve");
+  }
+
+  @Test
+  void largeValue_isShownInPartAndSavedWhole() {
+    String value = "é\n".repeat(200_000); // the cut at 64 KiB falls into a character
+    api.put("/v1/kv/large", value, "Content-Type", "text/plain");
+    open("#keys?key=large");
+    browser.find(".choice");
+    assertThat(browser.find(".choice [aria-pressed=true]").getText()).isEqualTo("Text");
+    browser.click("Edit");
+    browser.click("Save");
+    browser.find(".notice.good");
+    assertThat(api.get("/v1/kv/large").body()).isEqualTo(value);
+  }
+
+  @Test
+  void listedVersion_isOpenedAlthoughItsRevisionIsPruned() {
+    long listed = api.get("/v1/kv/note").revision();
+    api.put("/v1/kv/note", "second");
+    IntStream.range(0, 3).forEach(i -> api.put("/v1/kv/busy", "" + i));
+    api.post("/v1/admin/flush", "");
+    api.post("/v1/admin/prune", "{\"keepVersions\":2,\"keepAge\":\"PT0S\"}");
+    open("#keys?key=note&revision=" + listed);
+    browser.awaitText("No longer retained");
+    browser.awaitText("first\nsame");
+    browser.click("Revert …");
+    browser.answer("Revert");
+    awaitValue("note", "first\nsame\n");
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a packaged server, which is killed while two browsers show it. */
+/** The console of a packaged server, when that server is in trouble. */
 final class ConsoleRestartIT {
   private static final String LIVE = ".card .dotted.good";
 
@@ -45,6 +45,22 @@ final class ConsoleRestartIT {
         assertTimelineHasOnlyCommits(value, before, after);
         assertEditorIsShipped(value);
       }
+    }
+  }
+
+  @Test
+  void overview_opensInAClusterWithoutALeader(@TempDir Path directory) throws Exception {
+    List<Integer> ports = FreePorts.find(3);
+    String[] oneOfThree = {
+      "--varve.cluster.enabled=true",
+      "--varve.cluster.node-id=n1",
+      "--varve.cluster.members=n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s"
+          .formatted(ports.get(0), ports.get(1), ports.get(2))
+    };
+    try (Browser browser = Browser.start();
+        ServerProcess server = ServerProcess.start(directory, "node", List.of(), oneOfThree)) {
+      browser.openConsole(server.port(), "");
+      browser.awaitText("The cluster takes no writes");
     }
   }
 

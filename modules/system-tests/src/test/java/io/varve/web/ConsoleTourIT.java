@@ -74,16 +74,16 @@ final class ConsoleTourIT {
 
   @Test
   void everyScreen_isAccessibleAndKeepsTheContentPolicy() throws Exception {
+    inspectThePast();
     visit("#operate");
     browser.click("Create checkpoint");
     inspect("operate", "Verify");
+    shop.trade(TRADE.dividedBy(2));
     visit("#overview");
     browser.find(".histogram");
     inspect("overview", "Local checkpoints");
     browser.depict("overview");
-
     inspectKeys();
-    inspectThePast();
 
     visit("#transaction");
     browser.click("Dry run");
@@ -100,8 +100,6 @@ final class ConsoleTourIT {
   }
 
   private void inspectKeys() throws IOException {
-    visit("#keys?folder=session:");
-    inspect("folder", "1,850 keys");
     visit("#keys?key=" + ShopStore.CHECKOUT);
     inspect("value", "Release 4.12");
     browser.click("Edit");
@@ -110,12 +108,11 @@ final class ConsoleTourIT {
     browser.depict("keys");
     browser.click("Cancel");
     browser.answer("Discard");
+    visit("#keys?folder=session:");
+    inspect("folder", "1,850 keys");
   }
 
   private void inspectThePast() throws IOException {
-    visit("#history?key=" + ShopStore.CHECKOUT);
-    inspect("history", "payment.timeoutMs");
-    browser.depict("history");
     visit("#keys?travel=1&folder=config/&compare=1&revision=" + goodRevision);
     browser.awaitText("Give payments more time");
     inspect("time travel", "2 keys changed");
@@ -124,6 +121,9 @@ final class ConsoleTourIT {
     inspect("revert", "0 added, 2 changed, 0 removed");
     browser.depict("revert");
     browser.answer("Cancel");
+    visit("#history?key=" + ShopStore.CHECKOUT);
+    inspect("history", "payment.timeoutMs");
+    browser.depict("history");
   }
 
   /** Stays on the page, so that its charts keep their samples. */
