@@ -6,6 +6,7 @@ import {createInterface} from 'node:readline/promises';
 import {setTimeout as sleep} from 'node:timers/promises';
 
 const url = process.env.VARVE_URL ?? 'http://127.0.0.1:8080';
+if (!/^https?:/.test(url)) throw new Error(`VARVE_URL is ${url}. It must begin with http:// or https://.`);
 const auth = process.env.VARVE_TOKEN ? {Authorization: `Bearer ${process.env.VARVE_TOKEN}`} : {};
 const isTemporary = status => [429, 502, 503, 504].includes(status);
 
@@ -121,12 +122,14 @@ if (process.argv[2] === 'increment') {
 } else if (process.argv[2] === 'watch') {
   for await (const event of watch({prefix: 'demo/'})) {
     if (event.reset) console.log('snapshot');
+    for (const {start = '', end = ''} of event.deletedRanges ?? []) console.log(`${start}..${end} (deleted)`);
     for (const entry of event.entry ? [event.entry] : event.changes ?? []) console.log(entry.key, entry.value ?? '(deleted)');
   }
 } else if (process.argv[2] === 'lock') {
   await withLock('locks/report', 'node', async (token, fence) => {
     const terminal = createInterface({input: process.stdin, output: process.stdout});
-    await terminal.question(`Holding the lock with token ${token}. Press Enter to write and release.\n`);
+    console.log(`Holding the lock with token ${token}. Press Enter to write and release.`);
+    for await (const _ of terminal) break;
     terminal.close();
     const {succeeded} = await txn({compare: [fence], success: [{put: {key: 'report', value: 'by node'}}]});
     console.log(succeeded ? 'Written.' : 'Refused: the lock is lost.');

@@ -127,6 +127,8 @@ if __name__ == "__main__":
         for event in watch({"prefix": "demo/"}):
             if "reset" in event:
                 print("snapshot")
+            for deleted in event.get("deletedRanges", []):
+                print(f"{deleted.get('start', '')}..{deleted.get('end', '')} (deleted)")
             for entry in [event["entry"]] if "entry" in event else event.get("changes", []):
                 print(entry["key"], entry.get("value", "(deleted)"))
     elif sys.argv[1:] == ["lock"]:

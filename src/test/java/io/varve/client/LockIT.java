@@ -249,6 +249,19 @@ final class LockIT {
     }
   }
 
+  @Test
+  void election_campaignsAgain_afterAnErrorOfItsTask() {
+    AtomicInteger terms = new AtomicInteger();
+    LeaderElection.Task failing =
+        _ -> {
+          terms.incrementAndGet();
+          throw new StackOverflowError();
+        };
+    try (LeaderElection _ = lock("failing").elect(failing)) {
+      await().atMost(PATIENCE).until(() -> terms.get() >= 2);
+    }
+  }
+
   private static void lead(String name, BlockingQueue<String> events) throws InterruptedException {
     events.add(name + " leads");
     try {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -79,6 +81,15 @@ final class TypedValuesIT {
     assertThat(varve.get("typed/ttl").orElseThrow().value().expiresAt()).contains(expiry);
   }
 
+  @ParameterizedTest
+  @ValueSource(classes = {Map.class, JsonNode.class})
+  void update_keepsTheDigitsOfUntypedNumbers(Class<?> type) {
+    String json = "{\"a\":0.12345678901234567890123,\"b\":1E+400,\"c\":9007199254740993}";
+    varve.put("typed/digits", VarveValue.json(json));
+    assertThat(varve.update("typed/digits", type, same -> same)).isPresent();
+    assertThat(varve.get("typed/digits").orElseThrow().text()).isEqualTo(json);
+  }
+
   @Test
   void update_ofAMissingKey_needsAnInitialValue() {
     assertThat(varve.update("typed/new", Stock.class, Stock::plusOne)).isEmpty();
@@ -89,7 +100,15 @@ final class TypedValuesIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"{\"count\":\"secret\"}", "secret", "null", "", "{\"count\":1} secret"})
+  @ValueSource(
+      strings = {
+        "{\"count\":\"secret\"}",
+        "secret",
+        "null",
+        "",
+        "{\"count\":1} secret",
+        "{\"count\":1.9}"
+      })
   void otherValue_isAMismatch_thatQuotesNothing(String stored) {
     varve.put("typed/other", stored);
     assertThatThrownBy(() -> varve.update("typed/other", Stock.class, Stock::plusOne))

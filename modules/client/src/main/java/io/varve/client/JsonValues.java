@@ -3,6 +3,7 @@ package io.varve.client;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -27,7 +28,13 @@ final class JsonValues {
   static <T> T read(JsonMapper mapper, VarveValue value, Class<T> type, String what) {
     T result;
     try {
-      result = mapper.readValue(value.array(), type);
+      // With Jackson's defaults, an update would store rounded numbers.
+      result =
+          mapper
+              .readerFor(type)
+              .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+              .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+              .readValue(value.array());
     } catch (InvalidDefinitionException e) {
       throw new IllegalArgumentException("Cannot read any JSON as a " + type.getName() + '.', e);
     } catch (JacksonException e) { // no cause: its message may quote the value

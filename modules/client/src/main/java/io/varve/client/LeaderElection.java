@@ -72,7 +72,7 @@ public final class LeaderElection implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       // The leadership is lost, or the election is closed.
-    } catch (Exception e) {
+    } catch (Exception | Error e) { // a candidate that silently ended would leave no leader
       if (isRunning()) {
         String message = "The candidate for " + lock.name() + " has failed, and campaigns again.";
         LOG.log(System.Logger.Level.WARNING, message, e);

@@ -70,6 +70,7 @@ public final class QueueJob implements AutoCloseable {
    * @throws VarveException if the server refuses, or cannot be reached
    */
   public boolean acknowledge(VarveOperation... operations) {
+    calls.transport().beforeWrite();
     // A renewal after the commit would report a loss.
     boolean unused = lease.end();
     List<VarveOperation> all = new ArrayList<>(List.of(operations));

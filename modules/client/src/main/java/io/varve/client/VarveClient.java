@@ -642,7 +642,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     /**
      * Sets a check that may refuse a write by throwing. A framework uses it to keep writes from
      * bypassing its own transaction. It runs in the calling thread, once before each call that can
-     * commit values by itself; not for explicit transactions, locks, consumers or admin calls.
+     * commit values by itself; not for explicit transactions, leases or admin calls.
      */
     public Builder beforeWrite(Runnable check) {
       beforeWrite = check;

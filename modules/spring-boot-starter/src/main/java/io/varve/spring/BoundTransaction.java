@@ -13,6 +13,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class BoundTransaction extends ResourceHolderSupport {
   private final ClientTransaction transaction;
   private @Nullable DataAccessException failure;
+  private boolean hasEnded;
 
   BoundTransaction(ClientTransaction transaction) {
     this.transaction = transaction;
@@ -37,6 +38,14 @@ final class BoundTransaction extends ResourceHolderSupport {
       failure = uncertain;
     }
     return translated;
+  }
+
+  void end() {
+    hasEnded = true;
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
   }
 
   /** Throws the transient failure of an earlier call, if there was one. */

@@ -45,8 +45,11 @@ final class ExceptionTranslation {
       case "TRANSACTION_CONFLICT" -> new OptimisticLockingFailureException(message, cause);
       case "TRANSACTION_EXPIRED" -> new TransactionTimedOutException(message, cause);
       // The server has restarted, or the leader has changed.
-      case "TRANSACTION_NOT_FOUND", "TRANSACTION_FINISHED" ->
-          new TransientDataAccessResourceException(message, cause);
+      case "TRANSACTION_NOT_FOUND" -> new TransientDataAccessResourceException(message, cause);
+      case "TRANSACTION_FINISHED" ->
+          "COMMITTED".equals(problem.members().get("state"))
+              ? new InvalidDataAccessApiUsageException(message, cause)
+              : new TransientDataAccessResourceException(message, cause);
       case "UNAUTHENTICATED", "FORBIDDEN" ->
           new PermissionDeniedDataAccessException(message, cause);
       case "NOT_A_NUMBER", "NUMBER_OUT_OF_RANGE" ->

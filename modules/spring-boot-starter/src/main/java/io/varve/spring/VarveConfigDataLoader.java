@@ -30,7 +30,7 @@ final class VarveConfigDataLoader implements ConfigDataLoader<VarveConfigDataRes
     try (VarveClient client = connection.properties().builder(connection).build()) {
       client
           .scan(Scan.prefix(resource.prefix()))
-          .forEach(entry -> properties.put(name(entry, resource), entry.text()));
+          .forEach(entry -> add(entry, resource, properties));
     } catch (VarveException e) {
       // Also if the import is optional: defaults must not silently replace what is stored.
       throw new IllegalStateException("Cannot import " + resource + ". " + e.problem(), e);
@@ -42,7 +42,19 @@ final class VarveConfigDataLoader implements ConfigDataLoader<VarveConfigDataRes
     return new ConfigData(List.of(new MapPropertySource("varve:" + resource.prefix(), properties)));
   }
 
-  private static String name(VarveEntry entry, VarveConfigDataResource resource) {
-    return entry.key().text().substring(resource.prefix().length()).replace('/', '.');
+  private static void add(
+      VarveEntry entry, VarveConfigDataResource resource, Map<String, Object> properties) {
+    try {
+      String name = entry.key().text().substring(resource.prefix().length()).replace('/', '.');
+      properties.put(name, entry.text());
+    } catch (IllegalStateException e) {
+      throw new IllegalStateException(
+          "Cannot import "
+              + resource
+              + ": key "
+              + entry.key()
+              + " or its value is not UTF-8. Move it out of the prefix.",
+          e);
+    }
   }
 }

@@ -157,11 +157,17 @@ public final class VarveTemplate implements EntryReader {
 
   /** A stream fetches its pages while it is read, and can fail then. */
   private <T> Stream<T> translatingPages(Stream<T> stream) {
+    BoundTransaction bound = BoundTransaction.of(client);
     Spliterator<T> source = stream.spliterator();
     return StreamSupport.stream(
         new Spliterators.AbstractSpliterator<T>(Long.MAX_VALUE, Spliterator.ORDERED) {
           @Override
           public boolean tryAdvance(Consumer<? super T> action) {
+            if (bound != null && bound.hasEnded()) {
+              throw new IllegalTransactionStateException(
+                  "The transaction of this stream has ended. Read the stream inside it, as with"
+                      + " toList().");
+            }
             return translating(() -> source.tryAdvance(action));
           }
         },

@@ -132,7 +132,9 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
    */
   private BoundTransaction unbind(DefaultTransactionStatus status) {
     TransactionSynchronizationManager.unbindResourceIfPossible(client);
-    return ((TransactionObject) status.getTransaction()).bound();
+    BoundTransaction bound = ((TransactionObject) status.getTransaction()).bound();
+    bound.end();
+    return bound;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.varve.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.VarveValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,13 @@ final class ConfigImportIT {
     Environment environment =
         load(server.urlSetting(), "spring.config.import=optional:varve:none/,varve:config/app/");
     assertThat(environment.getProperty("pool.size")).isEqualTo("20");
+  }
+
+  @Test
+  void binaryValue_isNamed() {
+    server.client().put("config/binary/logo", VarveValue.of(new byte[] {-1}));
+    assertThatThrownBy(() -> load(server.urlSetting(), "spring.config.import=varve:config/binary/"))
+        .hasMessageContaining("config/binary/logo");
   }
 
   @Test

@@ -9,11 +9,15 @@ import io.varve.ServerProcess;
 import io.varve.client.ClientTransactionState;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.HeldLock;
+import io.varve.client.QueueConsumer;
+import io.varve.client.QueueJob;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -211,6 +215,40 @@ final class TransactionsIT {
           in.notSupported(() -> client.put("tx/b", "b"));
         });
     assertThat(committed()).containsExactly("b");
+  }
+
+  @Test
+  void acknowledgment_inATransaction_isRefused_andAnAdditionRollsBack()
+      throws InterruptedException {
+    VarveQueue queue = context.getBean(VarveClient.class).queue("queues/tx");
+    queue.add(VarveValue.text("job"));
+    try (QueueConsumer consumer = queue.consumer();
+        QueueJob job = consumer.take()) {
+      Runnable work =
+          () -> {
+            varve.execute(tx -> tx.run(queue.addition(VarveValue.text("next"))));
+            job.acknowledge();
+          };
+      assertThatThrownBy(() -> in.required(work))
+          .isInstanceOf(IllegalTransactionStateException.class);
+      assertThat(queue.size()).isOne();
+      assertThat(job.acknowledge()).isTrue();
+    }
+  }
+
+  @Test
+  void stream_thatOutlivesItsTransaction_failsWithoutInvitingARetry() {
+    List<Stream<VarveEntry>> streams = new ArrayList<>();
+    in.required(
+        () -> {
+          put("a");
+          streams.add(varve.scan(ALL));
+          streams.add(varve.execute(tx -> tx.scan(ALL)));
+        });
+    assertThatThrownBy(streams.getFirst()::toList)
+        .isInstanceOf(IllegalTransactionStateException.class);
+    assertThatThrownBy(() -> varve.execute(_ -> streams.getLast().toList()))
+        .isInstanceOf(InvalidDataAccessApiUsageException.class);
   }
 
   @Test

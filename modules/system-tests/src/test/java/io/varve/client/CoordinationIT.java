@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -173,6 +174,9 @@ final class CoordinationIT {
         watch.awaitLine("demo/counter 80");
         assertThat(watch.lines()).isEqualTo(expected);
       }
+      varve.deleteRange(Scan.range("demo/a", "demo/z"));
+      python.awaitLine(Pattern.quote("demo/a..demo/z (deleted)"));
+      node.awaitLine(Pattern.quote("demo/a..demo/z (deleted)"));
       String id = queue.add(VarveValue.text("after the restart"));
       assertThat(taken.get().id()).isEqualTo(id);
       assertThat(waiter).isNotDone();
