@@ -112,7 +112,7 @@ public final class ServerProcess implements AutoCloseable {
     command.addAll(jvmArguments);
     command.add("-cp");
     command.add(classPath());
-    command.add(VarveApplication.class.getName());
+    command.add("io.varve.VarveApplication"); // the tests of the starter lack this class
     return command;
   }
 

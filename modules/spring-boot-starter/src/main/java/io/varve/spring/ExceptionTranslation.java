@@ -3,7 +3,6 @@ package io.varve.spring;
 import io.varve.client.Problem;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
-import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
@@ -35,11 +34,20 @@ final class ExceptionTranslation {
   static RuntimeException uncommitted(VarveException e) {
     return e instanceof UnknownOutcomeException
         ? new TransientDataAccessResourceException(e.problem().toString(), e)
-        : uncommitted(e.problem(), e);
+        : translate(e.problem(), e);
   }
 
-  /** Translates the reason why nothing was committed. */
-  static RuntimeException uncommitted(Problem problem, @Nullable VarveException cause) {
+  /** Translates the reason why the server has rolled a transaction back at its commit. */
+  static RuntimeException rolledBack(Problem problem) {
+    String message = problem.toString();
+    return switch (problem.code()) {
+      case "TRANSACTION_CONFLICT" -> new OptimisticLockingFailureException(message);
+      case "TRANSACTION_EXPIRED" -> new TransactionTimedOutException(message);
+      default -> new TransientDataAccessResourceException(message);
+    };
+  }
+
+  private static RuntimeException translate(Problem problem, VarveException cause) {
     String message = problem.toString();
     return switch (problem.code()) {
       case "TRANSACTION_CONFLICT" -> new OptimisticLockingFailureException(message, cause);

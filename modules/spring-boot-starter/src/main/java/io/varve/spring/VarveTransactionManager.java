@@ -114,9 +114,9 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
       throw ExceptionTranslation.of(e);
     }
     if (outcome instanceof CommitOutcome.Conflicted conflicted) {
-      throw ExceptionTranslation.uncommitted(conflicted.problem(), null);
+      throw ExceptionTranslation.rolledBack(conflicted.problem());
     } else if (outcome instanceof CommitOutcome.RolledBack rolledBack) {
-      throw ExceptionTranslation.uncommitted(rolledBack.problem(), null);
+      throw ExceptionTranslation.rolledBack(rolledBack.problem());
     }
   }
 

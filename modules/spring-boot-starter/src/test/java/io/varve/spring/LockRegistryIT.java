@@ -24,6 +24,7 @@ import org.springframework.integration.leader.event.OnFailedToAcquireMutexEvent;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
 /** Spring Integration's locks against a real server. */
+@SuppressWarnings("LockNotBeforeTry") // the order of lock and unlock is what is tested
 @ExtendWith(SharedServer.Resolver.class)
 final class LockRegistryIT {
   private final VarveClient client;

@@ -24,16 +24,6 @@ import org.springframework.test.context.TestPropertySource;
 final class CliDocumentIT {
   private static final Path DOCUMENT = Path.of("docs", "use", "cli.md");
 
-  /** Sends the examples with TLS to the second server, in the directory of its certificates. */
-  private static final String WITH_TLS =
-      """
-      eval "real_$(declare -f varve)"
-      varve() {
-        [[ $* == *localhost:8443* ]] || { real_varve "$@"; return; }
-        (cd '%1$s' && real_varve "${@/8443/%2$s}" 2>&1 | sed 's/localhost:%2$s/localhost:8443/')
-      }
-      """;
-
   @LocalServerPort private int port;
 
   @Test
@@ -45,13 +35,25 @@ final class CliDocumentIT {
     assertThat(written.size()).isGreaterThan(20);
     ShellDocument real;
     try (ServerProcess secure = startWithTls(directory)) {
-      real = written.runWithCli(port, WITH_TLS.formatted(directory, secure.port()));
+      real = written.runWithCli(port, withTls(directory, secure.port()));
     }
     if (Boolean.getBoolean("varve.documents.write")) {
       real.write(DOCUMENT);
       return;
     }
     assertThat(real.comparable()).isEqualTo(written.comparable());
+  }
+
+  /** Sends the examples with TLS to the second server, in the directory of its certificates. */
+  private static String withTls(Path directory, int port) {
+    return """
+    eval "real_$(declare -f varve)"
+    varve() {
+      [[ $* == *localhost:8443* ]] || { real_varve "$@"; return; }
+      (cd '%1$s' && real_varve "${@/8443/%2$s}" 2>&1 | sed 's/localhost:%2$s/localhost:8443/')
+    }
+    """
+        .formatted(directory, port);
   }
 
   private static ServerProcess startWithTls(Path directory) throws Exception {
