@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,9 +92,28 @@ final class LockCommandsIT {
     Ended ended = locked.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     assertThat(ended.code()).isEqualTo(3);
     assertThat(ended.err()).contains("The lock c", "was lost");
-    long child = numbers(pids).getFirst();
-    // A process that has ended, but is not reaped, has no command.
-    awaitThat(() -> ProcessHandle.of(child).flatMap(left -> left.info().command()).isEmpty());
+    awaitThat(() -> hasEnded(numbers(pids).getFirst()));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void orphanOfTheCommand_keepsTheLock_andIsKilledWhenThatIsLost() throws Exception {
+    Path pids = temp.resolve("orphan");
+    String script = "echo $$ > \"$0\"; (trap '' TERM; sleep 600 & echo $! >> \"$0\")";
+    FutureTask<Ended> locked = start("lock", "f", "--", "sh", "-c", script, pids.toString());
+    awaitThat(() -> numbers(pids).size() == 2 && hasEnded(numbers(pids).getFirst()));
+    assertThat(client.lock("f").tryAcquire(Duration.ofSeconds(1))).isEmpty();
+
+    client.deleteRange(Scan.prefix("f/"));
+
+    assertThat(locked.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS).code())
+        .isEqualTo(3);
+    awaitThat(() -> hasEnded(numbers(pids).getLast()));
+  }
+
+  /** A process that has ended, but is not reaped, has no command. */
+  private static boolean hasEnded(long pid) {
+    return ProcessHandle.of(pid).flatMap(left -> left.info().command()).isEmpty();
   }
 
   @Test

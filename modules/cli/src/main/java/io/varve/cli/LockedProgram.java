@@ -5,17 +5,18 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.process.ProcessTree;
 import io.varve.client.HeldLock;
 import io.varve.client.VarveException;
 import io.varve.client.VarveLock;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ final class LockedProgram implements AutoCloseable {
   private static final int LEASE_PARTS = 10;
 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+  private static final Duration POLL_PAUSE = Duration.ofMillis(100);
+  private static final int KILL_ROUNDS = 10;
 
   private final CommandContext context;
   private final VarveLock lock;
@@ -139,38 +142,51 @@ final class LockedProgram implements AutoCloseable {
     builder.environment().put("VARVE_LOCK_KEY", lock.name());
     builder.environment().put("VARVE_FENCING_TOKEN", Long.toString(held.token()));
     try {
-      Process process = builder.start();
-      var _ = CompletableFuture.anyOf(process.onExit(), lost, signaled).join();
-      if (process.isAlive()) {
-        stop(process.toHandle(), lost);
+      ProcessTree tree = new ProcessTree(builder);
+      CompletableFuture<?> mustStop = CompletableFuture.anyOf(lost, signaled);
+      var _ = CompletableFuture.anyOf(tree.root().onExit(), mustStop).join();
+      if (!awaitEnd(tree, mustStop, POLL_PAUSE) && !mustStop.isDone()) {
+        tell(
+            "The command has ended, but not its processes %s. The lock is held until they do."
+                .formatted(tree.running().stream().map(ProcessHandle::pid).toList()));
+        var _ = awaitEnd(tree, mustStop, ChronoUnit.FOREVER.getDuration());
       }
-      return process.onExit().join().exitValue();
+      stop(tree, lost);
+      return tree.root().onExit().join().exitValue();
     } catch (IOException _) {
       tell("Cannot run " + words.getFirst() + ". Check its path and permissions.");
       return NOT_STARTED;
     }
   }
 
-  /** Sends SIGTERM to a process and its descendants, and SIGKILL to those that do not end. */
-  private void stop(ProcessHandle process, CompletableFuture<Boolean> lost) {
-    // The parent is first, so that a script does not continue with its next command.
-    List<ProcessHandle> all = withDescendants(process).toList();
-    all.forEach(ProcessHandle::destroy);
-    CompletableFuture<?> ended =
-        CompletableFuture.allOf(
-            all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new));
-    if (await(CompletableFuture.anyOf(ended, lost), graceAfterSignal)) {
-      var _ = await(ended, graceAfterLoss);
+  /** Sends SIGTERM to the processes that still run, and SIGKILL to those that do not end. */
+  private void stop(ProcessTree tree, CompletableFuture<Boolean> lost) {
+    // The root is first, so that a script does not continue with its next command.
+    tree.running().forEach(ProcessHandle::destroy);
+    var never = new CompletableFuture<Boolean>();
+    if (awaitEnd(tree, lost, graceAfterSignal)
+        || (lost.isDone() && awaitEnd(tree, never, graceAfterLoss))) {
+      return;
     }
-    all.stream()
-        .filter(ProcessHandle::isAlive)
-        .flatMap(LockedProgram::withDescendants)
-        .toList()
-        .forEach(ProcessHandle::destroyForcibly);
+    // A process may start another one just before it is killed.
+    for (int round = 0; round < KILL_ROUNDS; round++) {
+      tree.running().forEach(ProcessHandle::destroyForcibly);
+      if (awaitEnd(tree, never, POLL_PAUSE)) {
+        return;
+      }
+    }
   }
 
-  private static Stream<ProcessHandle> withDescendants(ProcessHandle process) {
-    return Stream.concat(Stream.of(process), process.descendants());
+  /** Returns whether all processes have ended, before the event and within the timeout. */
+  private static boolean awaitEnd(ProcessTree tree, CompletableFuture<?> event, Duration timeout) {
+    long startNanos = System.nanoTime();
+    while (!tree.running().isEmpty()) {
+      Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+      if (waited.compareTo(timeout) >= 0 || await(event, POLL_PAUSE)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns whether the event has happened in time. */

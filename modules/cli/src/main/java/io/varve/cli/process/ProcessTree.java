@@ -1,0 +1,59 @@
+package io.varve.cli.process;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * A process and all that it has started. On Linux, that includes processes whose parent has ended:
+ * they are recognized by a variable that they inherit. A process group would also find them, but
+ * would take the terminal from the program. Used by one thread.
+ */
+public final class ProcessTree {
+  private final String marker = "STARTED_BY_VARVE_" + UUID.randomUUID().toString().replace("-", "");
+  private final Set<ProcessHandle> members = new LinkedHashSet<>();
+  private final Process root;
+
+  /** Starts the process. */
+  public ProcessTree(ProcessBuilder builder) throws IOException {
+    builder.environment().put(marker, "1");
+    root = builder.start();
+    members.add(root.toHandle());
+  }
+
+  /** Returns the process that was started. */
+  public Process root() {
+    return root;
+  }
+
+  /** Returns the processes that still run, the root first. */
+  public List<ProcessHandle> running() {
+    members.addAll(root.isAlive() ? root.descendants().toList() : List.of());
+    members.addAll(ProcessHandle.allProcesses().filter(this::isMarked).toList());
+    members.removeIf(process -> !process.isAlive() || isZombie(process));
+    return List.copyOf(members);
+  }
+
+  private boolean isMarked(ProcessHandle process) {
+    return read(process, "environ").contains(marker + "=");
+  }
+
+  /** In a container without an init process, an orphan that has ended is never reaped. */
+  private static boolean isZombie(ProcessHandle process) {
+    return read(process, "status").contains("\nState:\tZ");
+  }
+
+  private static String read(ProcessHandle process, String file) {
+    try {
+      return Files.readString(Path.of("/proc", Long.toString(process.pid()), file), ISO_8859_1);
+    } catch (IOException _) {
+      return ""; // it has ended or belongs to another user, or this is not Linux
+    }
+  }
+}
