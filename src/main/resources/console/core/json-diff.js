@@ -8,7 +8,7 @@ const PLAIN_NAME = /^[\p{L}_][\p{L}\d_-]*$/u;
 
 /**
  * Returns the changes between two valid JSON texts. Each has a `path`, and the texts `before` and `after`, of which
- * one may be undefined. Returns null if the texts are nested too deeply to compare.
+ * one may be undefined. Returns null if the texts are nested too deeply to compare, or repeat a name.
  */
 export function diffJson(before, after) {
   try {

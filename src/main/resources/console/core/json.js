@@ -44,7 +44,10 @@ export function indent(json) {
   return text;
 }
 
-/** Parses valid JSON into a tree: a `Map` for an object, an array for an array, and the source text for a scalar. */
+/**
+ * Parses valid JSON into a tree: a `Map` for an object, an array for an array, and the source text for a scalar.
+ * Throws if an object has a name twice.
+ */
 export function parseTree(json) {
   const tokens = significantTokens(json).filter(token => token !== ',' && token !== ':');
   let next = 0;
@@ -58,9 +61,17 @@ export function parseTree(json) {
       members.push(token === '{' ? [JSON.parse(tokens[next++]), readNode()] : readNode());
     }
     next++;
-    return token === '{' ? new Map(members) : members;
+    return token === '{' ? toMap(members) : members;
   };
   return readNode();
+}
+
+function toMap(members) {
+  const map = new Map(members);
+  if (map.size < members.length) {
+    throw new RangeError('An object has a name twice.');
+  }
+  return map;
 }
 
 /** Writes a tree of `parseTree` on one line. Members are sorted, so that equal trees have equal texts. */

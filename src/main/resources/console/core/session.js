@@ -60,8 +60,7 @@ function accept(caller, token) {
     sessionStorage.setItem(STORAGE_KEY, token);
   }
   if (session.caller && session.caller.name !== caller.name) {
-    session.caller = null;
-    location.reload(); // the views still have what the previous caller has read
+    location.reload(); // the views still have what the previous caller has read; asks if an edit is unsaved
     return;
   }
   Object.assign(session, {caller, isAccepted: true, failure: null});

@@ -1,7 +1,8 @@
 /* Reads and writes of keys. Keys and values are bytes as in bytes.js, and a range has a `start` and an `end`. */
 
-import {call, send} from './api.js';
+import {call, Problem, send} from './api.js';
 import {ofJson, prefixEnd, toArray, toBase64Url, toJson} from './bytes.js';
+import {localTime} from './format.js';
 
 const VERSIONS_A_PAGE = 50;
 const DIFFERENCES_A_PAGE = 50;
@@ -45,9 +46,12 @@ export async function readEntry(key, revision) {
 
 /**
  * Puts a value, unless the key has changed. `tag` is that of the version to replace, or null if the key must be new.
- * `expiresAt` is a time or a duration.
+ * `expiresAt` is a duration, or a time that must not have passed: the server would accept it, and the key would vanish.
  */
-export function writeEntry(key, {value, contentType, expiresAt}, tag, message) {
+export async function writeEntry(key, {value, contentType, expiresAt}, tag, message) {
+  if (expiresAt && !expiresAt.startsWith('P') && Date.parse(expiresAt) <= Date.now()) {
+    throw Problem.of(`The expiry time, ${localTime(expiresAt)}, has passed. Nothing was written; choose another expiry.`);
+  }
   const headers = {
     ...tag === null ? {'If-None-Match': '*'} : {'If-Match': tag},
     ...contentType && {'Content-Type': contentType},

@@ -3,7 +3,7 @@
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {toLine, toParameter} from '../core/bytes.js';
 import {localTime, size} from '../core/format.js';
-import {batched, Resource, update} from '../core/render.js';
+import {batched, Resource, update, updating} from '../core/render.js';
 import {link} from '../core/router.js';
 import {may} from '../core/session.js';
 import {deleteEntry, keyQuery, keyRange, readCommit, readEntry, writeEntry} from '../core/store.js';
@@ -16,6 +16,14 @@ import {
 } from '../ui/parts.js';
 import {download, valueContent, ValueViewer} from '../ui/value.js';
 import {EntryForm} from './entry-form.js';
+
+function expiryNote(entry) {
+  const expiresAt = entry?.expiresAt;
+  if (!expiresAt) {
+    return nothing;
+  }
+  return html`<p class="note">Expires ${expiresAt.startsWith('P') ? 'after its time to live' : localTime(expiresAt)}</p>`;
+}
 
 export class EntryPane {
   #key;
@@ -138,15 +146,21 @@ export class EntryPane {
   }
 
   #conflictView({stored, mine}) {
-    const event = stored ? `changed this key, at revision ${stored.revision}` : 'deleted this key';
+    const event = stored
+      ? `Another client changed this key, at revision ${stored.revision}`
+      : 'This key was deleted, or has expired';
+    const keepEditing = updating(() => {
+      this.#conflict = null;
+    });
     return padded(html`
-      ${callout('warn', `Another client ${event}. Nothing is overwritten yet.`)}
+      ${callout('warn', `${event}. Nothing is overwritten yet.`)}
       <div class="beside">
-        <section><h3>Stored now</h3>${valueContent(stored ?? {value: ''}, 'Stored value')}</section>
-        <section><h3>Yours</h3>${valueContent(mine, 'Your value')}</section>
+        <section><h3>Stored now</h3>${valueContent(stored ?? {value: ''}, 'Stored value')}${expiryNote(stored)}</section>
+        <section><h3>Yours</h3>${valueContent(mine, 'Your value')}${expiryNote(mine)}</section>
       </div>
       <div class="bar">
         ${button('Save yours', acting(() => this.#save(mine, stored?.tag ?? null)), {kind: 'primary'})}
+        ${button('Keep editing', keepEditing)}
         ${button('Discard yours', () => this.#endEdit())}
       </div>`);
   }

@@ -1,16 +1,18 @@
 /* One folder: its size, its first keys, and what can be done with all of them. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {call} from '../core/api.js';
 import {toParameter} from '../core/bytes.js';
 import {counted} from '../core/format.js';
 import {Resource} from '../core/render.js';
 import {link} from '../core/router.js';
 import {may} from '../core/session.js';
-import {countKeys, deleteRange, prefixRange, readEntries, revertPrefix} from '../core/store.js';
+import {countKeys, deleteRange, prefixRange, readEntries} from '../core/store.js';
 import {ask} from '../ui/dialog.js';
 import {acting, notify} from '../ui/notice.js';
 import {badge, button, card, emptyState, keyName, linkButton, loaded, table, timeView} from '../ui/parts.js';
 import {preview} from '../ui/value.js';
+import {undoDeletion} from './revert.js';
 
 const LISTED_KEYS = 20;
 
@@ -30,8 +32,13 @@ export class FolderPane {
   }
 
   async #delete() {
-    const keys = counted(await countKeys(this.#range), 'key');
-    const body = html`<p>This deletes ${keys} with the prefix ${keyName(this.#prefix)} in one commit.</p>`;
+    const [count, limits] = await Promise.all([countKeys(this.#range), call('GET', '/v1/limits')]);
+    const keys = counted(count, 'key');
+    const body = html`
+      <p>This deletes every key with the prefix ${keyName(this.#prefix)} in one commit: ${keys} at the moment.</p>
+      ${count > limits.transactionOperations
+        ? html`<p>That is too many for Undo. Only <code>varve revert --in-parts</code> can bring them back.</p>`
+        : nothing}`;
     if (!await ask({title: 'Delete this folder?', body, confirm: `Delete ${keys}`})) {
       return;
     }
@@ -42,7 +49,7 @@ export class FolderPane {
   }
 
   async #undo(revision) {
-    await revertPrefix(this.#prefix, revision - 1, {ifUnchangedSince: revision}, `Undo revision ${revision}`);
+    await undoDeletion(this.#prefix, revision);
     this.#page.changed({folder: this.#prefix});
   }
 

@@ -16,7 +16,9 @@ export async function revertKey(key, revision, version) {
   }
   const hasTimeLeft = Date.parse(version?.expiresAt) > Date.now();
   const after = version && {...version, expiresAt: hasTimeLeft ? version.expiresAt : undefined};
-  const summary = html`${keyName(key)} gets this change, as a new version.`;
+  const summary = html`
+    ${keyName(key)} gets this change, as a new version.
+    ${version?.expiresAt && !hasTimeLeft ? html`<b>That version has expired. The new one will never expire.</b>` : nothing}`;
   const answer = await preview(revision, summary, [{key, before: now, after}]);
   if (answer) {
     const tag = now?.tag ?? null;
@@ -33,8 +35,7 @@ export async function revertFolder(prefix, revision) {
     throw nothingToRevert(revision);
   }
   if (plan.tooLarge) {
-    throw Problem.of(`A revert of ${counted(total, 'key')} (${size(plan.bytes)}) is too large for one commit. `
-      + 'Choose a longer prefix, or run varve revert --in-parts.');
+    throw tooLarge(plan, revision);
   }
   const {differences, nextPageToken} = await readDifferences(prefixRange(prefix), revision, plan.revision);
   const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
@@ -51,6 +52,20 @@ export async function revertFolder(prefix, revision) {
   return answer !== null;
 }
 
+/** Brings back the keys with a prefix that the commit of `revision` has deleted. */
+export async function undoDeletion(prefix, revision) {
+  const plan = await revertPrefix(prefix, revision - 1, {dryRun: true});
+  if (plan.tooLarge) {
+    throw tooLarge(plan, revision - 1);
+  }
+  await unlessChanged(revertPrefix(prefix, revision - 1, {ifUnchangedSince: revision}, `Undo revision ${revision}`));
+}
+
+function tooLarge({added, changed, removed, bytes}, revision) {
+  return Problem.of(`A revert of ${counted(added + changed + removed, 'key')} (${size(bytes)}) is too large for one `
+    + `commit. Revert shorter ranges, or run varve revert PREFIX --revision ${revision} --in-parts.`);
+}
+
 const nothingToRevert = revision => Problem.of(`There is nothing to revert: no key differs from revision ${revision}.`);
 
 function preview(revision, summary, differences) {
@@ -65,7 +80,7 @@ function unlessChanged(write) {
   return write.catch(problem => {
     const isOvertaken = problem.code === 'PRECONDITION_FAILED';
     throw isOvertaken
-      ? Problem.of('Another client wrote since the preview, so nothing was reverted. Try again.')
+      ? Problem.of('Another client wrote meanwhile, so nothing was reverted. Compare with now, and revert again.')
       : problem;
   });
 }

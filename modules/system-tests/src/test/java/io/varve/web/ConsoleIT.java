@@ -523,6 +523,64 @@ final class ConsoleIT {
     assertThat(expiryOfNote()).isEmpty();
   }
 
+  @Test
+  void expiry_thatPassesDuringAnEdit_isNotSaved() {
+    String inAnHour = Instant.now().plusSeconds(3_600).toString();
+    api.put("/v1/kv/note", "expiring", "Varve-Expires", inAnHour);
+    open("#keys?key=note");
+    browser.click("Edit");
+    browser.type("mine");
+    api.put("/v1/kv/note", "permanent");
+    browser.click("Save");
+    browser.awaitText("Another client changed this key");
+    browser.run("const now = Date.now; Date.now = () => now() + 7_200_000");
+
+    browser.click("Save yours");
+    browser.awaitText("has passed. Nothing was written");
+    assertThat(api.get("/v1/kv/note").body()).isEqualTo("permanent");
+
+    browser.click("Keep editing");
+    browser.click("Never");
+    browser.click("Save");
+    browser.click("Save yours");
+    awaitValue("note", "mine");
+    assertThat(expiryOfNote()).isEmpty();
+  }
+
+  @Test
+  void revert_toAnExpiredVersion_saysThatItWillNeverExpire() {
+    api.put("/v1/kv/lease", "old", "Varve-Expires", Instant.now().plusSeconds(3_600).toString());
+    api.put("/v1/kv/lease", "new");
+    open("#history?key=lease");
+    browser.clickOn(".versions li:nth-child(2) button");
+    browser.run("const now = Date.now; Date.now = () => now() + 7_200_000");
+    browser.click("Revert …");
+    browser.awaitText("The new one will never expire.");
+  }
+
+  @Test
+  void folder_thatIsTooLargeForUndo_saysHowToBringItBack() {
+    String lines =
+        IntStream.rangeClosed(0, 10_000)
+            .mapToObj(i -> "{\"put\":{\"key\":\"large/" + i + "\",\"value\":\"\"}}\n")
+            .collect(joining());
+    api.send("POST", "/v1/bulk", lines, "Content-Type", "application/x-ndjson");
+    open("#keys?folder=large/");
+    browser.click("Delete folder");
+    browser.awaitText("too many for Undo");
+    browser.answer("Delete 10,001 keys");
+    browser.click("Undo");
+    browser.awaitText("varve revert PREFIX --revision ");
+  }
+
+  @Test
+  void jsonDiff_ofARepeatedName_comparesLines() {
+    api.put("/v1/kv/twice", "{\"a\":1,\"a\":2}");
+    api.put("/v1/kv/twice", "{\"a\":3,\"a\":2}");
+    open("#history?key=twice");
+    assertThat(browser.find(".diff ins mark").getText()).isEqualTo("3");
+  }
+
   private void saveAndAwait(String value) {
     browser.type(value);
     browser.click("Save");
@@ -622,7 +680,7 @@ final class ConsoleIT {
     assertThat(browser.find("dialog .change").getText()).isEqualTo("name\n\"Eve\"\n→\n\"Ada\"");
     api.put("/v1/kv/users/late", "after the preview");
     browser.answer("Revert");
-    browser.awaitText("Another client wrote since the preview");
+    browser.awaitText("Another client wrote meanwhile");
     assertThat(api.get("/v1/kv/users/bob").status()).isEqualTo(404);
 
     browser.click("Revert …");
