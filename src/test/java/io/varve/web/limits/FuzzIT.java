@@ -171,6 +171,10 @@ final class FuzzIT {
 
   private static void check(FuzzRequest request, RawMessage response) throws IOException {
     int status = response.status();
+    if (status == 302) {
+      assertThat(response.header("Location")).as("%s", response).startsWith("/console/");
+      return;
+    }
     assertThat(status)
         .as("%s", response)
         .isIn(200, 201, 202, 204, 304, 400, 403, 404, 405, 406, 409, 410, 412, 413, 415, 422, 429);
