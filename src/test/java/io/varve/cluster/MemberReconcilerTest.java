@@ -110,7 +110,7 @@ final class MemberReconcilerTest {
       first.wipe();
       try (LogLines log = new LogLines()) {
         first.start();
-        log.await("Cannot reach node n3 at localhost:");
+        log.await("Node n1 is waiting to join or bootstrap a cluster. Cannot reach node n3");
         first.stop();
         assertThat(new ForceStandalone(first.raftDirectory(), true).needsOtherNodes()).isTrue();
         cluster.list(1);
