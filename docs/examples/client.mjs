@@ -17,8 +17,10 @@ class Refusal extends Error {}
 async function txn(body, {once = true} = {}) {
   const headers = {...auth, 'Content-Type': 'application/json', ...(once && {'Idempotency-Key': randomUUID()})};
   for (const deadline = performance.now() + 120_000; performance.now() < deadline; await sleep(500)) {
+    // Unlike AbortSignal.timeout, this timer keeps the process alive while a request to a crashed server is pending.
+    const connection = new AbortController(), {signal} = connection;
+    const timeout = setTimeout(() => connection.abort(), 15_000);
     try {
-      const signal = AbortSignal.timeout(15_000);
       const response = await fetch(`${url}/v1/txn`, {method: 'POST', headers, body: JSON.stringify(body), signal});
       const result = await response.json();
       if (response.ok) return result;
@@ -27,6 +29,8 @@ async function txn(body, {once = true} = {}) {
       }
     } catch (error) {
       if (error instanceof Refusal) throw error;
+    } finally {
+      clearTimeout(timeout);
     }
   }
   throw new Error(`No response from ${url}. The transaction may or may not be committed.`);
