@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -425,7 +424,8 @@ final class LauncherIT {
             .redirectOutput(output.toFile())
             .start();
     try {
-      assertThat(process.waitFor(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      // The longest command trains a server, and so takes several times as long as a start.
+      assertThat(process.waitFor(ServerProcess.PATIENCE.multipliedBy(4))).isTrue();
       return new Result(process.exitValue(), Files.readString(output).strip());
     } finally {
       process.destroyForcibly();
