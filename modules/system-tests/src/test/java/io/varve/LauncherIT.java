@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -424,8 +425,7 @@ final class LauncherIT {
             .redirectOutput(output.toFile())
             .start();
     try {
-      // The longest command trains a server, and so takes several times as long as a start.
-      assertThat(process.waitFor(ServerProcess.PATIENCE.multipliedBy(4))).isTrue();
+      assertThat(process.waitFor(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
       return new Result(process.exitValue(), Files.readString(output).strip());
     } finally {
       process.destroyForcibly();
