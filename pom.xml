@@ -29,6 +29,7 @@
     <module>modules/client</module>
     <module>modules/cli</module>
     <module>modules/evm</module>
+    <module>modules/etcd</module>
     <!-- The service. -->
     <module>src</module>
     <module>modules/spring-boot-starter</module>
