@@ -69,6 +69,8 @@ logging:
     org.springframework.web.servlet.DispatcherServlet: warn
     # Ratis warns several times a second about each node that does not respond.
     org.apache.ratis: error
+    # gRPC logs a stack trace for each connection that breaks, and for each request that is too large.
+    io.grpc: error
 
 # --- OpenAPI document and Swagger UI ---
 springdoc:
@@ -217,3 +219,15 @@ varve:
   prune:
     # The state of each block stays readable for so long.
     keep-age: 30d
+
+---
+# --- Profile "etcd": etcd's v3 API on port 2379; can be combined with the others, except "wal-off" ---
+spring:
+  config:
+    activate:
+      on-profile: etcd
+
+varve:
+  etcd:
+    # Serves the clients of etcd: see docs/use/etcd.md.
+    enabled: true

@@ -60,6 +60,11 @@ public final class WriteAdmission {
           delayNanos);
     }
 
+    /** Whether at least puts are refused because the disk is full. */
+    public boolean isShortOfSpace() {
+      return admitted != Admitted.ALL && refusal.get().code() == ErrorCode.DISK_FULL;
+    }
+
     /** Whether all writes are refused because the disk is full. */
     public boolean isDiskFull() {
       return admitted == Admitted.NONE && refusal.get().code() == ErrorCode.DISK_FULL;

@@ -8,6 +8,7 @@ import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberLifecycle;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.ForwardedCall;
 import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.PeerClient;
 import io.varve.cluster.peer.PeerRegistry;
@@ -35,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -470,6 +472,19 @@ public final class ClusterNode implements AutoCloseable {
       log.debug("No leader has confirmed a read index", e);
       return false;
     }
+  }
+
+  /**
+   * Sends the request of a client to the member {@code id}. The result fails with {@link
+   * java.net.ConnectException} if the member has certainly not executed it.
+   */
+  public CompletableFuture<byte[]> forward(String id, byte[] request) {
+    return running().peers.forward(id, request);
+  }
+
+  /** Responds to what other members {@link #forward}. {@code handler} may block, but not throw. */
+  public void serveForwarded(UnaryOperator<byte[]> handler) {
+    running().node.serve(ForwardedCall.service(handler));
   }
 
   /**

@@ -118,6 +118,17 @@ public final class CommitPipeline {
     return revisions.lastCommitted();
   }
 
+  /** Gives every later record a revision above {@code revision}. Throws as a write does. */
+  public void skipRevisionsUpTo(long revision) {
+    lock.lock();
+    try {
+      state.requireWritable();
+      revisions.skipUpTo(revision);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Refuses writes to a store that is closed or read-only. */
   public void requireWritable() {
     state.requireWritable();

@@ -71,6 +71,14 @@ public final class RevisionAllocator {
     }
   }
 
+  /** Leaves out the revisions up to {@code revision}. The next one reserves a block beyond it. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
+  void skipUpTo(long revision) {
+    Invariant.check(
+        commitLock.isHeldByCurrentThread(), "skipping revisions requires the commit lock");
+    lastAssigned = Math.max(lastAssigned, revision);
+  }
+
   /** Creates the next commit in order; {@link #committed} must follow. */
   Commit next(
       @Nullable String transactionId,

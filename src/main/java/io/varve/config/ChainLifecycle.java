@@ -10,6 +10,7 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.session.StoreManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.context.SmartLifecycle;
 
@@ -30,7 +31,7 @@ final class ChainLifecycle implements SmartLifecycle {
   ChainLifecycle(
       Chain chain,
       EvmProperties evm,
-      OwnedRange range,
+      @Qualifier("chainRange") OwnedRange range,
       MvccSettings settings,
       StoreManager stores) {
     this.chain = chain;

@@ -71,7 +71,7 @@ final class EvmConfiguration {
   Chain chain(
       EvmProperties evm,
       ChainSettings settings,
-      OwnedRange range,
+      @Qualifier("chainRange") OwnedRange range,
       StoreManager storeManager,
       WriteAdmission admission,
       InstantSource clock,

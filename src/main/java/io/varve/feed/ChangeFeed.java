@@ -71,7 +71,21 @@ public final class ChangeFeed {
    * CommitReader#after} throws. The watcher must be closed.
    */
   public Watcher watch(KeyRange range, Revision after) {
-    Watcher watcher = new Watcher(this, range, commits.after(after));
+    return add(new Watcher(this, range, commits.after(after), null));
+  }
+
+  /**
+   * Watches like {@link #watch(KeyRange, Revision)}, for a thread that serves many watchers. Only
+   * the end of the feed ends such a watcher.
+   *
+   * @param listener called when there may be commits to take, or the feed has ended; it must not
+   *     block
+   */
+  public Watcher watch(KeyRange range, Revision after, Runnable listener) {
+    return add(new Watcher(this, range, commits.after(after), listener));
+  }
+
+  private Watcher add(Watcher watcher) {
     watchers.add(watcher);
     FeedEndReason ended = end;
     if (ended != null) {
@@ -231,12 +245,17 @@ public final class ChangeFeed {
   public int endOpenWatchers(FeedEndReason reason) {
     int ended = 0;
     for (Watcher watcher : watchers) {
-      if (watcher.end() == null) {
+      if (watcher.end() == null && !watcher.hasListener()) {
         watcher.end(reason);
         ended++;
       }
     }
     return ended;
+  }
+
+  /** Whether {@link #end} was called. */
+  public boolean isEnded() {
+    return end != null;
   }
 
   /** Ends all watchers, including future ones. Idempotent: the first reason stays. */

@@ -21,7 +21,7 @@ public final class FeedEvent {
   private final long bytes;
 
   /** Encoded events by form. Guarded by itself. */
-  private final Map<Object, byte[]> encoded = HashMap.newHashMap(1);
+  private final Map<Object, Object> encoded = HashMap.newHashMap(1);
 
   FeedEvent(Commit commit) {
     this.commit = commit;
@@ -108,11 +108,12 @@ public final class FeedEvent {
 
   /**
    * Returns this event encoded in {@code form}. The first watcher that asks encodes it for all.
-   * Equal forms must give equal bytes.
+   * Equal forms must give equal results.
    */
-  public byte[] encoded(Object form, Supplier<byte[]> encoder) {
+  @SuppressWarnings("unchecked") // a form has one type
+  public <T> T shared(Object form, Supplier<T> encoder) {
     synchronized (encoded) {
-      return encoded.computeIfAbsent(form, _ -> encoder.get());
+      return (T) encoded.computeIfAbsent(form, _ -> encoder.get());
     }
   }
 }

@@ -27,6 +27,7 @@ public final class Watcher implements AutoCloseable {
   private final ChangeFeed feed;
   private final KeyRange range;
   private final CommitReader.Reader reader;
+  private final @Nullable Runnable listener;
 
   /** All commits up to this revision were taken. Written by the thread that takes. */
   private volatile long position;
@@ -57,7 +58,9 @@ public final class Watcher implements AutoCloseable {
   private volatile @Nullable Thread waiting;
   private volatile @Nullable FeedEndReason end;
 
-  Watcher(ChangeFeed feed, KeyRange range, CommitReader.Reader reader) {
+  Watcher(
+      ChangeFeed feed, KeyRange range, CommitReader.Reader reader, @Nullable Runnable listener) {
+    this.listener = listener;
     this.feed = feed;
     this.range = range;
     this.reader = reader;
@@ -90,12 +93,21 @@ public final class Watcher implements AutoCloseable {
     }
   }
 
+  boolean hasListener() {
+    return listener != null;
+  }
+
+  /** All commits up to this revision were taken. */
+  public long position() {
+    return position;
+  }
+
   KeyRange range() {
     return range;
   }
 
   /** Whether it reads the log, or will do so once its client has received the current batch. */
-  synchronized boolean needsCatchUp() {
+  public synchronized boolean needsCatchUp() {
     return isOverflowed || isBehind();
   }
 
@@ -140,32 +152,41 @@ public final class Watcher implements AutoCloseable {
    * next call reads them again.
    */
   public Batch take(LongPredicate hasCapacity) {
+    return take(hasCapacity, Long.MAX_VALUE);
+  }
+
+  /** Takes commits as {@link #take()} does, but leaves those above {@code maxRevision}. */
+  public Batch takeUpTo(long maxRevision) {
+    return take(_ -> true, Math.max(position, maxRevision));
+  }
+
+  private Batch take(LongPredicate hasCapacity, long maxRevision) {
     releaseTaken();
     if (joinedAt == NOT_JOINED && feed.isNear(position)) {
       joinedAt = feed.join(this);
     }
     if (isBehind()) {
-      return readLog(hasCapacity);
+      return readLog(hasCapacity, maxRevision);
     }
     unpinLog();
     reader.close();
     long routed = feed.routed(); // read before the mailbox, which has all up to there
-    List<FeedEvent> events = drainMailbox();
+    List<FeedEvent> events = drainMailbox(maxRevision);
     if (events == null) {
       joinedAt = NOT_JOINED;
-      reader.seek(position);
-      return readLog(hasCapacity);
+      return readLog(hasCapacity, maxRevision);
     }
     long before = position;
     events.removeIf(event -> event.revision() <= before); // it was already ahead when it joined
     long last = events.isEmpty() ? before : events.getLast().revision();
-    position = Math.max(last, routed);
+    position = Math.max(last, Math.min(routed, maxRevision));
     return new Batch(events, position, 0);
   }
 
-  private Batch readLog(LongPredicate hasCapacity) {
+  private Batch readLog(LongPredicate hasCapacity, long maxRevision) {
+    reader.seek(position);
     CommitReader.Batch next = reader.next(STEP_BYTES);
-    long limit = joinedAt == NOT_JOINED ? Long.MAX_VALUE : joinedAt;
+    long limit = joinedAt == NOT_JOINED ? maxRevision : Math.min(joinedAt, maxRevision);
     List<FeedEvent> events = new ArrayList<>();
     long bytes = 0;
     for (Commit commit : next.commits()) {
@@ -179,7 +200,6 @@ public final class Watcher implements AutoCloseable {
     if (!hasCapacity.test(
         reader.bufferBytes() + events.stream().mapToLong(FeedEvent::bytes).sum())) {
       reader.close();
-      reader.seek(position);
       return new Batch(List.of(), position, bytes);
     }
     position = Math.min(next.upTo(), limit);
@@ -187,10 +207,10 @@ public final class Watcher implements AutoCloseable {
   }
 
   /**
-   * Empties the mailbox and returns its events. Returns null if it had overflowed, and resets it so
-   * that the watcher can join again.
+   * Takes the events up to {@code maxRevision} from the mailbox. Returns null if it had overflowed,
+   * and resets it so that the watcher can join again.
    */
-  private synchronized @Nullable List<FeedEvent> drainMailbox() {
+  private synchronized @Nullable List<FeedEvent> drainMailbox(long maxRevision) {
     if (isOverflowed) {
       isOverflowed = false;
       return null;
@@ -199,6 +219,12 @@ public final class Watcher implements AutoCloseable {
     mailbox = new ArrayList<>(0);
     takenBytes = mailboxBytes;
     mailboxBytes = 0;
+    while (!events.isEmpty() && events.getLast().revision() > maxRevision) {
+      FeedEvent left = events.removeLast();
+      mailbox.addFirst(left);
+      mailboxBytes += left.bytes();
+      takenBytes -= left.bytes();
+    }
     return events;
   }
 
@@ -244,6 +270,9 @@ public final class Watcher implements AutoCloseable {
   }
 
   private void wake() {
+    if (listener != null) {
+      listener.run();
+    }
     Thread thread = waiting;
     if (thread != null) {
       waiting = null;
@@ -264,8 +293,19 @@ public final class Watcher implements AutoCloseable {
     }
   }
 
-  private synchronized boolean isReady() {
-    return end != null || isOverflowed || !mailbox.isEmpty() || isBehind();
+  private boolean isReady() {
+    return end != null || hasMore();
+  }
+
+  /** Whether {@link #take} has something to do. */
+  public synchronized boolean hasMore() {
+    return isOverflowed || !mailbox.isEmpty() || isBehind();
+  }
+
+  /** Frees the last batch and the buffers of the log, for a watcher that must wait for its turn. */
+  public void releaseBuffers() {
+    releaseTaken();
+    reader.close();
   }
 
   /** Releases all resources of the watcher. Idempotent. */

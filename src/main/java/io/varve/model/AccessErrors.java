@@ -33,6 +33,14 @@ public final class AccessErrors {
             .formatted(prefix));
   }
 
+  /** A write to the keys of the etcd API. */
+  public static StoreException reservedForEtcd(Key prefix) {
+    return StoreErrors.of(
+        ErrorCode.RANGE_IS_RESERVED,
+        "Keys with the prefix %s belong to the etcd API. Write them with a client of etcd."
+            .formatted(prefix));
+  }
+
   /** A page of another site sent the request through a browser, or it used another host name. */
   public static StoreException foreignOrigin(String why) {
     return StoreErrors.of(ErrorCode.FORBIDDEN, why);

@@ -13,7 +13,7 @@ public enum ErrorCode {
   UNAUTHENTICATED("Token is missing or unknown", false),
   FORBIDDEN("Not allowed", false),
   RANGE_IS_MIRRORED("Range is mirrored from another store", false),
-  RANGE_IS_RESERVED("Range is reserved for a chain", false),
+  RANGE_IS_RESERVED("Range is reserved", false),
   NOT_FOUND("No such resource", false),
   KEY_NOT_FOUND("Key not found", false),
   TRANSACTION_NOT_FOUND("Transaction not found", false),

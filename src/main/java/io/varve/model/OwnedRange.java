@@ -12,9 +12,17 @@ public record OwnedRange(String owner, Key prefix, Supplier<StoreException> refu
   /** The owner of the keys of the chain. */
   public static final String CHAIN = "chain";
 
+  /** The owner of the keys of the etcd API. */
+  public static final String ETCD = "etcd API";
+
   /** Returns the range of the chain, which refuses others with {@code RANGE_IS_RESERVED}. */
   public static OwnedRange ofChain(Key prefix) {
     return new OwnedRange(CHAIN, prefix, () -> AccessErrors.reserved(prefix));
+  }
+
+  /** Returns the range of the etcd API, which refuses others with {@code RANGE_IS_RESERVED}. */
+  public static OwnedRange ofEtcd(Key prefix) {
+    return new OwnedRange(ETCD, prefix, () -> AccessErrors.reservedForEtcd(prefix));
   }
 
   /** Returns the range of a mirror, which refuses others with {@code RANGE_IS_MIRRORED}. */

@@ -1,7 +1,12 @@
 package io.varve.security;
 
+import io.varve.model.StoreErrors;
+import io.varve.security.access.Principal;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AuthenticationManager;
+import org.springframework.security.authentication.AuthenticationServiceException;
+import org.springframework.security.core.AuthenticationException;
+import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /**
  * How callers authenticate.
@@ -18,5 +23,25 @@ public record AuthenticationMode(
   /** Whether requests must be authenticated. */
   public boolean isNeeded() {
     return manager != null;
+  }
+
+  /**
+   * Returns the caller that has this token, or null. Throws {@code STORE_UNAVAILABLE} if its issuer
+   * cannot be asked.
+   */
+  public @Nullable Principal ownerOf(String token) {
+    try {
+      return manager != null
+              && manager.authenticate(new BearerTokenAuthenticationToken(token))
+                  instanceof CallerAuthentication known
+          ? known.caller()
+          : null;
+    } catch (AuthenticationServiceException _) {
+      throw StoreErrors.unavailable(
+          "The issuer of the token is unreachable, so the token cannot be verified."
+              + " Try again later.");
+    } catch (AuthenticationException _) {
+      return null;
+    }
   }
 }

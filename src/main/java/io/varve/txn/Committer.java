@@ -111,6 +111,12 @@ final class Committer implements AutoCloseable {
     owners.requireUnowned(range);
   }
 
+  /** Gives every later commit a revision above {@code revision}. */
+  void skipRevisionsUpTo(Revision revision) {
+    requireNotClosing();
+    commits.skipRevisionsUpTo(revision.value());
+  }
+
   HotKeys hotKeys() {
     return hotKeys;
   }

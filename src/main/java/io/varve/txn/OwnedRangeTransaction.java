@@ -4,10 +4,12 @@ import io.varve.log.WriteSet;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.mvcc.read.Snapshot;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A serializable transaction of the part of Varve that owns a range, such as a block of a chain.
@@ -41,6 +43,16 @@ public final class OwnedRangeTransaction implements AutoCloseable {
     return new SnapshotReadView(snapshot, transactions.limits());
   }
 
+  /** Returns that state without the limits on keys. It is closed with this transaction. */
+  public Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /** Gives every later commit a revision above {@code revision}. Throws as a commit does. */
+  public void skipRevisionsUpTo(Revision revision) {
+    committer.skipRevisionsUpTo(revision);
+  }
+
   /**
    * Returns the first changes of {@code part} after {@code since}, as {@link Snapshot#changes}
    * does.
@@ -54,21 +66,32 @@ public final class OwnedRangeTransaction implements AutoCloseable {
    * can share a sync. Throws TRANSACTION_CONFLICT if the range has changed meanwhile, and what
    * {@link Transaction#commit} throws.
    *
-   * @return a wait that ends when the writes, and all that was read, are visible; it throws
+   * @return a wait that ends when the writes, and all that was read, are visible. It returns the
+   *     revision of the commit, or the one that was read if there are no writes. It throws
    *     STORE_UNAVAILABLE if their outcome is unknown
    */
-  public Runnable commit(WriteSet writes, String label) {
+  public Supplier<Revision> commit(
+      WriteSet writes, String label, @Nullable Attribution attribution) {
     Revision read = snapshot.revision();
     if (writes.isEmpty()) {
-      return () -> transactions.awaitVisible(read);
+      return () -> {
+        transactions.awaitVisible(read);
+        return read;
+      };
     }
     TransactionBuffer reads = new TransactionBuffer(transactions.limits(), true);
     reads.read(range);
     CommitRequest request =
         CommitRequest.blind(writes, List.of(), null, label)
             .dependingOn(reads, snapshot)
+            .attributedTo(attribution)
             .byOwner(owner, null);
-    Supplier<Revision> visible = committer.commit(request).requireOrdered();
+    return committer.commit(request).requireOrdered();
+  }
+
+  /** Commits like {@link #commit(WriteSet, String, Attribution)}, without an author. */
+  public Runnable commit(WriteSet writes, String label) {
+    Supplier<Revision> visible = commit(writes, label, null);
     return () -> {
       var _ = visible.get();
     };

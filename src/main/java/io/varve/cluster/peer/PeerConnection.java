@@ -50,6 +50,10 @@ public final class PeerConnection implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable ManagedChannel calls;
 
+  /** For the requests of clients, which may be large. */
+  @GuardedBy("this")
+  private @Nullable ManagedChannel forwarding;
+
   /** The stream on {@link #calls}. */
   @GuardedBy("this")
   private @Nullable PeerStream stream;
@@ -108,6 +112,32 @@ public final class PeerConnection implements AutoCloseable {
         : open.send(call, term).whenComplete((_, error) -> recordResult(error));
   }
 
+  /** Sends the request of a client, as {@link ForwardedCall#send} does. */
+  CompletableFuture<byte[]> forward(byte[] request) {
+    ManagedChannel channel = forwardingChannel();
+    if (channel == null) {
+      return ForwardedCall.notSent();
+    }
+    CompletableFuture<byte[]> response = ForwardedCall.send(channel, request);
+    var _ = response.whenComplete((_, error) -> replaceAfter(error, channel));
+    return response;
+  }
+
+  private synchronized @Nullable ManagedChannel forwardingChannel() {
+    if (forwarding == null && isReachable && !isClosed) {
+      forwarding = peerClient.channelTo(member);
+    }
+    return isReachable ? forwarding : null;
+  }
+
+  /** The connection may be broken while probes get through. Calls in flight on it go on. */
+  private synchronized void replaceAfter(@Nullable Throwable error, ManagedChannel channel) {
+    if (error != null && channel.equals(forwarding)) {
+      forwarding = null;
+      channel.shutdown();
+    }
+  }
+
   private synchronized @Nullable PeerStream stream() {
     if (isClosed) {
       return null;
@@ -133,6 +163,10 @@ public final class PeerConnection implements AutoCloseable {
 
   /** Lets the calls in flight end; the next one connects anew. */
   private synchronized void disconnect() {
+    if (forwarding != null) {
+      forwarding.shutdown();
+      forwarding = null;
+    }
     ManagedChannel channel = calls;
     if (channel != null) {
       CompletableFuture.delayedExecutor(PeerStream.TIMEOUT_MS, TimeUnit.MILLISECONDS)

@@ -71,6 +71,11 @@ public final class PeerRegistry implements AutoCloseable {
     return peer == null ? CompletableFuture.completedFuture(PeerCall.NONE) : peer.call(call, term);
   }
 
+  /** Sends the request of a client to the member {@code id}; see {@link ForwardedCall#send}. */
+  public CompletableFuture<byte[]> forward(String id, byte[] request) {
+    return named(id).findAny().map(peer -> peer.forward(request)).orElseGet(ForwardedCall::notSent);
+  }
+
   /** Whether the probes get through to enough members for a majority with this one. */
   public boolean reachesMajority() {
     Collection<Connected> all = connected.values();

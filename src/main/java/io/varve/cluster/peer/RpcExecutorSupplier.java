@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the thread for a call on the port of the cluster. A {@link PeerStream} stays on the
- * thread of the network: handing its calls over would cost more than their work. All others may
- * block.
+ * thread of the network: handing its calls over would cost more than their work. A {@link
+ * ForwardedCall} starts a thread of its own. All others may block.
  */
 public final class RpcExecutorSupplier implements ServerCallExecutorSupplier {
   /** Its threads end when they are idle. */
@@ -19,9 +19,9 @@ public final class RpcExecutorSupplier implements ServerCallExecutorSupplier {
 
   @Override
   public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-    return PeerStream.METHOD
-            .getFullMethodName()
-            .equals(call.getMethodDescriptor().getFullMethodName())
+    String method = call.getMethodDescriptor().getFullMethodName();
+    return method.equals(PeerStream.METHOD.getFullMethodName())
+            || method.equals(ForwardedCall.METHOD.getFullMethodName())
         ? null
         : BLOCKING;
   }

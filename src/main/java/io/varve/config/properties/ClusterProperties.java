@@ -117,11 +117,7 @@ public record ClusterProperties(
 
   /** Reads a bundle, and again whenever it is updated. */
   public static NodeCertificates certificates(SslBundles bundles, String name) {
-    SslBundle bundle = bundles.getBundle(name);
-    var managers = bundle.getManagers();
-    var certificates =
-        new NodeCertificates(
-            bundle.getProtocol(), managers.getKeyManagers()[0], managers.getTrustManagers()[0]);
+    NodeCertificates certificates = certificates(bundles.getBundle(name));
     bundles.addBundleUpdateHandler(
         name,
         updated -> {
@@ -129,6 +125,13 @@ public record ClusterProperties(
           certificates.rotate(next.getKeyManagers()[0], next.getTrustManagers()[0]);
         });
     return certificates;
+  }
+
+  /** Returns the certificates of a bundle that does not change. */
+  public static NodeCertificates certificates(SslBundle bundle) {
+    var managers = bundle.getManagers();
+    return new NodeCertificates(
+        bundle.getProtocol(), managers.getKeyManagers()[0], managers.getTrustManagers()[0]);
   }
 
   /** Commas or line breaks separate the members in the file. */

@@ -19,6 +19,7 @@ final class SettingsCheckPostProcessor implements EnvironmentPostProcessor {
           BatchProperties.class,
           CheckpointProperties.class,
           ClusterProperties.class,
+          EtcdProperties.class,
           LimitsProperties.class,
           LogProperties.class,
           ScrubProperties.class,

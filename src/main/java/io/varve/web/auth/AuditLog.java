@@ -109,13 +109,46 @@ public final class AuditLog implements ApiFilter {
             truncate(request.getMethod()),
             truncate(request.getRequestURI()),
             action(caller, denial),
-            denial == null || denial.range().equals(KeyRange.ALL)
-                ? null
-                : BoundsJson.of(denial.range()),
+            keys(denial),
             response.getHeader(RevisionHeaders.REVISION),
             status,
             code == null ? null : code.name(),
             traceId(request));
+    write(line);
+  }
+
+  /**
+   * Logs a call of another protocol that was refused or administrative.
+   *
+   * @param caller null if it is not authenticated
+   * @param status the HTTP status that stands for its outcome
+   */
+  public void logCall(
+      @Nullable Caller caller, String from, String path, int status, @Nullable ErrorCode code) {
+    Caller.Denial denial = caller == null ? null : caller.denial();
+    write(
+        new AuditLine(
+            caller == null || denial != null ? "refused" : "admin",
+            clock.instant(),
+            caller == null ? null : caller.name(),
+            from,
+            "POST",
+            path,
+            action(caller, denial),
+            keys(denial),
+            null,
+            status,
+            code == null ? null : code.name(),
+            null));
+  }
+
+  private static @Nullable BoundsJson keys(Caller.@Nullable Denial denial) {
+    return denial == null || denial.range().equals(KeyRange.ALL)
+        ? null
+        : BoundsJson.of(denial.range());
+  }
+
+  private void write(AuditLine line) {
     log.info(json.writeValueAsString(line));
     synchronized (recent) {
       recent.addFirst(line);

@@ -1,9 +1,7 @@
 package io.varve.web.auth;
 
 import io.varve.model.AccessErrors;
-import io.varve.model.StoreErrors;
 import io.varve.security.AuthenticationMode;
-import io.varve.security.CallerAuthentication;
 import io.varve.security.CertificateAuthenticator;
 import io.varve.security.ClientCertificate;
 import io.varve.security.access.Action;
@@ -17,10 +15,6 @@ import io.varve.web.request.Caller;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import org.springframework.security.authentication.AuthenticationManager;
-import org.springframework.security.authentication.AuthenticationServiceException;
-import org.springframework.security.core.AuthenticationException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /**
  * Refuses unauthenticated requests before the service handles them: no body is read, no trace is
@@ -58,13 +52,16 @@ public final class AuthenticationFilter implements ApiFilter {
 
   /** A token counts before a certificate. Throws {@code UNAUTHENTICATED}. */
   private Caller authenticate(ApiRequest request) {
-    AuthenticationManager manager = authentication.manager();
-    if (manager == null) {
+    if (!authentication.isNeeded()) {
       return new Caller(Principal.ANONYMOUS, null);
     }
     String token = BearerTokenParser.parse(request);
     if (token != null) {
-      return new Caller(ownerOf(token, manager), null);
+      Principal owner = authentication.ownerOf(token);
+      if (owner == null) {
+        throw AccessErrors.unauthenticated();
+      }
+      return new Caller(owner, null);
     }
     CertificateAuthenticator callers = authentication.certificates();
     if (callers != null) {
@@ -75,18 +72,5 @@ public final class AuthenticationFilter implements ApiFilter {
       }
     }
     throw AccessErrors.unauthenticated();
-  }
-
-  private static Principal ownerOf(String token, AuthenticationManager manager) {
-    try {
-      var known = manager.authenticate(new BearerTokenAuthenticationToken(token));
-      return ((CallerAuthentication) known).caller();
-    } catch (AuthenticationServiceException _) {
-      throw StoreErrors.unavailable(
-          "The issuer of the token is unreachable, so the token cannot be verified."
-              + " Try again later.");
-    } catch (AuthenticationException _) {
-      throw AccessErrors.unauthenticated();
-    }
   }
 }

@@ -39,6 +39,9 @@ final class FilterConfiguration {
   /** The name of a bean that exists if traces are exported. */
   private static final String TRACING_FILTER = "tracingFilter";
 
+  /** The name of a bean that exists if the etcd API is on. */
+  private static final String ETCD_GATEWAY_FILTER = "etcdGatewayFilter";
+
   /** The way of a request, from the first filter to the last. Spring MVC comes after them. */
   @Bean
   FilterRegistrationBean<ApiFilterChain> apiFilterChain(
@@ -47,21 +50,25 @@ final class FilterConfiguration {
     RevisionHeaders revisionHeaders = beans.getBean(RevisionHeaders.class);
     RateLimitFilter rateLimit = beans.getBean(RateLimitFilter.class);
 
+    boolean isManagement = WebServerApplicationContext.hasServerNamespace(beans, "management");
     List<ApiFilter> filters = new ArrayList<>();
     filters.add(headers(securityHeaders::write));
     filters.add(beans.getBean(AuditLog.class));
     filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
     filters.add(
         new CrossSiteFilter(settings.loopbackOnly(), new CorsPolicy(settings.allowedOrigins())));
-    filters.add(new AuthenticationFilter(beans.getBean(AuthenticationMode.class)));
     filters.add(new BodyTimeoutFilter(settings.bodyTimeout()));
+    if (!isManagement && beans.containsBean(ETCD_GATEWAY_FILTER)) {
+      filters.add(beans.getBean(ETCD_GATEWAY_FILTER, ApiFilter.class));
+    }
+    filters.add(new AuthenticationFilter(beans.getBean(AuthenticationMode.class)));
     beans.getBeanProvider(LeaderRoutingFilter.class).ifAvailable(filters::add); // it reads bodies
     filters.add(CompleteResponseValve::markCompletion);
     filters.add(new DecompressionFilter());
     if (rateLimit.isEnabled()) {
       filters.add(rateLimit); // it counts plain bytes, on the node that responds
     }
-    if (!WebServerApplicationContext.hasServerNamespace(beans, "management")) {
+    if (!isManagement) {
       filters.add(headers((_, response) -> revisionHeaders.setAll(response)));
       if (beans.containsBean(TRACING_FILTER)) {
         filters.add(beans.getBean(TRACING_FILTER, ApiFilter.class));

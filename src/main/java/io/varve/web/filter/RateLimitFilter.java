@@ -21,7 +21,7 @@ import org.springframework.stereotype.Component;
  * read, so it has no effect on the store.
  */
 @Component
-final class RateLimitFilter implements ApiFilter {
+public final class RateLimitFilter implements ApiFilter {
   private final @Nullable CallerTokenBuckets requests;
   private final @Nullable CallerTokenBuckets bytes;
   private final Counter overRequests;
@@ -58,14 +58,26 @@ final class RateLimitFilter implements ApiFilter {
       return;
     }
     String caller = request.caller().principal().id();
-    require(bytes, caller, 0, overBytes);
-    require(requests, caller, 1, overRequests);
+    admit(caller);
     if (bytes == null) {
       chain.proceed(response);
     } else {
       var traffic = new BandwidthThrottle(bytes, caller);
       request.decorateBody(body -> traffic.wrap(request, body));
       chain.proceed(traffic.wrap(response));
+    }
+  }
+
+  /** Counts a request of the caller with this id. Throws {@code TOO_MANY_REQUESTS}. */
+  public void admit(String caller) {
+    require(bytes, caller, 0, overBytes);
+    require(requests, caller, 1, overRequests);
+  }
+
+  /** Counts bytes that have not passed this filter. Beyond the rate, later requests are refused. */
+  public void countBytes(String caller, long count) {
+    if (bytes != null) {
+      var _ = bytes.take(caller, count);
     }
   }
 

@@ -99,7 +99,7 @@ final class WatchEncoder {
           new EncodingKey(out.isSse(), request.values(), isWhole ? null : request.range());
       Supplier<WatchJson> line =
           () -> commit(event, deleted, part(event, shown, (_, _) -> null), null, null);
-      out.write(event.encoded(form, () -> out.encode(line.get())));
+      out.write(event.shared(form, () -> out.encode(line.get())));
     } else {
       writeParts(event, deleted, shown);
     }

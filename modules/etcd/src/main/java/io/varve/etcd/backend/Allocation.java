@@ -1,0 +1,14 @@
+package io.varve.etcd.backend;
+
+/** The bytes that one call holds, of those that all requests may hold. Thread-safe. */
+public interface Allocation extends AutoCloseable {
+  /** Adds bytes. Returns false, and adds none, if they are not available or this is closed. */
+  boolean tryAdd(long bytes);
+
+  /** Gives back bytes that were added. */
+  void remove(long bytes);
+
+  /** Gives back all bytes. Idempotent. */
+  @Override
+  void close();
+}

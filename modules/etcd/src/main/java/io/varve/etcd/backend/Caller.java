@@ -1,0 +1,41 @@
+package io.varve.etcd.backend;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The caller of one call. Each {@code require} throws {@link EtcdError#PERMISSION_DENIED}. Used by
+ * one thread at a time.
+ */
+public interface Caller {
+  /** The author of its commits; empty for an anonymous caller. */
+  String id();
+
+  boolean mayRead(KeyInterval keys);
+
+  boolean mayWrite(KeyInterval keys);
+
+  void requireRead(KeyInterval keys);
+
+  void requireWrite(KeyInterval keys);
+
+  /** Requires that it may read at least one key. */
+  void requireSomeRead();
+
+  /** Requires that it may write at least one key. */
+  void requireSomeWrite();
+
+  /** Requires that it may run the maintenance of the service. */
+  void requireOperator();
+
+  /** Requires that it may administer the service. */
+  void requireAdmin();
+
+  /** Counts a request against its rates. Throws {@link EtcdError#TOO_MANY_REQUESTS}. */
+  void admit();
+
+  /** Counts bytes against its rate; beyond it, later requests are refused. */
+  void countBytes(long bytes);
+
+  /** Writes the audit log if the call was refused or administrative. Null stands for success. */
+  void audit(@Nullable EtcdException failure);
+}

@@ -1,0 +1,44 @@
+package io.varve.etcd.backend;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client has presented. A token counts before a certificate.
+ *
+ * @param token a token without the word "Bearer", or null
+ * @param certificate the verified certificate of its connection, or null
+ * @param address where it connects from, for the audit log
+ */
+public record Credentials(
+    @Nullable String token, @Nullable Certificate certificate, String address) {
+  private static final String BEARER = "Bearer ";
+
+  /**
+   * A verified client certificate.
+   *
+   * @param subject the distinguished name in the form of RFC 2253
+   */
+  public record Certificate(String subject, Instant expiresAt) {
+    public static Certificate of(X509Certificate verified) {
+      return new Certificate(
+          verified.getSubjectX500Principal().getName(), verified.getNotAfter().toInstant());
+    }
+  }
+
+  /** Returns the token in the value of a header, which may begin with "Bearer"; null if none. */
+  public static @Nullable String tokenOf(@Nullable String header) {
+    if (header == null || header.isEmpty()) {
+      return null;
+    }
+    boolean hasScheme = header.regionMatches(true, 0, BEARER, 0, BEARER.length());
+    return hasScheme ? header.substring(BEARER.length()).strip() : header;
+  }
+
+  /** Leaves out the token. */
+  @Override
+  public String toString() {
+    return "Credentials[" + address + "]";
+  }
+}

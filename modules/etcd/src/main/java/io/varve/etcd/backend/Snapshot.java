@@ -1,0 +1,49 @@
+package io.varve.etcd.backend;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.KeyValue;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The keys and leases at one revision. It must be closed. Used by one thread at a time. */
+public interface Snapshot extends AutoCloseable {
+  /** The {@link #compactedRevision} of a store that was never compacted, as in etcd. */
+  long NEVER_COMPACTED = -1;
+
+  /** The most entries that are read on the calling thread; a larger page uses a pool. */
+  int SMALL_PAGE = 128;
+
+  long revision();
+
+  @Nullable KeyValue get(ByteString key);
+
+  /**
+   * Returns the first entries of {@code keys}: at most {@code limit}, and fewer if they are large.
+   */
+  Page scan(KeyInterval keys, int limit, boolean isDescending);
+
+  long count(KeyInterval keys);
+
+  /** The revision of the last compaction up to this one. */
+  long compactedRevision();
+
+  boolean hasLease(long id);
+
+  /** Passes the id and the TTL in seconds of each lease to {@code action}. */
+  void forEachLease(BiConsumer<Long, Long> action);
+
+  /** Passes the keys of a lease to {@code action} in their order, until it returns false. */
+  void forEachKeyOfLease(long id, Predicate<ByteString> action);
+
+  @Override
+  void close();
+
+  /**
+   * A part of a scan.
+   *
+   * @param hasMore whether keys follow; then {@code entries} is not empty
+   */
+  record Page(List<KeyValue> entries, boolean hasMore) {}
+}

@@ -1,0 +1,43 @@
+package io.varve.etcd.backend;
+
+import io.varve.etcd.api.Event;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The changes of some keys, in order and once each. Used by one thread at a time. */
+public interface Subscription extends AutoCloseable {
+  /**
+   * Takes the next commits, none above {@code maxRevision}, without waiting. Throws {@link
+   * EtcdError#COMPACTED} if the log no longer has them.
+   */
+  List<Commit> take(long maxRevision);
+
+  /** All commits up to this revision were taken. */
+  long position();
+
+  /** Whether {@link #take} has more to do, without another call of the listener. */
+  boolean hasMore();
+
+  /** Whether it is behind, and {@link #take} reads earlier commits. */
+  boolean isCatchingUp();
+
+  /** Frees the buffers for catching up, until the next {@link #take}. */
+  void releaseBuffers();
+
+  @Override
+  void close();
+
+  /** A commit that has changed keys of the subscription. */
+  interface Commit {
+    long revision();
+
+    /**
+     * Passes its events to {@code action}. Throws {@link EtcdError#COMPACTED} if they are not
+     * known, since it was not made through this API.
+     *
+     * @param withPrevious whether events other than creations get {@code prev_kv}, unless it is
+     *     pruned
+     */
+    void forEachEvent(boolean withPrevious, Consumer<Event> action);
+  }
+}

@@ -1,0 +1,290 @@
+package io.varve.etcd.kv;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.CompactionRequest;
+import io.varve.etcd.api.CompactionResponse;
+import io.varve.etcd.api.Compare;
+import io.varve.etcd.api.DeleteRangeRequest;
+import io.varve.etcd.api.DeleteRangeResponse;
+import io.varve.etcd.api.ImportRequest;
+import io.varve.etcd.api.ImportResponse;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.api.LeaseKeepAliveRequest;
+import io.varve.etcd.api.LeaseKeepAliveResponse;
+import io.varve.etcd.api.PutRequest;
+import io.varve.etcd.api.PutResponse;
+import io.varve.etcd.api.RangeRequest;
+import io.varve.etcd.api.RangeResponse;
+import io.varve.etcd.api.RequestOp;
+import io.varve.etcd.api.TxnRequest;
+import io.varve.etcd.api.TxnResponse;
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.backend.Store;
+import io.varve.etcd.backend.Transaction;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Authorizes and executes requests on one opening of the store. They must have passed {@link
+ * RequestCheck}, and those that write need a store that leads. Thread-safe.
+ */
+public final class Keyspace {
+  /** Leaves half of the revisions that the store can assign. */
+  private static final long MAX_IMPORTED_REVISION = 1L << 52;
+
+  private final Store store;
+  private final Writer writer;
+  private final CountCache counts = new CountCache();
+  private final LeaseDeadlines deadlines;
+  private final Leases leases;
+  private volatile boolean hasDeadlines;
+
+  /** {@code maxLeaseBytes} bounds the heap that leases take. */
+  public Keyspace(Store store, LongSupplier nanoTime, long maxLeaseBytes) {
+    this.store = store;
+    this.writer = new Writer(store);
+    this.deadlines = new LeaseDeadlines(nanoTime);
+    this.leases = new Leases(writer, deadlines, maxLeaseBytes);
+  }
+
+  public Store store() {
+    return store;
+  }
+
+  /**
+   * Returns the leases. At the first call, each gets its whole TTL again. A store that has led is
+   * reopened before it follows, so its deadlines never outlive its term. Throws {@link
+   * EtcdError#NO_LEADER}.
+   */
+  public Leases leases() {
+    if (!store.isLeading()) {
+      throw EtcdError.NO_LEADER.exception();
+    }
+    if (!hasDeadlines) {
+      var _ = writer.write("", this::startDeadlines);
+    }
+    return leases;
+  }
+
+  private boolean startDeadlines(Transaction transaction) {
+    if (!hasDeadlines) {
+      transaction.forEachLease(deadlines::start);
+      hasDeadlines = true;
+    }
+    return true;
+  }
+
+  /** The number of leases; 0 unless the store leads. */
+  public int leaseCount() {
+    return deadlines.size();
+  }
+
+  /** Commits {@link Transaction#writeState} if {@code isNeeded} holds once it is its turn. */
+  public void writeStateIf(BooleanSupplier isNeeded) {
+    var _ =
+        writer.write(
+            "",
+            transaction -> {
+              if (isNeeded.getAsBoolean()) {
+                transaction.writeState();
+              }
+              return true;
+            });
+  }
+
+  public RangeResponse range(RangeRequest request, RequestContext context) {
+    context.caller().requireRead(KeyInterval.of(request.getKey(), request.getRangeEnd()));
+    try (Snapshot snapshot = store.snapshot()) {
+      return execution(snapshot, context)
+          .range(request)
+          .setHeader(context.header(snapshot.revision()))
+          .build();
+    }
+  }
+
+  public PutResponse put(PutRequest request, RequestContext context) {
+    prepare(List.of(RequestOp.newBuilder().setRequestPut(request).build()), context.caller());
+    var put =
+        writer.write(context.caller().id(), snapshot -> execution(snapshot, context).put(request));
+    return put.result().setHeader(context.header(put.revision())).build();
+  }
+
+  public DeleteRangeResponse deleteRange(DeleteRangeRequest request, RequestContext context) {
+    prepare(
+        List.of(RequestOp.newBuilder().setRequestDeleteRange(request).build()), context.caller());
+    var deleted =
+        writer.write(
+            context.caller().id(), snapshot -> execution(snapshot, context).deleteRange(request));
+    return deleted.result().setHeader(context.header(deleted.revision())).build();
+  }
+
+  /** Executes a transaction that {@link RequestCheck#isReadOnly}, on any node. */
+  public TxnResponse readTxn(TxnRequest request, RequestContext context) {
+    try (Snapshot snapshot = store.snapshot()) {
+      prepare(request, snapshot, context.caller());
+      return execution(snapshot, context)
+          .txn(request)
+          .setHeader(context.header(snapshot.revision()))
+          .build();
+    }
+  }
+
+  public TxnResponse writeTxn(TxnRequest request, RequestContext context) {
+    record Executed(TxnResponse.Builder response, long pendingRevision) {}
+    prepare(List.of(RequestOp.newBuilder().setRequestTxn(request).build()), context.caller());
+    Writer.Committed<Executed> txn =
+        writer.write(
+            context.caller().id(),
+            transaction -> {
+              TxnExecution execution = execution(transaction, context);
+              return new Executed(execution.txn(request), execution.pendingRevision());
+            });
+    return new RevisionReplacement(txn.result().pendingRevision(), txn.revision())
+        .apply(txn.result().response())
+        .setHeader(context.header(txn.revision()))
+        .build();
+  }
+
+  private TxnExecution execution(Snapshot snapshot, RequestContext context) {
+    return new TxnExecution(store, snapshot, counts, context);
+  }
+
+  /**
+   * Authorizes operations, both branches of a transaction included. Also reads their single keys
+   * into the cache, so that other writers do not wait for the disk.
+   */
+  private void prepare(List<RequestOp> operations, Caller caller) {
+    try (Snapshot snapshot = store.snapshot()) {
+      operations.forEach(operation -> prepare(operation, snapshot, caller));
+    }
+  }
+
+  private static void prepare(TxnRequest txn, Snapshot snapshot, Caller caller) {
+    for (Compare compare : txn.getCompareList()) {
+      KeyInterval keys = KeyInterval.of(compare.getKey(), compare.getRangeEnd());
+      caller.requireRead(keys);
+      prefetch(keys, snapshot);
+    }
+    txn.getSuccessList().forEach(operation -> prepare(operation, snapshot, caller));
+    txn.getFailureList().forEach(operation -> prepare(operation, snapshot, caller));
+  }
+
+  private static void prepare(RequestOp operation, Snapshot snapshot, Caller caller) {
+    switch (operation.getRequestCase()) {
+      case REQUEST_RANGE -> {
+        RangeRequest range = operation.getRequestRange();
+        caller.requireRead(KeyInterval.of(range.getKey(), range.getRangeEnd()));
+      }
+      case REQUEST_PUT -> {
+        PutRequest put = operation.getRequestPut();
+        caller.requireWrite(KeyInterval.single(put.getKey()));
+        Leases.requireWriteOfKeys(snapshot, put.getLease(), caller);
+        var _ = snapshot.get(put.getKey());
+      }
+      case REQUEST_DELETE_RANGE -> {
+        DeleteRangeRequest delete = operation.getRequestDeleteRange();
+        KeyInterval keys = KeyInterval.of(delete.getKey(), delete.getRangeEnd());
+        caller.requireWrite(keys);
+        prefetch(keys, snapshot);
+      }
+      case REQUEST_TXN -> prepare(operation.getRequestTxn(), snapshot, caller);
+      case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.exception();
+    }
+  }
+
+  private static void prefetch(KeyInterval keys, Snapshot snapshot) {
+    if (keys.isSingle()) {
+      var _ = snapshot.get(keys.start());
+    }
+  }
+
+  public LeaseKeepAliveResponse keepAlive(LeaseKeepAliveRequest request, RequestContext context) {
+    context.caller().requireSomeWrite();
+    return LeaseKeepAliveResponse.newBuilder()
+        .setID(request.getID())
+        .setTTL(leases().renew(request.getID()))
+        .setHeader(context.header(store.revision()))
+        .build();
+  }
+
+  /** Records the revision. The history stays until the retention of the store lets it go. */
+  public CompactionResponse compact(CompactionRequest request, RequestContext context) {
+    if (!context.caller().mayWrite(KeyInterval.ALL)) {
+      context.caller().requireOperator();
+    }
+    Function<Transaction, Boolean> compact =
+        transaction -> {
+          if (request.getRevision() <= transaction.compactedRevision()) {
+            throw EtcdError.COMPACTED.exception();
+          }
+          if (request.getRevision() > transaction.revision()) {
+            throw EtcdError.FUTURE_REVISION.exception();
+          }
+          transaction.compact(request.getRevision());
+          return true;
+        };
+    long revision = writer.write(context.caller().id(), compact).revision();
+    return CompactionResponse.newBuilder().setHeader(context.header(revision)).build();
+  }
+
+  /** Stores leases and keys of an etcd, in one commit above its revision. */
+  public ImportResponse importKeys(ImportRequest request, RequestContext context) {
+    context.caller().requireAdmin();
+    context.caller().requireWrite(KeyInterval.ALL);
+    if (request.getRevision() < 1 || request.getRevision() > MAX_IMPORTED_REVISION) {
+      throw EtcdException.malformed("The revision of the source must be 1 to 2^52.");
+    }
+    Map<Long, Long> ttls = new HashMap<>();
+    request.getLeasesList().forEach(lease -> ttls.put(lease.getID(), Leases.ttlOf(lease)));
+    if (ttls.containsKey(0L)) {
+      throw EtcdException.malformed("An imported lease must have its id.");
+    }
+    leases().requireRoom(ttls.size());
+    Function<Transaction, Boolean> write =
+        transaction -> {
+          ttls.forEach(transaction::putLease);
+          Set<ByteString> seen = new TreeSet<>(KeyInterval.ORDER);
+          for (KeyValue entry : request.getKvsList()) {
+            if (!seen.add(entry.getKey())) {
+              throw EtcdError.DUPLICATE_KEY.exception();
+            }
+            checkImported(entry, request.getRevision());
+            importKey(entry, ttls.keySet(), transaction);
+          }
+          transaction.continueAbove(request.getRevision() + 1);
+          return true;
+        };
+    var imported = writer.order(context.caller().id(), write, _ -> ttls.forEach(deadlines::start));
+    return ImportResponse.newBuilder().setHeader(context.header(imported.get().revision())).build();
+  }
+
+  private static void checkImported(KeyValue entry, long revision) {
+    if (entry.getKey().isEmpty()) {
+      throw EtcdError.EMPTY_KEY.exception();
+    }
+    if (Math.min(entry.getVersion(), entry.getCreateRevision()) < 1
+        || Math.max(entry.getVersion(), entry.getCreateRevision()) > revision) {
+      throw EtcdException.malformed(
+          "The version and create_revision of a key must be 1 to the revision of the source.");
+    }
+  }
+
+  private static void importKey(KeyValue entry, Set<Long> newLeases, Transaction transaction) {
+    long lease = entry.getLease();
+    if (lease != 0 && !newLeases.contains(lease) && !transaction.hasLease(lease)) {
+      throw EtcdError.LEASE_NOT_FOUND.exception();
+    }
+    KeyValue previous = transaction.get(entry.getKey());
+    transaction.put(entry, previous == null ? 0 : previous.getLease());
+  }
+}

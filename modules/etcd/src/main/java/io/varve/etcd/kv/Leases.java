@@ -1,0 +1,235 @@
+package io.varve.etcd.kv;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.LeaseGrantRequest;
+import io.varve.etcd.api.LeaseGrantResponse;
+import io.varve.etcd.api.LeaseLeasesResponse;
+import io.varve.etcd.api.LeaseRevokeRequest;
+import io.varve.etcd.api.LeaseRevokeResponse;
+import io.varve.etcd.api.LeaseStatus;
+import io.varve.etcd.api.LeaseTimeToLiveRequest;
+import io.varve.etcd.api.LeaseTimeToLiveResponse;
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.backend.Transaction;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Grants, renews and ends the leases of a store that leads. The caller must have confirmed that it
+ * still does. Thread-safe.
+ */
+public final class Leases {
+  /** etcd's bounds, with its default election timeout. */
+  private static final long MIN_TTL_SECONDS = 2;
+
+  private static final long MAX_TTL_SECONDS = 9_000_000_000L;
+
+  /** The heap of a deadline, with its entries in two maps. */
+  private static final int LEASE_BYTES = 160;
+
+  /** The deletes of one commit stay below the 32 MB of a record in a cluster. */
+  private static final long MAX_REVOKE_BYTES = 30 << 20;
+
+  /** The most that the deletes of a key and its attachment take beside the key, with prefixes. */
+  private static final int DELETE_BYTES = 112;
+
+  /** The heap of an id in a response. */
+  private static final int LISTED_BYTES = 64;
+
+  /** How many expiries share a sync. */
+  private static final int EXPIRIES_AT_A_TIME = 256;
+
+  private final Writer writer;
+  private final LeaseDeadlines deadlines;
+  private final long maxHeapBytes;
+  private final RandomGenerator random = new SecureRandom();
+
+  /** {@code maxHeapBytes} bounds all deadlines together, and the deletes of one commit. */
+  Leases(Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
+    this.writer = writer;
+    this.deadlines = deadlines;
+    this.maxHeapBytes = maxHeapBytes;
+  }
+
+  /** Returns the TTL that is granted for a request. Throws if it is too large. */
+  static long ttlOf(LeaseGrantRequest request) {
+    if (request.getTTL() > MAX_TTL_SECONDS) {
+      throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
+    }
+    return Math.max(MIN_TTL_SECONDS, request.getTTL());
+  }
+
+  public LeaseGrantResponse grant(LeaseGrantRequest request, RequestContext context) {
+    context.caller().requireSomeWrite();
+    long ttlSeconds = ttlOf(request);
+    long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
+    Function<Transaction, Long> grant =
+        transaction -> {
+          if (deadlines.get(id) != null) {
+            throw EtcdError.LEASE_EXISTS.exception();
+          }
+          requireRoom(1);
+          transaction.putLease(id, ttlSeconds);
+          return id;
+        };
+    long revision =
+        writer
+            .order(context.caller().id(), grant, _ -> deadlines.start(id, ttlSeconds))
+            .get()
+            .revision();
+    var _ = deadlines.renew(id); // the sync does not count against the TTL
+    return LeaseGrantResponse.newBuilder()
+        .setHeader(context.header(revision))
+        .setID(id)
+        .setTTL(ttlSeconds)
+        .build();
+  }
+
+  /** Throws {@link EtcdError#TOO_MANY_REQUESTS} unless so many more deadlines fit in the heap. */
+  void requireRoom(int leases) {
+    if ((deadlines.size() + (long) leases) * LEASE_BYTES > maxHeapBytes) {
+      throw EtcdError.TOO_MANY_REQUESTS.exception();
+    }
+  }
+
+  /** Renews a lease, and returns its TTL; 0 if it has ended, which is then durable. */
+  long renew(long id) {
+    long ttlSeconds = deadlines.renew(id);
+    if (ttlSeconds == 0) {
+      awaitEnd(id, expire(id));
+    }
+    return ttlSeconds;
+  }
+
+  public LeaseRevokeResponse revoke(LeaseRevokeRequest request, RequestContext context) {
+    Caller caller = context.caller();
+    caller.requireSomeWrite();
+    long id = request.getID();
+    Function<Transaction, Boolean> revoke =
+        transaction -> {
+          if (deadlines.get(id) == null) {
+            throw EtcdError.LEASE_NOT_FOUND.exception();
+          }
+          requireWriteOfKeys(transaction, id, caller);
+          return delete(transaction, id);
+        };
+    Writer.Committed<Boolean> last;
+    do {
+      last = writer.order(caller.id(), revoke, isGone -> forgetIf(isGone, id)).get();
+    } while (!last.result());
+    return LeaseRevokeResponse.newBuilder().setHeader(context.header(last.revision())).build();
+  }
+
+  /** Throws unless the caller may write every key of a lease. */
+  static void requireWriteOfKeys(Snapshot snapshot, long id, Caller caller) {
+    if (id != 0 && !caller.mayWrite(KeyInterval.ALL)) {
+      snapshot.forEachKeyOfLease(
+          id,
+          key -> {
+            caller.requireWrite(KeyInterval.single(key));
+            return true;
+          });
+    }
+  }
+
+  public boolean hasOverdue() {
+    return !deadlines.overdue(1).isEmpty();
+  }
+
+  /** Ends some of the overdue leases, each in a commit of its own. */
+  public void expireOverdue() {
+    Map<Long, Supplier<Writer.Committed<Boolean>>> ordered = new LinkedHashMap<>();
+    deadlines.overdue(EXPIRIES_AT_A_TIME).forEach(id -> ordered.put(id, expire(id)));
+    ordered.forEach(this::awaitEnd);
+  }
+
+  /** The id may have been revoked and granted again meanwhile, so it is checked in the commit. */
+  private Supplier<Writer.Committed<Boolean>> expire(long id) {
+    boolean[] isGone = {false};
+    return writer.order(
+        "",
+        transaction -> {
+          boolean isOverdue = deadlines.isOverdue(id);
+          isGone[0] = isOverdue && delete(transaction, id);
+          return isGone[0] || !isOverdue;
+        },
+        _ -> forgetIf(isGone[0], id));
+  }
+
+  private void awaitEnd(long id, Supplier<Writer.Committed<Boolean>> first) {
+    boolean isDone = first.get().result();
+    while (!isDone) {
+      isDone = expire(id).get().result();
+    }
+  }
+
+  private void forgetIf(boolean isGone, long id) {
+    if (isGone) {
+      deadlines.remove(id);
+    }
+  }
+
+  /**
+   * Deletes a lease with its keys. If they exceed a commit, it deletes only some and returns false:
+   * such a lease must still end.
+   */
+  private boolean delete(Transaction transaction, long id) {
+    long[] bytesLeft = {Math.min(MAX_REVOKE_BYTES, maxHeapBytes / 4)};
+    transaction.forEachKeyOfLease(
+        id,
+        key -> {
+          transaction.delete(key, id);
+          bytesLeft[0] -= DELETE_BYTES + 2L * key.size();
+          return bytesLeft[0] > 0;
+        });
+    if (bytesLeft[0] > 0) {
+      transaction.deleteLease(id);
+    }
+    return bytesLeft[0] > 0;
+  }
+
+  public LeaseTimeToLiveResponse timeToLive(
+      LeaseTimeToLiveRequest request, RequestContext context) {
+    context.caller().requireSomeRead();
+    var response = LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).setTTL(-1);
+    Function<Transaction, LeaseTimeToLiveResponse.Builder> describe =
+        transaction -> {
+          LeaseDeadlines.Deadline deadline = deadlines.get(request.getID());
+          if (deadline == null) {
+            return response;
+          }
+          if (request.getKeys()) {
+            transaction.forEachKeyOfLease(request.getID(), key -> add(response, key, context));
+          }
+          return response
+              .setTTL(deadlines.remainingSeconds(deadline))
+              .setGrantedTTL(deadline.ttlSeconds());
+        };
+    return response.setHeader(context.header(writer.write("", describe).revision())).build();
+  }
+
+  private static boolean add(
+      LeaseTimeToLiveResponse.Builder response, ByteString key, RequestContext context) {
+    context.caller().requireRead(KeyInterval.single(key));
+    context.heap().add(HeapMeter.ofEntry(key.size()), EtcdError.RESPONSE_TOO_LARGE);
+    response.addKeys(key);
+    return true;
+  }
+
+  public LeaseLeasesResponse list(RequestContext context) {
+    context.caller().requireSomeRead();
+    context.heap().add((long) deadlines.size() * LISTED_BYTES, EtcdError.RESPONSE_TOO_LARGE);
+    Writer.Committed<List<Long>> ids = writer.write("", _ -> deadlines.ids());
+    var response = LeaseLeasesResponse.newBuilder().setHeader(context.header(ids.revision()));
+    ids.result().forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+    return response.build();
+  }
+}

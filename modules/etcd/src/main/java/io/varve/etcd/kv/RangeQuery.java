@@ -1,0 +1,114 @@
+package io.varve.etcd.kv;
+
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.api.RangeRequest;
+import io.varve.etcd.api.RangeResponse;
+import io.varve.etcd.backend.KeyInterval;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+
+/** Executes one range request: it filters, then sorts, then limits. Used once. */
+final class RangeQuery {
+  private final RangeRequest request;
+  private final KeyInterval keys;
+  private final long limit;
+  private final HeapMeter heap;
+  private final RangeResponse.Builder response = RangeResponse.newBuilder();
+
+  RangeQuery(RangeRequest request, HeapMeter heap) {
+    this.request = request;
+    this.keys = KeyInterval.of(request.getKey(), request.getRangeEnd());
+    this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+    this.heap = heap;
+  }
+
+  /** Returns the response without its header. */
+  RangeResponse.Builder run(View view, CountCache counts) {
+    if (request.getCountOnly()) {
+      return response.setCount(counts.count(view, keys));
+    }
+    return request.getSortTarget() == RangeRequest.SortTarget.KEY
+        ? inKeyOrder(view, counts)
+        : sorted(view);
+  }
+
+  private RangeResponse.Builder inKeyOrder(View view, CountCache counts) {
+    long expected = limit == Long.MAX_VALUE ? limit : limit + 1;
+    boolean isComplete = view.forEachWhile(keys, isDescending(), expected, this::addInOrder);
+    return isComplete ? response : response.setMore(true).setCount(counts.count(view, keys));
+  }
+
+  /** Returns false at the first match beyond the limit. */
+  private boolean addInOrder(KeyValue entry) {
+    response.setCount(response.getCount() + 1);
+    if (!matches(entry)) {
+      return true;
+    }
+    if (response.getKvsCount() == limit) {
+      return false;
+    }
+    KeyValue shown = shown(entry);
+    heap.addResult(shown);
+    response.addKvs(shown);
+    return true;
+  }
+
+  /** Reads all keys, and holds only as many as the limit. */
+  private RangeResponse.Builder sorted(View view) {
+    Comparator<KeyValue> order = order();
+    boolean needsValues = request.getSortTarget() == RangeRequest.SortTarget.VALUE;
+    PriorityQueue<KeyValue> first = new PriorityQueue<>(order.reversed());
+    view.forEach(
+        keys,
+        entry -> {
+          response.setCount(response.getCount() + 1);
+          if (matches(entry)) {
+            KeyValue held = needsValues ? entry : shown(entry);
+            heap.addResult(held);
+            first.add(held);
+          }
+          if (first.size() > limit) {
+            heap.removeResult(first.remove());
+            response.setMore(true);
+          }
+        });
+    first.stream().sorted(order).map(this::shown).forEach(response::addKvs);
+    return response;
+  }
+
+  /** Equal entries are in the order of their keys. */
+  private Comparator<KeyValue> order() {
+    Comparator<KeyValue> byKey = Comparator.comparing(KeyValue::getKey, KeyInterval.ORDER);
+    Comparator<KeyValue> ascending =
+        switch (request.getSortTarget()) {
+          case VERSION -> Comparator.comparingLong(KeyValue::getVersion);
+          case CREATE -> Comparator.comparingLong(KeyValue::getCreateRevision);
+          case MOD -> Comparator.comparingLong(KeyValue::getModRevision);
+          case VALUE -> Comparator.comparing(KeyValue::getValue, KeyInterval.ORDER);
+          case KEY, UNRECOGNIZED -> byKey;
+        };
+    return (isDescending() ? ascending.reversed() : ascending).thenComparing(byKey);
+  }
+
+  private boolean isDescending() {
+    return request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+  }
+
+  private boolean matches(KeyValue entry) {
+    return isWithin(
+            entry.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
+        && isWithin(
+            entry.getCreateRevision(),
+            request.getMinCreateRevision(),
+            request.getMaxCreateRevision());
+  }
+
+  /** A bound of 0 is none. */
+  private static boolean isWithin(long revision, long min, long max) {
+    return revision >= min && (max == 0 || revision <= max);
+  }
+
+  private KeyValue shown(KeyValue entry) {
+    return request.getKeysOnly() ? entry.toBuilder().clearValue().build() : entry;
+  }
+}

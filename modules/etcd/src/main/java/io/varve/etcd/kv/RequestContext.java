@@ -1,0 +1,14 @@
+package io.varve.etcd.kv;
+
+import io.varve.etcd.api.ResponseHeader;
+import io.varve.etcd.backend.Caller;
+
+/** What the execution of a request needs to know of its call. */
+public interface RequestContext {
+  Caller caller();
+
+  HeapMeter heap();
+
+  /** Returns the header of a response at {@code revision}. */
+  ResponseHeader header(long revision);
+}

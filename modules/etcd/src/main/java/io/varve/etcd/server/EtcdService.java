@@ -1,0 +1,253 @@
+package io.varve.etcd.server;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.varve.etcd.api.AlarmRequest;
+import io.varve.etcd.api.AuthStatusRequest;
+import io.varve.etcd.api.AuthenticateRequest;
+import io.varve.etcd.api.CampaignRequest;
+import io.varve.etcd.api.DefragmentRequest;
+import io.varve.etcd.api.DeleteRangeRequest;
+import io.varve.etcd.api.LeaderRequest;
+import io.varve.etcd.api.LockRequest;
+import io.varve.etcd.api.MemberListRequest;
+import io.varve.etcd.api.PeerRequest;
+import io.varve.etcd.api.PeerResponse;
+import io.varve.etcd.api.ProclaimRequest;
+import io.varve.etcd.api.PutRequest;
+import io.varve.etcd.api.RangeRequest;
+import io.varve.etcd.api.ResignRequest;
+import io.varve.etcd.api.StatusRequest;
+import io.varve.etcd.api.TxnRequest;
+import io.varve.etcd.api.UnlockRequest;
+import io.varve.etcd.backend.Allocation;
+import io.varve.etcd.backend.Backend;
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.watch.WatchLimits;
+import io.varve.etcd.watch.WatchStream;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** etcd's v3 API, for all of its transports. Thread-safe. */
+public final class EtcdService {
+  private static final Logger log = LoggerFactory.getLogger(EtcdService.class);
+
+  private final Backend backend;
+  private final EtcdSettings settings;
+  private final Router router;
+  private final Recipes recipes;
+  private final NodeCalls nodeCalls;
+  private final LeaseExpiry expiry;
+  private final WatchLimits watchLimits;
+  private final EtcdMeters meters;
+  private volatile boolean isStopping;
+
+  /** Creates the API, which does nothing before {@link #start}. */
+  public EtcdService(Backend backend, EtcdSettings settings, MeterRegistry registry) {
+    this.backend = backend;
+    this.settings = settings;
+    Keyspaces keyspaces = new Keyspaces(backend, settings);
+    Peers peers = new Peers(backend.node());
+    this.router = new Router(backend, keyspaces, peers, settings);
+    this.recipes = new Recipes(router);
+    this.nodeCalls = new NodeCalls(backend, router, peers, settings);
+    this.expiry = new LeaseExpiry(backend.node(), keyspaces, router);
+    this.watchLimits = new WatchLimits(settings.progressInterval(), settings.maxWatchHeapBytes());
+    this.meters = new EtcdMeters(registry, watchLimits, keyspaces);
+  }
+
+  /** Starts to end leases, and to execute what followers forward. */
+  public void start() {
+    expiry.start();
+    backend.node().serve(this::servePeer);
+  }
+
+  /** Refuses new calls. Those that wait end within a second, and no lease ends any more. */
+  public void stop() {
+    isStopping = true;
+    expiry.close();
+  }
+
+  EtcdSettings settings() {
+    return settings;
+  }
+
+  Allocation allocate() {
+    return backend.allocate();
+  }
+
+  void setPort(int port) {
+    nodeCalls.setPort(port);
+  }
+
+  /** Returns, in etcd's words, why calls would fail now; empty if they would not. */
+  String healthProblem() {
+    try {
+      if (!isStopping && backend.node().awaitCurrent()) {
+        return backend.store().isDiskFull() ? "ALARM NOSPACE" : "";
+      }
+    } catch (EtcdException _) {
+      // No store is open.
+    }
+    return "RAFT NO LEADER";
+  }
+
+  /** Serves a call to its end, on this thread. Returns its error, or null if it has succeeded. */
+  @Nullable EtcdException serve(Method method, Exchange exchange) {
+    try {
+      Call call = newCall(method, exchange);
+      call.requireLive();
+      switch (method) {
+        case WATCH -> watch(call);
+        case LEASE_KEEP_ALIVE -> keepAlive(call);
+        case OBSERVE -> observe(call);
+        default -> exchange.send(respond(call, onlyRequest(exchange)));
+      }
+      return null;
+    } catch (RuntimeException | Error e) {
+      EtcdException error = asEtcdError(e, method.fullName());
+      meters.recordError(error.code());
+      return error;
+    }
+  }
+
+  private Call newCall(Method method, Exchange exchange) {
+    return new Call(method, exchange, backend, () -> isStopping, settings.maxRequestHeapBytes());
+  }
+
+  private static EtcdException asEtcdError(Throwable failure, String method) {
+    if (failure instanceof EtcdException expected) {
+      return expected;
+    }
+    log.error("The etcd call {} has failed. Please report this.", method, failure);
+    return EtcdError.INTERNAL.exception();
+  }
+
+  private static Message onlyRequest(Exchange exchange) {
+    Message request = exchange.poll();
+    if (request == null || !exchange.isExhausted()) {
+      throw EtcdException.malformed("This call takes exactly one request.");
+    }
+    return request;
+  }
+
+  private Message respond(Call call, Message request) {
+    long startedNanos = System.nanoTime();
+    try {
+      return call.method().isPublic()
+          ? execute(call, request)
+          : asCaller(call, request, () -> execute(call, request));
+    } finally {
+      meters.recordCall(call.method(), System.nanoTime() - startedNanos);
+    }
+  }
+
+  /** Authenticates, applies the limits of the caller, and writes the audit log. */
+  private static Message asCaller(Call call, Message request, Supplier<Message> work) {
+    Caller caller = call.authenticate();
+    try {
+      caller.admit();
+      Message response = work.get();
+      caller.countBytes((long) request.getSerializedSize() + response.getSerializedSize());
+      caller.audit(null);
+      return response;
+    } catch (EtcdException e) {
+      call.caller().audit(e);
+      throw e;
+    }
+  }
+
+  private Message execute(Call call, Message request) {
+    return switch (request) {
+      case RangeRequest range -> router.range(call, range);
+      case PutRequest put -> router.put(call, put);
+      case TxnRequest txn -> router.txn(call, txn);
+      case DeleteRangeRequest delete -> router.deleteRange(call, delete);
+      case LockRequest lock -> recipes.lock(call, lock);
+      case UnlockRequest unlock -> recipes.unlock(call, unlock);
+      case CampaignRequest campaign -> recipes.campaign(call, campaign);
+      case ProclaimRequest proclaim -> recipes.proclaim(call, proclaim);
+      case LeaderRequest leader -> recipes.leader(call, leader);
+      case ResignRequest resign -> recipes.resign(call, resign);
+      case MemberListRequest _ -> nodeCalls.members(call);
+      case StatusRequest _ -> nodeCalls.status(call);
+      case AlarmRequest alarm -> nodeCalls.alarm(call, alarm);
+      case DefragmentRequest _ -> nodeCalls.defragment(call);
+      case AuthStatusRequest _ -> nodeCalls.authStatus(call);
+      case AuthenticateRequest authenticate -> nodeCalls.authenticate(call, authenticate);
+      default -> router.onLeader(call, call.method(), request);
+    };
+  }
+
+  private void keepAlive(Call call) {
+    Exchange exchange = call.exchange();
+    while (!exchange.isExhausted()) {
+      if (exchange.poll() instanceof Message request) {
+        call.send(respond(call, request));
+        call.requireLive();
+      } else {
+        call.await(Long.MAX_VALUE);
+      }
+    }
+  }
+
+  private void observe(Call call) {
+    LeaderRequest request = (LeaderRequest) onlyRequest(call.exchange());
+    var _ =
+        asCaller(
+            call,
+            request,
+            () -> {
+              recipes.observe(call, request);
+              return request;
+            });
+  }
+
+  private void watch(Call call) {
+    WatchCall channel = new WatchCall(call, backend.node());
+    try (var stream =
+        new WatchStream(router.localStore(call), channel, watchLimits, meters::recordEvents)) {
+      stream.run();
+    }
+  }
+
+  private byte[] servePeer(byte[] bytes) {
+    PeerResponse.Builder response = PeerResponse.newBuilder();
+    try (Allocation allocation = backend.allocate()) {
+      if (isStopping) {
+        throw EtcdError.NO_LEADER.exception();
+      }
+      response.setMessage(servePeer(PeerRequest.parseFrom(bytes), allocation));
+    } catch (InvalidProtocolBufferException | RuntimeException | Error e) {
+      EtcdException error = asEtcdError(e, "of another node");
+      response.setCode(error.code().value()).setDescription(error.text());
+    }
+    return response.build().toByteArray();
+  }
+
+  private ByteString servePeer(PeerRequest request, Allocation allocation) {
+    if (request.getMethod().equals(Peers.WRITE_STATE)) {
+      router.leading().writeStateIf(() -> true);
+      return ByteString.EMPTY;
+    }
+    if (request.getMethod().equals(Peers.CLIENT_URL)
+        && nodeCalls.clientUrl() instanceof String url) {
+      return ByteString.copyFromUtf8(url);
+    }
+    Method method = Method.named(request.getMethod());
+    if (method == null) {
+      throw new EtcdException(Status.Code.UNIMPLEMENTED, "The leader does not have this call.");
+    }
+    var exchange = new ForwardedExchange(Peers.credentialsOf(request), allocation, new Signal());
+    Call call = newCall(method, exchange);
+    Message message = method.parseRequest(request.getMessage());
+    return asCaller(call, message, () -> router.asLeader(call, message)).toByteString();
+  }
+}

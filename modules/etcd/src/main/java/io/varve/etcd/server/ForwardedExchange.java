@@ -1,0 +1,50 @@
+package io.varve.etcd.server;
+
+import com.google.protobuf.Message;
+import io.varve.etcd.backend.Allocation;
+import io.varve.etcd.backend.Credentials;
+import org.jspecify.annotations.Nullable;
+
+/** A call that a follower has forwarded. It has one request and one response, and never waits. */
+record ForwardedExchange(Credentials credentials, Allocation allocation, Signal signal)
+    implements Exchange {
+  @Override
+  public boolean requiresLeader() {
+    return false;
+  }
+
+  @Override
+  public boolean isJson() {
+    return false;
+  }
+
+  @Override
+  public String authority() {
+    return "";
+  }
+
+  @Override
+  public @Nullable Message poll() {
+    return null;
+  }
+
+  @Override
+  public boolean isExhausted() {
+    return true;
+  }
+
+  @Override
+  public boolean isReady() {
+    return false;
+  }
+
+  @Override
+  public void send(Message response) {
+    throw new IllegalStateException("A forwarded call returns its response.");
+  }
+
+  @Override
+  public boolean isCanceled() {
+    return false;
+  }
+}

@@ -1,0 +1,232 @@
+package io.varve.etcd.server;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.ServerTransportFilter;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.KeyInterval;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** The gRPC port of an {@link EtcdService}. Thread-safe. */
+public final class GrpcServer implements AutoCloseable {
+  static final Attributes.Key<Credentials.Certificate> CERTIFICATE =
+      Attributes.Key.create("varve-certificate");
+  static final Attributes.Key<String> CLIENT_ADDRESS = Attributes.Key.create("varve-address");
+
+  /** As many as on the HTTP port, so that file descriptors are left for the store. */
+  private static final int MAX_CONNECTIONS = 8192;
+
+  /** Fits a large JSON Web Token. */
+  private static final int MAX_METADATA_BYTES = 32 << 10;
+
+  /** Clients ping every 5 s or more; gRPC's default would close their connections. */
+  private static final long MIN_PING_SECONDS = 1;
+
+  /** Finds clients that have vanished, whose calls would hold their places in locks. */
+  private static final long PING_SECONDS = 60;
+
+  private static final long STOP_SECONDS = 5;
+
+  private final EventLoopGroup threads;
+  private final Server server;
+
+  /**
+   * The TLS of the port.
+   *
+   * @param trusted verifies the certificates of clients; null if none is asked for
+   * @param needsClientCertificate whether a client without one is refused
+   * @param protocols the enabled versions, or null for those of the JDK
+   * @param ciphers the enabled cipher suites, or null for those that HTTP/2 allows
+   */
+  public record Tls(
+      KeyManager own,
+      @Nullable TrustManager trusted,
+      boolean needsClientCertificate,
+      @Nullable List<String> protocols,
+      @Nullable List<String> ciphers) {}
+
+  /** Listens at {@code address}. Throws {@link IOException} if it cannot. */
+  public GrpcServer(EtcdService service, InetSocketAddress address, @Nullable Tls tls)
+      throws IOException {
+    threads =
+        new MultiThreadIoEventLoopGroup(
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+            new DefaultThreadFactory("varve-etcd-io", true),
+            NioIoHandler.newFactory());
+    try {
+      NettyServerBuilder builder = builder(service, address);
+      server = (tls == null ? builder : builder.sslContext(sslContext(tls))).build().start();
+    } catch (IOException | RuntimeException e) {
+      var _ = threads.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      throw e;
+    }
+    service.setPort(server.getPort());
+  }
+
+  private NettyServerBuilder builder(EtcdService service, InetSocketAddress address) {
+    return NettyServerBuilder.forAddress(address)
+        .channelType(NioServerSocketChannel.class)
+        .bossEventLoopGroup(threads)
+        .workerEventLoopGroup(threads)
+        .directExecutor()
+        .maxInboundMessageSize(service.settings().maxMessageBytes())
+        .maxInboundMetadataSize(MAX_METADATA_BYTES)
+        .permitKeepAliveTime(MIN_PING_SECONDS, TimeUnit.SECONDS)
+        .permitKeepAliveWithoutCalls(true)
+        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+        .addTransportFilter(new ConnectionFilter())
+        .addStreamTracerFactory(
+            new ServerStreamTracer.Factory() {
+              @Override
+              public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return new InboundBytes(service.allocate());
+              }
+            })
+        .addServices(definitions(service));
+  }
+
+  private static List<ServerServiceDefinition> definitions(EtcdService service) {
+    Map<String, ServerServiceDefinition.Builder> byName = new HashMap<>();
+    for (Method method : Method.values()) {
+      byName
+          .computeIfAbsent(
+              Objects.requireNonNull(method.descriptor().getServiceName()),
+              ServerServiceDefinition::builder)
+          .addMethod(
+              withRawRequests(method),
+              (call, headers) ->
+                  new GrpcExchange(service, method, call, headers, InboundBytes.KEY.get()).start());
+    }
+    return byName.values().stream().map(ServerServiceDefinition.Builder::build).toList();
+  }
+
+  /** Requests are parsed later: gRPC would do it on Netty's thread, and fail with INTERNAL. */
+  @SuppressWarnings("unchecked") // each method sends only its own type of response
+  private static MethodDescriptor<ByteString, Message> withRawRequests(Method method) {
+    var responses =
+        (MethodDescriptor.Marshaller<Message>) method.descriptor().getResponseMarshaller();
+    return method.descriptor().toBuilder(new RawMarshaller(), responses).build();
+  }
+
+  private static final class RawMarshaller implements MethodDescriptor.Marshaller<ByteString> {
+    @Override
+    public InputStream stream(ByteString message) {
+      return message.newInput();
+    }
+
+    /** Bytes that cannot be decompressed become a message that cannot be parsed. */
+    @Override
+    public ByteString parse(InputStream message) {
+      try {
+        return UnsafeByteOperations.unsafeWrap(
+            message instanceof KnownLength
+                ? message.readNBytes(message.available())
+                : message.readAllBytes());
+      } catch (IOException | StatusRuntimeException _) {
+        return KeyInterval.ZERO;
+      }
+    }
+  }
+
+  private static SslContext sslContext(Tls tls) throws IOException {
+    var builder = GrpcSslContexts.configure(SslContextBuilder.forServer(tls.own()));
+    if (tls.trusted() instanceof TrustManager trusted) {
+      builder
+          .trustManager(trusted)
+          .clientAuth(tls.needsClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
+    }
+    if (tls.protocols() != null) {
+      builder.protocols(tls.protocols());
+    }
+    if (tls.ciphers() != null) {
+      builder.ciphers(tls.ciphers());
+    }
+    return builder.build();
+  }
+
+  /** Bounds the connections, and notes the address and the certificate of each. */
+  private static final class ConnectionFilter extends ServerTransportFilter {
+    private final AtomicInteger connections = new AtomicInteger();
+
+    @Override
+    public Attributes transportReady(Attributes connection) {
+      if (connections.incrementAndGet() > MAX_CONNECTIONS) {
+        connections.decrementAndGet();
+        throw EtcdError.TOO_MANY_REQUESTS.exception();
+      }
+      var client = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+      Attributes.Builder noted =
+          connection.toBuilder()
+              .set(CLIENT_ADDRESS, Objects.requireNonNull(client).getAddress().getHostAddress());
+      SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+      try {
+        if (session != null && session.getPeerCertificates()[0] instanceof X509Certificate own) {
+          noted.set(CERTIFICATE, Credentials.Certificate.of(own));
+        }
+      } catch (SSLPeerUnverifiedException _) {
+        // The client has sent no certificate.
+      }
+      return noted.build();
+    }
+
+    /** Also called for a connection that never became ready. */
+    @Override
+    public void transportTerminated(@Nullable Attributes connection) {
+      if (connection != null && connection.get(CLIENT_ADDRESS) != null) {
+        connections.decrementAndGet();
+      }
+    }
+  }
+
+  public int port() {
+    return server.getPort();
+  }
+
+  /** Stops listening, and gives running calls a few seconds. Stop the service first. */
+  @Override
+  public void close() {
+    try {
+      var _ = server.shutdown().awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      server.shutdownNow();
+      threads.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(STOP_SECONDS * 1000);
+    }
+  }
+}

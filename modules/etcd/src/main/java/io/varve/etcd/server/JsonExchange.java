@@ -1,0 +1,173 @@
+package io.varve.etcd.server;
+
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonStreamParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.varve.etcd.backend.Allocation;
+import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import java.io.BufferedWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** One call of the JSON gateway. All its requests are read before the first is served. */
+final class JsonExchange implements Exchange {
+  private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+  private static final JsonFormat.Printer PRINTER =
+      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+  /** The heap that a byte of a body takes as text, as a tree and as a message. */
+  private static final int HEAP_PER_BYTE = 8;
+
+  private static final int STEP_BYTES = 16 << 10;
+
+  private final Method method;
+  private final HttpCall http;
+  private final Allocation allocation;
+  private final Signal signal = new Signal();
+  private final Queue<Message> requests = new ArrayDeque<>();
+
+  /** Null until the response has begun. */
+  private @Nullable Writer body;
+
+  private boolean hasFailed;
+
+  JsonExchange(Method method, HttpCall http, Allocation allocation) {
+    this.method = method;
+    this.http = http;
+    this.allocation = allocation;
+  }
+
+  /** Reads the requests, which follow each other in the body. An empty body is an empty request. */
+  void read(int maxMessageBytes) throws IOException {
+    String text = readText(2L * maxMessageBytes);
+    try {
+      JsonStreamParser values = new JsonStreamParser(text);
+      while (!text.isBlank() && values.hasNext()) {
+        Message.Builder request = method.newRequest();
+        PARSER.merge(values.next().toString(), request);
+        requests.add(request.build());
+      }
+    } catch (JsonParseException | InvalidProtocolBufferException | IllegalStateException _) {
+      // The message of the parser would quote values.
+      throw EtcdException.malformed(
+          "The body is not the JSON of a %s, with bytes in base64."
+              .formatted(method.newRequest().getDescriptorForType().getFullName()));
+    }
+    if (requests.isEmpty() && method.hasOneRequest()) {
+      requests.add(method.newRequest().build());
+    }
+    if (requests.stream().anyMatch(request -> request.getSerializedSize() > maxMessageBytes)) {
+      throw EtcdError.REQUEST_TOO_LARGE.exception();
+    }
+  }
+
+  private String readText(long maxBytes) throws IOException {
+    InputStream input = http.body();
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (byte[] part = input.readNBytes(STEP_BYTES); part.length > 0; ) {
+      if (all.size() + part.length > maxBytes) {
+        throw EtcdError.REQUEST_TOO_LARGE.exception();
+      }
+      if (!allocation.tryAdd((long) HEAP_PER_BYTE * part.length)) {
+        throw EtcdError.TOO_MANY_REQUESTS.exception();
+      }
+      all.writeBytes(part);
+      part = input.readNBytes(STEP_BYTES);
+    }
+    return all.toString(StandardCharsets.UTF_8);
+  }
+
+  /** Sends a line of JSON, with {@code status} if it is the first. */
+  void sendLine(int status, String json) throws IOException {
+    body(status).append(json).append('\n').flush();
+  }
+
+  private Writer body(int status) throws IOException {
+    if (body == null) {
+      body =
+          new BufferedWriter(new OutputStreamWriter(http.respond(status), StandardCharsets.UTF_8));
+    }
+    return body;
+  }
+
+  /** Blocks while the client does not read. */
+  @Override
+  public void send(Message response) {
+    try {
+      Writer out = body(HttpURLConnection.HTTP_OK);
+      if (method.hasOneResponse()) {
+        PRINTER.appendTo(response, out);
+        out.close();
+      } else {
+        PRINTER.appendTo(response, out.append("{\"result\":"));
+        out.append("}\n").flush();
+      }
+    } catch (IOException _) {
+      hasFailed = true;
+      throw EtcdError.CANCELED.exception();
+    }
+  }
+
+  @Override
+  public Credentials credentials() {
+    return http.credentials();
+  }
+
+  @Override
+  public boolean requiresLeader() {
+    return "true".equals(http.header("Grpc-Metadata-Hasleader"));
+  }
+
+  @Override
+  public boolean isJson() {
+    return true;
+  }
+
+  @Override
+  public String authority() {
+    return http.authority();
+  }
+
+  @Override
+  public Allocation allocation() {
+    return allocation;
+  }
+
+  @Override
+  public Signal signal() {
+    return signal;
+  }
+
+  @Override
+  public @Nullable Message poll() {
+    return requests.poll();
+  }
+
+  @Override
+  public boolean isExhausted() {
+    return requests.isEmpty();
+  }
+
+  @Override
+  public boolean isReady() {
+    return true;
+  }
+
+  @Override
+  public boolean isCanceled() {
+    hasFailed = hasFailed || http.isClosedByClient();
+    return hasFailed;
+  }
+}

@@ -1,0 +1,128 @@
+package io.varve.etcd.server;
+
+import com.google.gson.JsonObject;
+import io.grpc.Status;
+import io.varve.etcd.backend.Allocation;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
+
+/** The API as JSON over HTTP, in the form of etcd's gateway. Thread-safe. */
+public final class JsonGateway {
+  private static final String PREFIX = "/v3/";
+
+  /** The OpenAPI document is below the same prefix. */
+  private static final String OPENAPI = "/v3/api-docs";
+
+  private static final String VERSION = "/version";
+  private static final String HEALTH = "/health";
+
+  private final EtcdService service;
+
+  public JsonGateway(EtcdService service) {
+    this.service = service;
+  }
+
+  /** Whether a path is the gateway's. */
+  public static boolean serves(String path) {
+    return path.equals(VERSION)
+        || path.equals(HEALTH)
+        || (path.startsWith(PREFIX) && !path.startsWith(OPENAPI));
+  }
+
+  /** Responds to a request whose path it {@link #serves}. Blocks until the call has ended. */
+  public void serve(HttpCall http) throws IOException {
+    if (!http.path().startsWith(PREFIX)) {
+      serveProbe(http);
+      return;
+    }
+    Method method = Method.at(http.path().substring(PREFIX.length()));
+    if (method == null) {
+      fail(http, new EtcdException(Status.Code.UNIMPLEMENTED, "Varve does not have this call."));
+    } else if (!http.method().equals("POST")) {
+      refuseMethod(http);
+    } else {
+      try (Allocation allocation = service.allocate()) {
+        serve(method, new JsonExchange(method, http, allocation));
+      }
+    }
+  }
+
+  private void serve(Method method, JsonExchange exchange) throws IOException {
+    EtcdException error;
+    try {
+      exchange.read(service.settings().maxMessageBytes());
+      error = service.serve(method, exchange);
+    } catch (EtcdException e) {
+      error = e;
+    }
+    if (error != null && !error.is(EtcdError.CANCELED)) {
+      exchange.sendLine(
+          statusOf(error.code()), method.hasOneResponse() ? json(error) : jsonInStream(error));
+    }
+  }
+
+  private void serveProbe(HttpCall http) throws IOException {
+    if (!http.method().equals("GET")) {
+      refuseMethod(http);
+    } else if (http.path().equals(VERSION)) {
+      String versions = "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\"}";
+      respond(http, HttpURLConnection.HTTP_OK, versions.formatted(NodeCalls.VERSION));
+    } else {
+      String reason = service.healthProblem();
+      respond(
+          http,
+          reason.isEmpty() ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
+          "{\"health\":\"%s\",\"reason\":\"%s\"}".formatted(reason.isEmpty(), reason));
+    }
+  }
+
+  private static void refuseMethod(HttpCall http) throws IOException {
+    var error = new EtcdException(Status.Code.UNIMPLEMENTED, "Method Not Allowed");
+    respond(http, HttpURLConnection.HTTP_BAD_METHOD, json(error));
+  }
+
+  private static void fail(HttpCall http, EtcdException error) throws IOException {
+    respond(http, statusOf(error.code()), json(error));
+  }
+
+  private static void respond(HttpCall http, int status, String json) throws IOException {
+    http.respond(status).write(json.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String json(EtcdException error) {
+    var json = new JsonObject();
+    json.addProperty("error", error.text());
+    json.addProperty("code", error.code().value());
+    json.addProperty("message", error.text());
+    return json.toString();
+  }
+
+  private static String jsonInStream(EtcdException error) {
+    var json = new JsonObject();
+    json.addProperty("grpc_code", error.code().value());
+    json.addProperty("http_code", statusOf(error.code()));
+    json.addProperty("message", error.text());
+    return "{\"error\":" + json + "}";
+  }
+
+  /** Returns the HTTP status for a gRPC status, as etcd's gateway does. */
+  public static int statusOf(Status.Code code) {
+    return switch (code) {
+      case OK -> 200;
+      case INVALID_ARGUMENT, OUT_OF_RANGE, FAILED_PRECONDITION -> 400;
+      case UNAUTHENTICATED -> 401;
+      case PERMISSION_DENIED -> 403;
+      case NOT_FOUND -> 404;
+      case CANCELLED -> 408;
+      case ALREADY_EXISTS, ABORTED -> 409;
+      case RESOURCE_EXHAUSTED -> 429;
+      case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+      case UNIMPLEMENTED -> 501;
+      case UNAVAILABLE -> 503;
+      case DEADLINE_EXCEEDED -> 504;
+    };
+  }
+}

@@ -1,0 +1,70 @@
+package io.varve.etcd.server;
+
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.Node;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends overdue leases while this node leads, and does the other periodic work of the API. */
+final class LeaseExpiry implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(LeaseExpiry.class);
+  private static final long INTERVAL_MS = 100;
+
+  private final Node node;
+  private final Keyspaces keyspaces;
+  private final Router router;
+
+  /** Two threads, so that a commit that hangs does not hide the loss of the leader. */
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(
+          2, Thread.ofPlatform().name("varve-etcd-timer-", 1).daemon().factory());
+
+  /** The last failure, which is logged once. */
+  private volatile String lastFailure = "";
+
+  LeaseExpiry(Node node, Keyspaces keyspaces, Router router) {
+    this.node = node;
+    this.keyspaces = keyspaces;
+    this.router = router;
+  }
+
+  void start() {
+    node.refresh();
+    every(INTERVAL_MS, node::refresh);
+    every(INTERVAL_MS, this::expire);
+    every(1000, () -> keyspaces.current().store().pinNewest());
+  }
+
+  private void every(long intervalMs, Runnable task) {
+    var _ = timer.scheduleWithFixedDelay(() -> run(task), 0, intervalMs, TimeUnit.MILLISECONDS);
+  }
+
+  private void expire() {
+    while (node.isLeader() && keyspaces.current().leases().hasOverdue() && !timer.isShutdown()) {
+      router.leading().leases().expireOverdue();
+    }
+  }
+
+  /** A store that is unavailable or full has logged that itself. */
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (EtcdException e) {
+      log.debug("The periodic work of the etcd API must wait for the store: {}", e.text());
+    } catch (RuntimeException | Error e) {
+      if (!String.valueOf(e).equals(lastFailure)) {
+        lastFailure = String.valueOf(e);
+        log.error("The periodic work of the etcd API has failed, and is tried again.", e);
+      }
+    }
+  }
+
+  /** Does not interrupt: a thread that commits may be writing a file. */
+  @Override
+  public void close() {
+    timer.shutdown();
+  }
+}

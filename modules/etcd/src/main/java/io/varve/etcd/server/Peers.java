@@ -1,0 +1,175 @@
+package io.varve.etcd.server;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.varve.etcd.api.PeerRequest;
+import io.varve.etcd.api.PeerResponse;
+import io.varve.etcd.api.ResponseHeader;
+import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.Node;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The calls of this node to the other members of its cluster. Thread-safe. */
+final class Peers {
+  /** Asks the leader to commit the state. */
+  static final String WRITE_STATE = "varvepb.Peer/WriteState";
+
+  /** Asks a member for the URL of its gRPC port. */
+  static final String CLIENT_URL = "varvepb.Peer/ClientUrl";
+
+  private static final long POLL_MS = 100;
+  private static final long QUERY_TIMEOUT_MS = 1000;
+
+  /** How long a former leader may take to respond: one that has handed over still does. */
+  private static final long FORMER_LEADER_NANOS = Duration.ofMillis(500).toNanos();
+
+  private final Node node;
+
+  /** The last URL that each member has named. */
+  private final Map<Long, String> clientUrls = new ConcurrentHashMap<>();
+
+  Peers(Node node) {
+    this.node = node;
+  }
+
+  /**
+   * Lets the leader execute a request for the same caller. Throws {@link EtcdError#NO_LEADER} if it
+   * can be repeated, and {@link EtcdError#TIMED_OUT} if its outcome is unknown.
+   */
+  Message forward(Call call, Method method, Message request) {
+    long leader = node.leaderId();
+    if (leader == 0 || leader == node.memberId()) {
+      throw EtcdError.NO_LEADER.exception();
+    }
+    PeerRequest forwarded = encode(method, request, call.exchange().credentials());
+    PeerResponse response;
+    try {
+      response = await(node.send(leader, forwarded.toByteArray()), leader);
+    } catch (ConnectException _) {
+      throw EtcdError.NO_LEADER.exception();
+    } catch (IOException _) {
+      throw (isRepeatable(method) ? EtcdError.NO_LEADER : EtcdError.TIMED_OUT).exception();
+    }
+    if (response.getCode() != Status.Code.OK.value()) {
+      throw new EtcdException(
+          Status.fromCodeValue(response.getCode()).getCode(), response.getDescription());
+    }
+    return fromThisNode(method.parseResponse(response.getMessage()), call);
+  }
+
+  private static boolean isRepeatable(Method method) {
+    return method == Method.LEASE_KEEP_ALIVE
+        || method == Method.LEASE_TIME_TO_LIVE
+        || method == Method.LEASE_LEASES;
+  }
+
+  private PeerResponse await(CompletableFuture<byte[]> response, long leader) throws IOException {
+    long ledNanos = System.nanoTime();
+    try {
+      while (true) {
+        try {
+          return PeerResponse.parseFrom(response.get(POLL_MS, TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+          if (node.leaderId() == leader) {
+            ledNanos = System.nanoTime();
+          } else if (System.nanoTime() - ledNanos > FORMER_LEADER_NANOS) {
+            throw new IOException(e);
+          }
+        }
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(e);
+    } finally {
+      response.cancel(false);
+    }
+  }
+
+  private static PeerRequest encode(Method method, Message request, Credentials credentials) {
+    PeerRequest.Builder encoded =
+        PeerRequest.newBuilder()
+            .setMethod(method.fullName())
+            .setMessage(request.toByteString())
+            .setClientAddress(credentials.address());
+    if (credentials.token() instanceof String token) {
+      encoded.setToken(token);
+    }
+    if (credentials.certificate() instanceof Credentials.Certificate certificate) {
+      encoded
+          .setCertificateSubject(certificate.subject())
+          .setCertificateExpirySeconds(certificate.expiresAt().getEpochSecond());
+    }
+    return encoded.build();
+  }
+
+  /** Returns the credentials that a client has presented to the node that sent {@code request}. */
+  static Credentials credentialsOf(PeerRequest request) {
+    Instant expiresAt = Instant.ofEpochSecond(request.getCertificateExpirySeconds());
+    return new Credentials(
+        request.hasToken() ? request.getToken() : null,
+        request.hasCertificateSubject()
+            ? new Credentials.Certificate(request.getCertificateSubject(), expiresAt)
+            : null,
+        request.getClientAddress());
+  }
+
+  /** A header names the member that the client has called. */
+  private static Message fromThisNode(Message response, Call call) {
+    var field = response.getDescriptorForType().findFieldByName("header");
+    long revision = ((ResponseHeader) response.getField(field)).getRevision();
+    return response.toBuilder().setField(field, call.header(revision)).build();
+  }
+
+  /** Asks the leader to commit the state, and returns whether it has. */
+  boolean requestState() {
+    long leader = node.leaderId();
+    return leader != 0 && query(leader, WRITE_STATE).join().isPresent();
+  }
+
+  /** Asks the other members for their URLs. One that does not respond keeps its last one. */
+  Map<Long, String> clientUrls() {
+    node.peers().stream()
+        .map(Node.Peer::id)
+        .filter(id -> id != node.memberId())
+        .map(id -> query(id, CLIENT_URL).thenAccept(url -> url.ifPresent(it -> remember(id, it))))
+        .toList()
+        .forEach(CompletableFuture::join);
+    return Map.copyOf(clientUrls);
+  }
+
+  private void remember(long id, ByteString url) {
+    clientUrls.put(id, url.toStringUtf8());
+  }
+
+  private CompletableFuture<Optional<ByteString>> query(long id, String method) {
+    return node.send(id, PeerRequest.newBuilder().setMethod(method).build().toByteArray())
+        .orTimeout(QUERY_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        .handle((bytes, error) -> error == null ? messageOf(bytes) : Optional.empty());
+  }
+
+  private static Optional<ByteString> messageOf(byte[] response) {
+    try {
+      return Optional.of(PeerResponse.parseFrom(response))
+          .filter(parsed -> parsed.getCode() == Status.Code.OK.value())
+          .map(PeerResponse::getMessage);
+    } catch (InvalidProtocolBufferException _) {
+      return Optional.empty();
+    }
+  }
+}

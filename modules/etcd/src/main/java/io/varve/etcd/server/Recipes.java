@@ -1,0 +1,250 @@
+package io.varve.etcd.server;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.CampaignRequest;
+import io.varve.etcd.api.CampaignResponse;
+import io.varve.etcd.api.Compare;
+import io.varve.etcd.api.DeleteRangeRequest;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.api.LeaderKey;
+import io.varve.etcd.api.LeaderRequest;
+import io.varve.etcd.api.LeaderResponse;
+import io.varve.etcd.api.LeaseGrantRequest;
+import io.varve.etcd.api.LeaseGrantResponse;
+import io.varve.etcd.api.LockRequest;
+import io.varve.etcd.api.LockResponse;
+import io.varve.etcd.api.ProclaimRequest;
+import io.varve.etcd.api.ProclaimResponse;
+import io.varve.etcd.api.PutRequest;
+import io.varve.etcd.api.RangeRequest;
+import io.varve.etcd.api.RangeResponse;
+import io.varve.etcd.api.RequestOp;
+import io.varve.etcd.api.ResignRequest;
+import io.varve.etcd.api.ResignResponse;
+import io.varve.etcd.api.ResponseHeader;
+import io.varve.etcd.api.TxnRequest;
+import io.varve.etcd.api.TxnResponse;
+import io.varve.etcd.api.UnlockRequest;
+import io.varve.etcd.api.UnlockResponse;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Store;
+import io.varve.etcd.backend.Subscription;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks and elections, by the recipe that etcd's clients run themselves, so that both kinds exclude
+ * each other. Each contender has the key {@code <name>/<lease in hexadecimal>}; the one that was
+ * created first holds, and each other one waits for the key before its own. Thread-safe.
+ */
+final class Recipes {
+  private static final ByteString SEPARATOR = ByteString.copyFromUtf8("/");
+  private static final ByteString AFTER_SEPARATOR = ByteString.copyFromUtf8("0");
+
+  /** The TTL of the lease for a request that names none, as in etcd. */
+  private static final long DEFAULT_TTL_SECONDS = 60;
+
+  private final Router router;
+
+  Recipes(Router router) {
+    this.router = router;
+  }
+
+  LockResponse lock(Call call, LockRequest request) {
+    LeaderKey own = enqueue(call, request.getName(), request.getLease(), null);
+    return LockResponse.newBuilder().setHeader(awaitTurn(call, own)).setKey(own.getKey()).build();
+  }
+
+  UnlockResponse unlock(Call call, UnlockRequest request) {
+    var delete = DeleteRangeRequest.newBuilder().setKey(request.getKey()).build();
+    return UnlockResponse.newBuilder()
+        .setHeader(router.deleteRange(call, delete).getHeader())
+        .build();
+  }
+
+  CampaignResponse campaign(Call call, CampaignRequest request) {
+    LeaderKey own = enqueue(call, request.getName(), request.getLease(), request.getValue());
+    return CampaignResponse.newBuilder().setHeader(awaitTurn(call, own)).setLeader(own).build();
+  }
+
+  ProclaimResponse proclaim(Call call, ProclaimRequest request) {
+    if (!request.hasLeader()) {
+      throw EtcdError.MISSING_LEADER_KEY.exception();
+    }
+    return ProclaimResponse.newBuilder()
+        .setHeader(proclaim(call, request.getLeader(), request.getValue()))
+        .build();
+  }
+
+  private ResponseHeader proclaim(Call call, LeaderKey own, ByteString value) {
+    TxnResponse put = router.txn(call, ifUnchanged(own).addSuccess(put(own, value)).build());
+    if (!put.getSucceeded()) {
+      throw EtcdError.NOT_ELECTED.exception();
+    }
+    return put.getHeader();
+  }
+
+  ResignResponse resign(Call call, ResignRequest request) {
+    if (!request.hasLeader()) {
+      throw EtcdError.MISSING_LEADER_KEY.exception();
+    }
+    return ResignResponse.newBuilder().setHeader(delete(call, request.getLeader())).build();
+  }
+
+  LeaderResponse leader(Call call, LeaderRequest request) {
+    RangeResponse first = router.range(call, first(request.getName()).build());
+    if (first.getKvsCount() == 0) {
+      throw EtcdError.NOBODY_ELECTED.exception();
+    }
+    return LeaderResponse.newBuilder().setHeader(first.getHeader()).setKv(first.getKvs(0)).build();
+  }
+
+  /** Sends the leader, and again at each change of it or of its value, until the call ends. */
+  void observe(Call call, LeaderRequest request) {
+    RangeRequest.Builder first = first(request.getName());
+    KeyInterval contenders = KeyInterval.of(first.getKey(), first.getRangeEnd());
+    KeyValue sent = KeyValue.getDefaultInstance();
+    long revision = 0;
+    while (true) {
+      var _ = call.authenticate();
+      RangeResponse found = rangeAtOrNow(call, first.setRevision(revision));
+      revision = found.getHeader().getRevision();
+      if (found.getKvsCount() > 0 && !found.getKvs(0).equals(sent)) {
+        sent = found.getKvs(0);
+        call.send(LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(sent).build());
+      }
+      revision = awaitChange(call, contenders, revision);
+    }
+  }
+
+  /**
+   * Reads at a revision, or now if that is compacted. The header has the revision that was read.
+   */
+  private RangeResponse rangeAtOrNow(Call call, RangeRequest.Builder request) {
+    try {
+      RangeResponse found = router.range(call, request.build());
+      return request.getRevision() == 0
+          ? found
+          : found.toBuilder().setHeader(call.header(request.getRevision())).build();
+    } catch (EtcdException e) {
+      if (!e.is(EtcdError.COMPACTED)) {
+        throw e;
+      }
+      return router.range(call, request.clearRevision().build());
+    }
+  }
+
+  /**
+   * Creates the key of a contender. If it exists, it keeps its place, and gets {@code value} unless
+   * that is null.
+   */
+  private LeaderKey enqueue(Call call, ByteString name, long lease, @Nullable ByteString value) {
+    RangeRequest.Builder contenders = first(name);
+    call.caller().requireRead(KeyInterval.of(contenders.getKey(), contenders.getRangeEnd()));
+    long id = lease == 0 ? grant(call) : lease;
+    ByteString key = contenders.getKey().concat(ByteString.copyFromUtf8(Long.toString(id, 16)));
+    LeaderKey absent = LeaderKey.newBuilder().setName(name).setKey(key).setLease(id).build();
+    TxnRequest create =
+        ifUnchanged(absent)
+            .addSuccess(put(absent, value == null ? ByteString.EMPTY : value))
+            .addFailure(RequestOp.newBuilder().setRequestRange(get(key)))
+            .build();
+    TxnResponse response = router.txn(call, create);
+    if (response.getSucceeded()) {
+      return absent.toBuilder().setRev(response.getHeader().getRevision()).build();
+    }
+    KeyValue existing = response.getResponses(0).getResponseRange().getKvs(0);
+    LeaderKey own = absent.toBuilder().setRev(existing.getCreateRevision()).build();
+    if (value != null && !value.equals(existing.getValue())) {
+      var _ = proclaim(call, own, value);
+    }
+    return own;
+  }
+
+  private long grant(Call call) {
+    var request = LeaseGrantRequest.newBuilder().setTTL(DEFAULT_TTL_SECONDS).build();
+    return ((LeaseGrantResponse) router.onLeader(call, Method.LEASE_GRANT, request)).getID();
+  }
+
+  /** Waits until no earlier contender is left. Gives up the place if the client leaves. */
+  private ResponseHeader awaitTurn(Call call, LeaderKey own) {
+    RangeRequest.Builder previous =
+        first(own.getName())
+            .setSortOrder(RangeRequest.SortOrder.DESCEND)
+            .setMaxCreateRevision(own.getRev() - 1)
+            .setKeysOnly(true);
+    TxnRequest look =
+        ifUnchanged(own).addSuccess(RequestOp.newBuilder().setRequestRange(previous)).build();
+    try {
+      while (true) {
+        TxnResponse found = router.txn(call, look);
+        if (!found.getSucceeded()) {
+          throw EtcdError.SESSION_EXPIRED.exception();
+        }
+        RangeResponse earlier = found.getResponses(0).getResponseRange();
+        if (earlier.getKvsCount() == 0) {
+          return found.getHeader();
+        }
+        KeyInterval key = KeyInterval.single(earlier.getKvs(0).getKey());
+        var _ = awaitChange(call, key, found.getHeader().getRevision());
+      }
+    } catch (EtcdException e) {
+      if (call.exchange().isCanceled()) {
+        var _ = delete(call, own);
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the next revision that changes {@code keys}, or 0 if that cannot be known. */
+  private long awaitChange(Call call, KeyInterval keys, long afterRevision) {
+    Store store = router.localStore(call);
+    try (Subscription changes = store.subscribe(keys, afterRevision, call::wake)) {
+      while (!store.isClosed()) {
+        List<Subscription.Commit> commits = changes.take(Long.MAX_VALUE);
+        if (!commits.isEmpty()) {
+          return commits.getFirst().revision();
+        }
+        call.await(changes.hasMore() ? 0 : Long.MAX_VALUE);
+      }
+    } catch (EtcdException _) {
+      call.pause(); // throws again if the call must end
+    }
+    return 0;
+  }
+
+  private ResponseHeader delete(Call call, LeaderKey own) {
+    var delete = DeleteRangeRequest.newBuilder().setKey(own.getKey());
+    var request = ifUnchanged(own).addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete));
+    return router.txn(call, request.build()).getHeader();
+  }
+
+  /** Returns a transaction that succeeds if the key still has its creation revision. */
+  private static TxnRequest.Builder ifUnchanged(LeaderKey own) {
+    return TxnRequest.newBuilder()
+        .addCompare(
+            Compare.newBuilder()
+                .setKey(own.getKey())
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setCreateRevision(own.getRev()));
+  }
+
+  private static RequestOp put(LeaderKey own, ByteString value) {
+    var put = PutRequest.newBuilder().setKey(own.getKey()).setValue(value).setLease(own.getLease());
+    return RequestOp.newBuilder().setRequestPut(put).build();
+  }
+
+  private static RangeRequest.Builder get(ByteString key) {
+    return RangeRequest.newBuilder().setKey(key);
+  }
+
+  /** Returns a request for the contender that was created first. */
+  private static RangeRequest.Builder first(ByteString name) {
+    return get(name.concat(SEPARATOR))
+        .setRangeEnd(name.concat(AFTER_SEPARATOR))
+        .setSortTarget(RangeRequest.SortTarget.CREATE)
+        .setLimit(1);
+  }
+}

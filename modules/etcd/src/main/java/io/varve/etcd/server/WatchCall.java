@@ -1,0 +1,49 @@
+package io.varve.etcd.server;
+
+import io.varve.etcd.api.ResponseHeader;
+import io.varve.etcd.api.WatchRequest;
+import io.varve.etcd.api.WatchResponse;
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.Node;
+import io.varve.etcd.watch.WatchChannel;
+import io.varve.etcd.watch.WatchStream;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a {@link WatchStream} what it needs of its call. */
+record WatchCall(Call call, Node node) implements WatchChannel {
+  @Override
+  public @Nullable WatchRequest poll() {
+    return (WatchRequest) call.exchange().poll();
+  }
+
+  @Override
+  public void send(WatchResponse response) {
+    call.send(response);
+  }
+
+  @Override
+  public void await(long nanos) {
+    call.await(nanos);
+  }
+
+  @Override
+  public void wake() {
+    call.wake();
+  }
+
+  @Override
+  public Caller authenticate() {
+    return call.authenticate();
+  }
+
+  /** Without a leader, a watch starts at what this node has, as in etcd. */
+  @Override
+  public void catchUp() {
+    var _ = node.awaitCurrent();
+  }
+
+  @Override
+  public ResponseHeader header(long revision) {
+    return call.header(revision);
+  }
+}

@@ -1,0 +1,33 @@
+package io.varve.etcd.watch;
+
+import io.varve.etcd.api.ResponseHeader;
+import io.varve.etcd.api.WatchRequest;
+import io.varve.etcd.api.WatchResponse;
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.EtcdException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The call that carries a {@link WatchStream}. Methods that wait throw {@link EtcdException} once
+ * the call must end. Only {@link #wake} is thread-safe.
+ */
+public interface WatchChannel {
+  /** Returns the next request, or null if there is none at the moment. */
+  @Nullable WatchRequest poll();
+
+  /** Sends a response, once the client has read most of the earlier ones. */
+  void send(WatchResponse response);
+
+  /** Waits for a request or for {@link #wake}, at most so long. May return early. */
+  void await(long nanos);
+
+  void wake();
+
+  /** Identifies the caller anew, since a token may expire or lose rights. */
+  Caller authenticate();
+
+  /** Tries to catch up with the cluster, so that this node has all that a client may have seen. */
+  void catchUp();
+
+  ResponseHeader header(long revision);
+}

@@ -1,0 +1,283 @@
+package io.varve.etcd.watch;
+
+import io.grpc.Status;
+import io.varve.etcd.api.WatchCreateRequest;
+import io.varve.etcd.api.WatchRequest;
+import io.varve.etcd.api.WatchResponse;
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Store;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves all watches of one call on one thread. It takes events from the store only as fast as the
+ * client reads them, so a slow client delays nobody else.
+ */
+public final class WatchStream implements AutoCloseable {
+  /** The id of responses that belong to no watch. */
+  private static final long NO_WATCH = -1;
+
+  /** Requests, and steps of one watch that catches up, before the others have their turn. */
+  private static final int STEPS_PER_TURN = 64;
+
+  private static final long RECHECK_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The store does not wake a watch for commits to other keys, so progress is polled. */
+  private static final long PROGRESS_POLL_NANOS = Duration.ofMillis(1).toNanos();
+
+  private final Store store;
+  private final WatchChannel channel;
+  private final WatchLimits limits;
+  private final IntConsumer onEvents;
+  private final Map<Long, Watch> watches = new HashMap<>();
+
+  /** The watches that have something to do. The store adds to it. */
+  private final Queue<Watch> ready = new ConcurrentLinkedQueue<>();
+
+  private final Consumer<Watch> enqueue = this::enqueue;
+  private long nextId;
+
+  /** The highest revision that any response has named as a position. */
+  private long highestSent;
+
+  private long authorizedNanos = System.nanoTime();
+  private long notifiedNanos = System.nanoTime();
+
+  /** {@code onEvents} gets the numbers of events that are sent. */
+  public WatchStream(Store store, WatchChannel channel, WatchLimits limits, IntConsumer onEvents) {
+    this.store = store;
+    this.channel = channel;
+    this.limits = limits;
+    this.onEvents = onEvents;
+  }
+
+  /** Runs until the call must end, which it throws as {@link EtcdException}. */
+  public void run() {
+    long intervalNanos = limits.progressInterval().toNanos();
+    while (true) {
+      boolean hadRequests = handleRequests();
+      sendEvents();
+      long nowNanos = System.nanoTime();
+      if (nowNanos - notifiedNanos >= intervalNanos) {
+        notifiedNanos = nowNanos;
+        notifyIdleWatches();
+      }
+      boolean isBusy = hadRequests || !ready.isEmpty();
+      await(isBusy ? 0 : notifiedNanos + intervalNanos - nowNanos);
+    }
+  }
+
+  private void await(long nanos) {
+    channel.await(nanos);
+    if (store.isClosed()) {
+      throw EtcdError.LEADER_CHANGED.exception();
+    }
+  }
+
+  private void enqueue(Watch watch) {
+    ready.add(watch);
+    channel.wake();
+  }
+
+  /** Handles the requests that have arrived, and returns whether there were any. */
+  private boolean handleRequests() {
+    List<WatchRequest> requests = new ArrayList<>(0);
+    while (requests.size() < STEPS_PER_TURN && channel.poll() instanceof WatchRequest request) {
+      requests.add(request);
+      if (request.getSerializedSize() > Short.MAX_VALUE) {
+        break; // it no longer counts against the heap of the call
+      }
+    }
+    if (requests.stream().anyMatch(request -> !request.hasCancelRequest())) {
+      channel.catchUp();
+    }
+    for (WatchRequest request : requests) {
+      switch (request.getRequestUnionCase()) {
+        case CREATE_REQUEST -> create(request.getCreateRequest());
+        case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+        case PROGRESS_REQUEST -> sendProgress();
+        case REQUESTUNION_NOT_SET -> {}
+      }
+    }
+    return !requests.isEmpty();
+  }
+
+  private void create(WatchCreateRequest request) {
+    long now = store.revision();
+    var response = WatchResponse.newBuilder().setHeader(channel.header(now)).setCreated(true);
+    String refusal = refusalOf(request);
+    if (refusal != null) {
+      channel.send(
+          response.setWatchId(NO_WATCH).setCanceled(true).setCancelReason(refusal).build());
+      return;
+    }
+    long id = request.getWatchId() == 0 ? nextId() : request.getWatchId();
+    Watch watch = new Watch(id, request, store, channel, limits.maxRevisionBytes());
+    watches.put(id, watch);
+    channel.send(response.setWatchId(id).build());
+    watch.open(now, enqueue);
+    serve(watch); // before a later request, such as a compaction, can overtake it
+  }
+
+  /** Returns why a watch is refused. If it is not, it counts against the limits from now on. */
+  private @Nullable String refusalOf(WatchCreateRequest request) {
+    KeyInterval keys = Watch.keysOf(request);
+    try {
+      authorize(keys);
+      if (keys.isEmpty()) {
+        return "mvcc: watcher range is empty";
+      }
+      if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
+        return "mvcc: duplicate watch ID provided on the WatchStream";
+      }
+      limits.add(Watch.heapBytesOf(request));
+      return null;
+    } catch (EtcdException e) {
+      if (e.code() == Status.Code.UNAVAILABLE) {
+        throw e;
+      }
+      return "rpc error: code = %s desc = %s".formatted(nameInGo(e.code()), e.text());
+    }
+  }
+
+  private void authorize(KeyInterval keys) {
+    Caller caller = channel.authenticate();
+    try {
+      caller.admit();
+      caller.requireRead(keys);
+    } catch (EtcdException e) {
+      caller.audit(e);
+      throw e;
+    }
+  }
+
+  /** Go's client compares a reason with the text of its own errors. */
+  private static String nameInGo(Status.Code code) {
+    StringBuilder name = new StringBuilder();
+    for (String word : code.name().split("_", -1)) {
+      name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+    }
+    return name.toString();
+  }
+
+  private long nextId() {
+    while (watches.containsKey(nextId)) {
+      nextId++;
+    }
+    return nextId++;
+  }
+
+  private void cancel(long id) {
+    Watch watch = watches.remove(id);
+    if (watch != null) {
+      close(watch);
+      channel.send(response(id, store.revision()).setCanceled(true).build());
+    }
+  }
+
+  /**
+   * Responds once every watch has sent its events up to one revision, and none beyond it: clients
+   * resume all watches of the stream above that revision.
+   */
+  private void sendProgress() {
+    long revision = Math.max(store.revision(), highestSent);
+    for (Watch watch : watches.values()) {
+      while (!watch.hasReached(revision)) {
+        send(watch, revision);
+        if (!watch.hasReached(revision)) {
+          await(watch.hasMore() ? 0 : PROGRESS_POLL_NANOS);
+        }
+      }
+      rest(watch);
+    }
+    channel.send(response(NO_WATCH, revision).build());
+  }
+
+  /** Gives each watch that is ready one turn. */
+  private void sendEvents() {
+    for (int i = watches.size(); i >= 0 && ready.poll() instanceof Watch watch; i--) {
+      watch.dequeue();
+      serve(watch);
+    }
+  }
+
+  private void serve(Watch watch) {
+    send(watch, Long.MAX_VALUE);
+    for (int i = 1; i < STEPS_PER_TURN && watch.isCatchingUp(); i++) {
+      await(0);
+      send(watch, Long.MAX_VALUE);
+    }
+    rest(watch);
+  }
+
+  /** Only the watch whose turn it is holds buffers of the log. */
+  private void rest(Watch watch) {
+    watch.releaseBuffers();
+    if (watch.hasMore()) {
+      watch.enqueue(enqueue);
+    }
+  }
+
+  private void send(Watch watch, long maxRevision) {
+    requireRights();
+    int events = watch.sendEvents(maxRevision);
+    if (events > 0) {
+      onEvents.accept(events);
+      highestSent = Math.max(highestSent, watch.lastSent());
+    }
+  }
+
+  /** Also moves the position of each watch forward, which the log must not be trimmed beyond. */
+  private void notifyIdleWatches() {
+    for (Watch watch : watches.values()) {
+      serve(watch);
+      watch.notifyIfIdle();
+    }
+  }
+
+  /** Checks the rights again once a second. A client that watches anew learns what is wrong. */
+  private void requireRights() {
+    long nowNanos = System.nanoTime();
+    if (nowNanos - authorizedNanos < RECHECK_NANOS) {
+      return;
+    }
+    authorizedNanos = nowNanos;
+    Caller caller;
+    try {
+      caller = channel.authenticate();
+    } catch (EtcdException _) {
+      throw EtcdError.RIGHTS_CHANGED.exception();
+    }
+    if (!caller.mayRead(KeyInterval.ALL)
+        && !watches.values().stream().allMatch(watch -> caller.mayRead(watch.keys()))) {
+      throw EtcdError.RIGHTS_CHANGED.exception();
+    }
+  }
+
+  private WatchResponse.Builder response(long id, long revision) {
+    return WatchResponse.newBuilder().setHeader(channel.header(revision)).setWatchId(id);
+  }
+
+  private void close(Watch watch) {
+    watch.close();
+    limits.remove(watch.heapBytes());
+  }
+
+  @Override
+  public void close() {
+    watches.values().forEach(this::close);
+    watches.clear();
+  }
+}

@@ -1,0 +1,126 @@
+package io.varve.config;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.varve.admission.WriteAdmission;
+import io.varve.cluster.ClusterNode;
+import io.varve.config.properties.ClusterProperties;
+import io.varve.config.properties.EtcdProperties;
+import io.varve.config.properties.LimitsProperties;
+import io.varve.etcd.backend.Backend;
+import io.varve.etcd.backend.Node;
+import io.varve.etcd.node.ClusterMember;
+import io.varve.etcd.node.StandaloneNode;
+import io.varve.etcd.server.EtcdService;
+import io.varve.etcd.server.EtcdSettings;
+import io.varve.etcd.server.JsonGateway;
+import io.varve.etcd.store.RowLayout;
+import io.varve.model.Key;
+import io.varve.model.OwnedRange;
+import io.varve.mvcc.MvccSettings;
+import io.varve.process.MemoryBudget;
+import io.varve.security.AuthenticationMode;
+import io.varve.session.StoreManager;
+import io.varve.web.auth.AuditLog;
+import io.varve.web.etcd.EtcdAccess;
+import io.varve.web.etcd.GatewayFilter;
+import io.varve.web.etcd.ServiceBackend;
+import io.varve.web.filter.RateLimitFilter;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+/** Configures etcd's v3 API. Not loaded unless that is on. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnBooleanProperty("varve.etcd.enabled")
+@EnableConfigurationProperties(EtcdProperties.class)
+@Import(EtcdLifecycle.class)
+final class EtcdConfiguration {
+  /** The keys that retention must treat alike. It is made before the store opens. */
+  @Bean
+  OwnedRange etcdRange(EtcdProperties etcd, MvccSettings store) {
+    if (store.durability().visibleBeforeDurable()) {
+      throw new FailureAnalyzedException(
+          "The etcd API needs commits that are synced, but the durability is %s: a crash would take back revisions that clients hold."
+              .formatted(store.durability()),
+          "Use the profile wal-on with varve.wal.sync=commit, or turn varve.etcd.enabled off.");
+    }
+    return OwnedRange.ofEtcd(Key.of(etcd.prefix()));
+  }
+
+  /** Reserves the keys, before the web server or a mirror can write. */
+  @Bean
+  RowLayout etcdLayout(
+      @Qualifier("etcdRange") OwnedRange range, LimitsProperties limits, WriteAdmission admission) {
+    admission.reserve(range);
+    return new RowLayout(range.prefix(), limits.keyBytesAsInt());
+  }
+
+  @Bean
+  Node etcdNode(
+      StoreManager stores,
+      ObjectProvider<ClusterNode> member,
+      ObjectProvider<ClusterProperties> cluster) {
+    return member.getIfAvailable() instanceof ClusterNode node
+        ? new ClusterMember(node, cluster.getObject().name(), cluster.getObject().electionTimeout())
+        : new StandaloneNode(stores.latest().store().lineageId());
+  }
+
+  @Bean
+  EtcdAccess etcdAccess(
+      AuthenticationMode authentication, RowLayout layout, RateLimitFilter rates, AuditLog audit) {
+    return new EtcdAccess(authentication, layout, rates, audit);
+  }
+
+  @Bean
+  Backend etcdBackend(
+      StoreManager stores,
+      RowLayout layout,
+      Node node,
+      EtcdAccess access,
+      Bulkheads bulkheads,
+      WorkPools pools,
+      ByteBudget budget,
+      WriteAdmission admission) {
+    return new ServiceBackend(
+        stores,
+        layout,
+        node,
+        access,
+        new ServiceBackend.Limits(bulkheads, pools, budget),
+        () -> admission.policy().isShortOfSpace());
+  }
+
+  @Bean
+  EtcdService etcdService(
+      Backend backend,
+      EtcdProperties etcd,
+      ServerProperties server,
+      MemoryBudget memory,
+      MeterRegistry registry) {
+    var settings =
+        new EtcdSettings(
+            etcd.maxTxnOps(),
+            Math.toIntExact(etcd.maxRequestBytes().toBytes()),
+            etcd.progressNotifyInterval(),
+            etcd.advertiseUrl(),
+            Ssl.isEnabled(server.getSsl()),
+            memory.heapBytes());
+    return new EtcdService(backend, settings, registry);
+  }
+
+  /** {@code FilterConfiguration} finds it by its name. */
+  @Bean
+  GatewayFilter etcdGatewayFilter(EtcdService service) {
+    return new GatewayFilter(new JsonGateway(service));
+  }
+}

@@ -1,0 +1,143 @@
+package io.varve.config;
+
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.peer.NodeCertificates;
+import io.varve.config.properties.ClusterProperties;
+import io.varve.config.properties.EtcdProperties;
+import io.varve.etcd.server.EtcdService;
+import io.varve.etcd.server.GrpcServer;
+import io.varve.model.Key;
+import io.varve.model.OwnedRange;
+import io.varve.mvcc.MvccSettings;
+import io.varve.session.StoreManager;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.WebServerSslBundle;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+
+/** Opens the port of the etcd API once the store is open, and closes it before the store. */
+final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+  private static final Logger log = LoggerFactory.getLogger(EtcdLifecycle.class);
+
+  /** Starts after the store and its cluster, and before the web server. */
+  private static final int PHASE = Integer.MIN_VALUE + 3000;
+
+  private final EtcdService service;
+  private final EtcdProperties etcd;
+  private final ServerProperties http;
+  private final SslBundles bundles;
+  private final MvccSettings settings;
+  private final StoreManager stores;
+  private volatile @Nullable GrpcServer server;
+
+  EtcdLifecycle(
+      EtcdService service,
+      EtcdProperties etcd,
+      ServerProperties http,
+      SslBundles bundles,
+      MvccSettings settings,
+      StoreManager stores) {
+    this.service = service;
+    this.etcd = etcd;
+    this.http = http;
+    this.bundles = bundles;
+    this.settings = settings;
+    this.stores = stores;
+  }
+
+  @Override
+  public int getPhase() {
+    return PHASE;
+  }
+
+  /** A stopped service cannot be started again. */
+  @Override
+  public boolean isPauseable() {
+    return false;
+  }
+
+  @Override
+  public void start() {
+    RetentionCheck.requireUnsplit(
+        OwnedRange.ofEtcd(Key.of(etcd.prefix())),
+        settings.retention().over(stores.latest().store().retentionPolicy()));
+    service.start();
+    try {
+      server =
+          new GrpcServer(service, new InetSocketAddress(http.getAddress(), etcd.port()), tls());
+    } catch (IOException e) {
+      service.stop();
+      throw new FailureAnalyzedException(
+          "The etcd API cannot listen on port %s: %s."
+              .formatted(etcd.port(), Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+          "Stop the process that listens there, or set varve.etcd.port to another port.",
+          e);
+    }
+    log.info("etcd's v3 API is on port {}; its keys are below {}k/", port(), etcd.prefix());
+  }
+
+  /** The port that it listens on, once it has started. */
+  int port() {
+    return Objects.requireNonNull(server).port();
+  }
+
+  /**
+   * Returns the TLS of the HTTP port, which follows a rotation of its bundle; null if it has none.
+   */
+  private GrpcServer.@Nullable Tls tls() {
+    Ssl ssl = http.getSsl();
+    if (ssl == null || !ssl.isEnabled()) {
+      return null;
+    }
+    SslBundle bundle = WebServerSslBundle.get(ssl, bundles);
+    NodeCertificates certificates =
+        ssl.getBundle() == null
+            ? ClusterProperties.certificates(bundle)
+            : ClusterProperties.certificates(bundles, ssl.getBundle());
+    ClusterSettings.Tls managers = certificates.forClusterPort();
+    boolean needsCertificate = ssl.getClientAuth() == Ssl.ClientAuth.NEED;
+    return new GrpcServer.Tls(
+        managers.own(),
+        needsCertificate || ssl.getClientAuth() == Ssl.ClientAuth.WANT ? managers.trusted() : null,
+        needsCertificate,
+        listOf(bundle.getOptions().getEnabledProtocols()),
+        listOf(bundle.getOptions().getCiphers()));
+  }
+
+  private static @Nullable List<String> listOf(String @Nullable [] names) {
+    return names == null ? null : List.of(names);
+  }
+
+  /** Ends the streams now, since the web server waits for those of the gateway. */
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    service.stop();
+  }
+
+  @Override
+  public void stop() {
+    service.stop();
+    GrpcServer running = server;
+    server = null;
+    if (running != null) {
+      running.close();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return server != null;
+  }
+}

@@ -1,0 +1,121 @@
+package io.varve.etcd.node;
+
+import io.varve.cluster.ClusterNode;
+import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.Member;
+import io.varve.etcd.backend.Node;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+
+/** A node of a cluster. Its ids come from the names of the cluster and of the node. */
+public final class ClusterMember implements Node {
+  private static final int ELECTION_TIMEOUTS_WITHOUT_LEADER = 3;
+
+  private final ClusterNode node;
+  private final String clusterName;
+  private final long clusterId;
+  private final long memberId;
+  private final long graceNanos;
+
+  /** The ids of the members that were seen, by name, since hashing takes a while. */
+  private final Map<String, Long> ids = new ConcurrentHashMap<>();
+
+  private volatile long term = 1;
+  private volatile List<Peer> peers = List.of();
+  private volatile long readyNanos = System.nanoTime();
+  private volatile boolean isWithoutLeader;
+
+  public ClusterMember(ClusterNode node, String clusterName, Duration electionTimeout) {
+    this.node = node;
+    this.clusterName = clusterName;
+    this.clusterId = Ids.of(clusterName);
+    this.memberId = Ids.of(clusterName + "/" + node.nodeId());
+    this.graceNanos = electionTimeout.toNanos() * ELECTION_TIMEOUTS_WITHOUT_LEADER;
+  }
+
+  @Override
+  public long clusterId() {
+    return clusterId;
+  }
+
+  @Override
+  public long memberId() {
+    return memberId;
+  }
+
+  @Override
+  public long term() {
+    return term;
+  }
+
+  @Override
+  public long leaderId() {
+    Member leader = node.leader();
+    return leader == null ? 0 : idOf(leader);
+  }
+
+  private long idOf(Member member) {
+    return ids.computeIfAbsent(member.id(), name -> Ids.of(clusterName + "/" + name));
+  }
+
+  @Override
+  public List<Peer> peers() {
+    return peers;
+  }
+
+  @Override
+  public boolean isLeader() {
+    return node.isLeader();
+  }
+
+  @Override
+  public boolean isWithoutLeader() {
+    return isWithoutLeader;
+  }
+
+  @Override
+  public boolean awaitCurrent() {
+    try {
+      return node.awaitCurrent();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  @Override
+  public CompletableFuture<byte[]> send(long id, byte[] request) {
+    for (Peer peer : peers) {
+      if (peer.id() == id) {
+        return node.forward(peer.name(), request);
+      }
+    }
+    return CompletableFuture.failedFuture(new ConnectException("The member is not known here."));
+  }
+
+  @Override
+  public void serve(UnaryOperator<byte[]> handler) {
+    node.serveForwarded(handler);
+  }
+
+  @Override
+  public void refresh() {
+    ClusterStatus status = node.status();
+    term = Math.max(1, status.term());
+    peers = status.members().stream().map(member -> peerOf(member.member())).toList();
+    if (node.isReady()) {
+      readyNanos = System.nanoTime();
+    }
+    isWithoutLeader = System.nanoTime() - readyNanos > graceNanos;
+  }
+
+  private Peer peerOf(Member member) {
+    String address = member.address().getHostString() + ":" + member.address().getPort();
+    return new Peer(idOf(member), member.id(), address, member.http());
+  }
+}

@@ -1,0 +1,163 @@
+package io.varve.etcd.store;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Value;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * Where the data of the etcd API is stored, and in which form; see
+ * docs/reference/on-disk-format.md. Immutable.
+ *
+ * <pre>
+ * PREFIX k/KEY      the value; version, creation revision and lease are in its content type
+ * PREFIX l/ID       the TTL of a lease in seconds; ID has 16 hexadecimal digits
+ * PREFIX a/ID/KEY   empty: the key is attached to the lease
+ * PREFIX state      the id of the store, and the compacted revision
+ * </pre>
+ */
+public final class RowLayout {
+  private static final String MEDIA_TYPE = "application/x-etcd";
+  private static final int ID_DIGITS = 16;
+
+  private final Key prefix;
+  private final byte[] keys;
+  private final byte[] leases;
+  private final byte[] attachments;
+  private final Key state;
+  private final KeyRange all;
+  private final KeyRange allKeys;
+  private final int maxKeyBytes;
+
+  /** {@code maxStoredKeyBytes} is the limit of the store, which the longest row must fit. */
+  public RowLayout(Key prefix, int maxStoredKeyBytes) {
+    this.prefix = prefix;
+    this.keys = concat(prefix.array(), ByteString.copyFromUtf8("k/"));
+    this.leases = concat(prefix.array(), ByteString.copyFromUtf8("l/"));
+    this.attachments = concat(prefix.array(), ByteString.copyFromUtf8("a/"));
+    this.state = Key.wrap(concat(prefix.array(), ByteString.copyFromUtf8("state")));
+    this.all = KeyRange.prefix(prefix);
+    this.allKeys = KeyRange.prefix(Key.wrap(keys));
+    this.maxKeyBytes = maxStoredKeyBytes - attachmentsOf(0).length();
+  }
+
+  public Key prefix() {
+    return prefix;
+  }
+
+  KeyRange all() {
+    return all;
+  }
+
+  Key state() {
+    return state;
+  }
+
+  /** The length of the longest key of the API. */
+  int maxKeyBytes() {
+    return maxKeyBytes;
+  }
+
+  Key rowOf(ByteString key) {
+    return Key.wrap(concat(keys, key));
+  }
+
+  /** Returns the rows of {@code interval}, to which grants apply too. */
+  public KeyRange rowsOf(KeyInterval interval) {
+    ByteString end = interval.end();
+    return new KeyRange(boundOf(interval.start()), end == null ? allKeys.end() : boundOf(end));
+  }
+
+  /** A bound that is longer than any key has the same keys on each side once it is cut. */
+  private Key boundOf(ByteString bound) {
+    return rowOf(bound.size() > maxKeyBytes ? bound.substring(0, maxKeyBytes + 1) : bound);
+  }
+
+  ByteString keyOf(Key row) {
+    return suffix(row, keys.length);
+  }
+
+  Key leaseRow(long id) {
+    return Key.wrap(concat(leases, ByteString.copyFromUtf8(HexFormat.of().toHexDigits(id))));
+  }
+
+  KeyRange leaseRows() {
+    return KeyRange.prefix(Key.wrap(leases));
+  }
+
+  long leaseOf(Key leaseRow) {
+    return HexFormat.fromHexDigitsToLong(suffix(leaseRow, leases.length).toStringUtf8());
+  }
+
+  Key attachmentsOf(long lease) {
+    String id = HexFormat.of().toHexDigits(lease);
+    return Key.wrap(concat(attachments, ByteString.copyFromUtf8(id + "/")));
+  }
+
+  Key attachment(long lease, ByteString key) {
+    return Key.wrap(concat(attachmentsOf(lease).array(), key));
+  }
+
+  ByteString keyOfAttachment(Key row) {
+    return suffix(row, attachments.length + ID_DIGITS + 1);
+  }
+
+  /** A creation revision of 0 is left out: it is that of the commit, which is not known yet. */
+  static Value encode(KeyValue entry) {
+    StringBuilder type = new StringBuilder(MEDIA_TYPE).append(";v=").append(entry.getVersion());
+    if (entry.getCreateRevision() != 0) {
+      type.append(";c=").append(entry.getCreateRevision());
+    }
+    if (entry.getLease() != 0) {
+      type.append(";l=").append(entry.getLease());
+    }
+    return Value.wrap(entry.getValue().toByteArray(), type.toString());
+  }
+
+  /** A row that was written while the API was off counts as the first version of its key. */
+  KeyValue decode(Key row, Value value, long revision) {
+    String type = value.contentType();
+    String parameters = type != null && type.startsWith(MEDIA_TYPE) ? type : "";
+    return KeyValue.newBuilder()
+        .setKey(keyOf(row))
+        .setValue(UnsafeByteOperations.unsafeWrap(value.array()))
+        .setModRevision(revision)
+        .setVersion(parameter(parameters, ";v=", 1))
+        .setCreateRevision(parameter(parameters, ";c=", revision))
+        .setLease(parameter(parameters, ";l=", 0))
+        .build();
+  }
+
+  KeyValue decode(Entry row) {
+    return decode(row.key(), row.value(), row.revision().value());
+  }
+
+  private static long parameter(String type, String name, long ifAbsent) {
+    int start = type.indexOf(name);
+    if (start < 0) {
+      return ifAbsent;
+    }
+    int end = type.indexOf(';', start + 1);
+    try {
+      return Long.parseLong(type, start + name.length(), end < 0 ? type.length() : end, 10);
+    } catch (NumberFormatException _) {
+      return ifAbsent;
+    }
+  }
+
+  private static ByteString suffix(Key row, int offset) {
+    return UnsafeByteOperations.unsafeWrap(row.array(), offset, row.length() - offset);
+  }
+
+  private static byte[] concat(byte[] first, ByteString second) {
+    byte[] both = Arrays.copyOf(first, first.length + second.size());
+    second.copyTo(both, first.length);
+    return both;
+  }
+}

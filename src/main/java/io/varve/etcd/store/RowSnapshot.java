@@ -1,0 +1,138 @@
+package io.varve.etcd.store;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Snapshot;
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyCount;
+import io.varve.model.KeyRange;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads keys and leases from the rows of one state of the store. */
+class RowSnapshot implements Snapshot {
+  private static final int PAGE_BYTES = 2 << 20;
+  private static final int LARGE_PAGE = 2000;
+  private static final int KEYS_PER_COUNT = 20_000;
+
+  private final io.varve.mvcc.read.Snapshot rows;
+  private final RowLayout layout;
+  private final ScanPool pool;
+
+  RowSnapshot(io.varve.mvcc.read.Snapshot rows, RowLayout layout, ScanPool pool) {
+    this.rows = rows;
+    this.layout = layout;
+    this.pool = pool;
+  }
+
+  @Override
+  public final long revision() {
+    return rows.revision().value();
+  }
+
+  @Override
+  public final @Nullable KeyValue get(ByteString key) {
+    Entry row = key.size() > layout.maxKeyBytes() ? null : row(layout.rowOf(key));
+    return row == null ? null : layout.decode(row);
+  }
+
+  private @Nullable Entry row(Key key) {
+    try {
+      return rows.get(key);
+    } catch (StoreException e) {
+      throw EtcdErrors.translate(e);
+    }
+  }
+
+  @Override
+  public final Page scan(KeyInterval keys, int limit, boolean isDescending) {
+    KeyRange range = layout.rowsOf(keys);
+    ScanOptions options = new ScanOptions(limit, PAGE_BYTES, isDescending);
+    return step(
+        limit,
+        () -> {
+          ScanPage page = rows.scan(range, options);
+          List<KeyValue> entries = new ArrayList<>(page.entries().size());
+          page.entries().forEach(row -> entries.add(layout.decode(row)));
+          return new Page(entries, page.rest() != null);
+        });
+  }
+
+  @Override
+  public final long count(KeyInterval keys) {
+    long count = 0;
+    int limit = SMALL_PAGE;
+    for (KeyRange rest = layout.rowsOf(keys); rest != null; limit = KEYS_PER_COUNT) {
+      KeyRange range = rest;
+      int most = limit;
+      KeyCount part = step(limit, () -> rows.count(range, most));
+      count += part.keys();
+      rest = part.rest();
+    }
+    return count;
+  }
+
+  @Override
+  public final long compactedRevision() {
+    StateRow state = state();
+    return state == null ? NEVER_COMPACTED : Objects.requireNonNull(state.compactedRevision());
+  }
+
+  final @Nullable StateRow state() {
+    Entry row = row(layout.state());
+    return row == null ? null : StateRow.decode(row);
+  }
+
+  @Override
+  public final boolean hasLease(long id) {
+    return row(layout.leaseRow(id)) != null;
+  }
+
+  @Override
+  public final void forEachLease(BiConsumer<Long, Long> action) {
+    forEachRow(
+        layout.leaseRows(),
+        row -> {
+          action.accept(
+              layout.leaseOf(row.key()), Long.valueOf(String.valueOf(row.value().utf8())));
+          return true;
+        });
+  }
+
+  @Override
+  public final void forEachKeyOfLease(long id, Predicate<ByteString> action) {
+    forEachRow(
+        KeyRange.prefix(layout.attachmentsOf(id)),
+        row -> action.test(layout.keyOfAttachment(row.key())));
+  }
+
+  private void forEachRow(KeyRange all, Predicate<Entry> action) {
+    int limit = SMALL_PAGE;
+    for (KeyRange rest = all; rest != null; limit = LARGE_PAGE) {
+      KeyRange range = rest;
+      ScanOptions options = new ScanOptions(limit, PAGE_BYTES, false);
+      ScanPage page = step(limit, () -> rows.scan(range, options));
+      rest = page.entries().stream().allMatch(action) ? page.rest() : null;
+    }
+  }
+
+  /** Runs a long step on the pool, since it would hold the carrier of a virtual thread. */
+  private <T> T step(int keys, Supplier<T> work) {
+    return EtcdErrors.translating(keys > SMALL_PAGE ? () -> pool.run(work) : work);
+  }
+
+  @Override
+  public final void close() {
+    rows.close();
+  }
+}

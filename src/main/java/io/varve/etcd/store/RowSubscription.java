@@ -1,0 +1,132 @@
+package io.varve.etcd.store;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.Event;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.backend.Subscription;
+import io.varve.feed.FeedEvent;
+import io.varve.feed.Watcher;
+import io.varve.log.Commit;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link Watcher} whose commits are events of the etcd API. */
+record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLayout layout)
+    implements Subscription {
+  private static final int SMALL_VALUE_BYTES = 2048;
+
+  /** The forms under which the watchers of a commit share its events. */
+  private enum Form {
+    PLAIN,
+    WITH_PREVIOUS
+  }
+
+  @Override
+  public List<Commit> take(long maxRevision) {
+    List<FeedEvent> events = EtcdErrors.translating(() -> watcher.takeUpTo(maxRevision)).events();
+    List<Commit> commits = new ArrayList<>(events.size());
+    events.forEach(event -> commits.add(new RowCommit(this, event)));
+    return commits;
+  }
+
+  @Override
+  public long position() {
+    return watcher.position();
+  }
+
+  @Override
+  public boolean hasMore() {
+    return watcher.hasMore();
+  }
+
+  @Override
+  public boolean isCatchingUp() {
+    return watcher.needsCatchUp();
+  }
+
+  @Override
+  public void releaseBuffers() {
+    watcher.releaseBuffers();
+  }
+
+  @Override
+  public void close() {
+    watcher.close();
+  }
+
+  private record RowCommit(RowSubscription owner, FeedEvent commit) implements Commit {
+    @Override
+    public long revision() {
+      return commit.revision();
+    }
+
+    @Override
+    public void forEachEvent(boolean withPrevious, Consumer<Event> action) {
+      if (!commit.deletedRanges().isEmpty()) {
+        throw EtcdError.COMPACTED.exception();
+      }
+      AtomicReferenceArray<@Nullable Event> shared =
+          commit.shared(
+              withPrevious ? Form.WITH_PREVIOUS : Form.PLAIN,
+              () -> new AtomicReferenceArray<>(commit.size()));
+      for (int i = 0; i < commit.size(); i++) {
+        if (owner.rows.contains(commit.key(i))) {
+          Event event = shared.get(i);
+          if (event == null) {
+            event = event(commit.key(i), commit.value(i), withPrevious);
+            // Previous values do not count against the limits of the feed, so large ones are read
+            // again by each watcher.
+            shared.set(i, event.getPrevKv().getValue().size() > maxSharedBytes(i) ? null : event);
+          }
+          action.accept(event);
+        }
+      }
+    }
+
+    private int maxSharedBytes(int index) {
+      Value value = commit.value(index);
+      return SMALL_VALUE_BYTES + (value == null ? 0 : 2 * value.length());
+    }
+
+    private Event event(Key row, @Nullable Value value, boolean withPrevious) {
+      Event.Builder event = Event.newBuilder();
+      if (value == null) {
+        event
+            .setType(Event.EventType.DELETE)
+            .setKv(
+                KeyValue.newBuilder().setKey(owner.layout.keyOf(row)).setModRevision(revision()));
+      } else if (value.isRenewal()) {
+        throw EtcdError.COMPACTED.exception();
+      } else {
+        event.setKv(owner.layout.decode(row, value, revision()));
+      }
+      if (withPrevious
+          && event.getKv().getCreateRevision() != revision()
+          && previous(event.getKv().getKey()) instanceof KeyValue previous) {
+        event.setPrevKv(previous);
+      }
+      return event.build();
+    }
+
+    /** Returns null if it is pruned. */
+    private @Nullable KeyValue previous(ByteString key) {
+      try (Snapshot before = owner.store.snapshotAt(revision() - 1)) {
+        return before.get(key);
+      } catch (EtcdException e) {
+        if (e.is(EtcdError.COMPACTED)) {
+          return null;
+        }
+        throw e;
+      }
+    }
+  }
+}

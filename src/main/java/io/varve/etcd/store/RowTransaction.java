@@ -1,0 +1,121 @@
+package io.varve.etcd.store;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.Transaction;
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.StoreException;
+import io.varve.model.Value;
+import io.varve.model.history.Attribution;
+import io.varve.session.StoreSession;
+import io.varve.txn.OwnedRangeTransaction;
+import io.varve.txn.options.TransactionLimits;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the rows that a transaction of the etcd API writes, in the order of its operations. */
+final class RowTransaction extends RowSnapshot implements Transaction {
+  private static final String LABEL = "etcd";
+  private static final Value ATTACHMENT = Value.EMPTY;
+
+  private final OwnedRangeTransaction transaction;
+  private final RowLayout layout;
+  private final TransactionLimits limits;
+  private final String storeId;
+  private final Map<Key, Write> writes = new LinkedHashMap<>();
+
+  RowTransaction(
+      OwnedRangeTransaction transaction, StoreSession session, RowLayout layout, ScanPool pool) {
+    super(transaction.snapshot(), layout, pool);
+    this.transaction = transaction;
+    this.layout = layout;
+    this.limits = session.transactions().limits();
+    this.storeId = session.store().storeId().text();
+  }
+
+  @Override
+  public void put(KeyValue entry, long previousLease) {
+    ByteString key = entry.getKey();
+    if (key.size() > layout.maxKeyBytes() || entry.getValue().size() > limits.maxValueBytes()) {
+      throw EtcdError.REQUEST_TOO_LARGE.exception();
+    }
+    write(layout.rowOf(key), RowLayout.encode(entry));
+    if (entry.getLease() != previousLease) {
+      attach(previousLease, key, null);
+      attach(entry.getLease(), key, ATTACHMENT);
+    }
+  }
+
+  @Override
+  public void delete(ByteString key, long lease) {
+    write(layout.rowOf(key), null);
+    attach(lease, key, null);
+  }
+
+  private void attach(long lease, ByteString key, @Nullable Value attachment) {
+    if (lease != 0) {
+      write(layout.attachment(lease, key), attachment);
+    }
+  }
+
+  @Override
+  public void putLease(long id, long ttlSeconds) {
+    write(layout.leaseRow(id), Value.of(Long.toString(ttlSeconds)));
+  }
+
+  @Override
+  public void deleteLease(long id) {
+    write(layout.leaseRow(id), null);
+  }
+
+  @Override
+  public void compact(long revision) {
+    write(layout.state(), new StateRow(storeId, revision).encode());
+  }
+
+  @Override
+  public void continueAbove(long revision) {
+    try {
+      transaction.skipRevisionsUpTo(new Revision(revision));
+    } catch (StoreException e) {
+      throw EtcdErrors.translate(e);
+    }
+    compactAll();
+  }
+
+  @Override
+  public void writeState() {
+    StateRow state = state();
+    if (state == null || state.storeId().equals(storeId)) {
+      compact(compactedRevision());
+    } else {
+      compactAll();
+    }
+  }
+
+  private void compactAll() {
+    write(layout.state(), new StateRow(storeId, null).encode());
+  }
+
+  private void write(Key row, @Nullable Value value) {
+    writes.remove(row); // its event has the place of the last operation
+    writes.put(row, new Write(row, value));
+  }
+
+  @Override
+  public LongSupplier commit(String author) {
+    WriteSet changes = WriteSet.of(List.copyOf(writes.values()));
+    Supplier<Revision> visible =
+        EtcdErrors.translating(
+            () -> transaction.commit(changes, LABEL, Attribution.of(author, null)));
+    return () -> EtcdErrors.translating(visible).value();
+  }
+}

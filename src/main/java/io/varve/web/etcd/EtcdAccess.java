@@ -1,0 +1,168 @@
+package io.varve.web.etcd;
+
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.server.JsonGateway;
+import io.varve.etcd.store.EtcdErrors;
+import io.varve.etcd.store.RowLayout;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreException;
+import io.varve.security.AuthenticationMode;
+import io.varve.security.CertificateAuthenticator;
+import io.varve.security.ClientCertificate;
+import io.varve.security.access.Action;
+import io.varve.security.access.Principal;
+import io.varve.web.auth.AuditLog;
+import io.varve.web.filter.RateLimitFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the tokens, certificates, grants and rates of the HTTP API to calls of the etcd API, and
+ * writes their audit lines. Grants apply to the stored keys. Thread-safe.
+ */
+public final class EtcdAccess {
+  private final AuthenticationMode authentication;
+  private final RowLayout layout;
+  private final RateLimitFilter rates;
+  private final AuditLog audit;
+
+  public EtcdAccess(
+      AuthenticationMode authentication, RowLayout layout, RateLimitFilter rates, AuditLog audit) {
+    this.authentication = authentication;
+    this.layout = layout;
+    this.rates = rates;
+    this.audit = audit;
+  }
+
+  boolean requiresCredentials() {
+    return authentication.isNeeded();
+  }
+
+  Caller authenticate(Credentials credentials, String method) {
+    if (!authentication.isNeeded()) {
+      return new EtcdCaller(Principal.ANONYMOUS, credentials, method);
+    }
+    Principal principal = EtcdErrors.translating(() -> ownerOf(credentials));
+    if (principal == null) {
+      audit.logCall(null, credentials.address(), "/" + method, 401, ErrorCode.UNAUTHENTICATED);
+      throw (credentials.token() == null ? EtcdError.USER_EMPTY : EtcdError.INVALID_TOKEN)
+          .exception();
+    }
+    return new EtcdCaller(principal, credentials, method);
+  }
+
+  private @Nullable Principal ownerOf(Credentials credentials) {
+    if (credentials.token() instanceof String token) {
+      return token.isBlank() ? null : authentication.ownerOf(token);
+    }
+    CertificateAuthenticator certificates = authentication.certificates();
+    return certificates != null && credentials.certificate() instanceof Credentials.Certificate own
+        ? certificates.owner(new ClientCertificate(own.subject(), own.expiresAt()))
+        : null;
+  }
+
+  private final class EtcdCaller implements Caller {
+    private final io.varve.web.request.Caller caller;
+    private final Credentials credentials;
+    private final String method;
+
+    EtcdCaller(Principal principal, Credentials credentials, String method) {
+      this.caller = new io.varve.web.request.Caller(principal, null);
+      this.credentials = credentials;
+      this.method = method;
+    }
+
+    @Override
+    public String id() {
+      return caller.principal().id();
+    }
+
+    @Override
+    public boolean mayRead(KeyInterval keys) {
+      return allows(Action.READ, keys);
+    }
+
+    @Override
+    public boolean mayWrite(KeyInterval keys) {
+      return allows(Action.WRITE, keys);
+    }
+
+    private boolean allows(Action action, KeyInterval keys) {
+      return !authentication.isNeeded() || caller.principal().allows(action, rowsOf(keys));
+    }
+
+    /** An empty interval counts as its start, so that no request passes without any grant. */
+    private KeyRange rowsOf(KeyInterval keys) {
+      KeyRange rows = layout.rowsOf(keys);
+      return rows.isEmpty() ? KeyRange.single(rows.first()) : rows;
+    }
+
+    @Override
+    public void requireRead(KeyInterval keys) {
+      if (!mayRead(keys)) {
+        require(() -> caller.require(Action.READ, rowsOf(keys)));
+      }
+    }
+
+    @Override
+    public void requireWrite(KeyInterval keys) {
+      if (!mayWrite(keys)) {
+        require(() -> caller.require(Action.WRITE, rowsOf(keys)));
+      }
+    }
+
+    @Override
+    public void requireSomeRead() {
+      require(() -> caller.requireSome(Action.READ, rowsOf(KeyInterval.ALL)));
+    }
+
+    @Override
+    public void requireSomeWrite() {
+      require(() -> caller.requireSome(Action.WRITE, rowsOf(KeyInterval.ALL)));
+    }
+
+    @Override
+    public void requireOperator() {
+      require(() -> caller.require(Action.OPERATE));
+    }
+
+    @Override
+    public void requireAdmin() {
+      require(caller::requireAdmin);
+    }
+
+    @Override
+    public void admit() {
+      require(() -> rates.admit(id()));
+    }
+
+    private static void require(Runnable check) {
+      try {
+        check.run();
+      } catch (StoreException e) {
+        throw EtcdErrors.translate(e);
+      }
+    }
+
+    @Override
+    public void countBytes(long bytes) {
+      rates.countBytes(id(), bytes);
+    }
+
+    @Override
+    public void audit(@Nullable EtcdException failure) {
+      if (caller.denial() != null || caller.adminAction() != null) {
+        audit.logCall(
+            caller,
+            credentials.address(),
+            "/" + method,
+            failure == null ? 200 : JsonGateway.statusOf(failure.code()),
+            caller.denial() == null ? null : ErrorCode.FORBIDDEN);
+      }
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.varve.web.etcd;
+
+import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.server.HttpCall;
+import io.varve.etcd.server.JsonGateway;
+import io.varve.evm.Chain;
+import io.varve.web.http.ForwardingHeaders;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.http.RequestOrigin;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.tomcat.ClientDisconnectValve;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.cert.X509Certificate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+
+/**
+ * Serves the paths of the {@link JsonGateway}. It comes before the authentication of the HTTP API,
+ * since etcd's clients send their tokens in another form and expect other errors.
+ */
+public final class GatewayFilter implements ApiFilter {
+  private static final String VERIFIED_CHAIN = "jakarta.servlet.request.X509Certificate";
+
+  private final JsonGateway gateway;
+
+  public GatewayFilter(JsonGateway gateway) {
+    this.gateway = gateway;
+  }
+
+  @Override
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    if (request.area() != RawRequestPath.Area.OTHER
+        || !request.getRequestURI().startsWith(request.getContextPath())
+        || !JsonGateway.serves(RawRequestPath.of(request))) {
+      chain.proceed(response);
+      return;
+    }
+    var _ = request.markAudited(); // the API writes its own lines
+    gateway.serve(new ServletCall(request, response));
+  }
+
+  private record ServletCall(ApiRequest request, HttpServletResponse response) implements HttpCall {
+    @Override
+    public String method() {
+      return request.getMethod();
+    }
+
+    @Override
+    public String path() {
+      return RawRequestPath.of(request);
+    }
+
+    @Override
+    public @Nullable String header(String name) {
+      return request.getHeader(name);
+    }
+
+    @Override
+    public Credentials credentials() {
+      return new Credentials(
+          Credentials.tokenOf(header(HttpHeaders.AUTHORIZATION)),
+          certificate(),
+          request.getRemoteAddr());
+    }
+
+    /** The certificate of a browser or of a node that forwards is not that of the caller. */
+    private Credentials.@Nullable Certificate certificate() {
+      return !RequestOrigin.isCrossOrigin(request)
+              && header(ForwardingHeaders.FORWARDED_BY) == null
+              && request.getAttribute(VERIFIED_CHAIN) instanceof X509Certificate[] chain
+              && chain.length > 0
+          ? Credentials.Certificate.of(chain[0])
+          : null;
+    }
+
+    @Override
+    public String authority() {
+      return request.getServerName() + ":" + request.getServerPort();
+    }
+
+    @Override
+    public InputStream body() throws IOException {
+      return request.getInputStream();
+    }
+
+    @Override
+    public OutputStream respond(int status) throws IOException {
+      response.setStatus(status);
+      response.setContentType(MediaType.APPLICATION_JSON_VALUE);
+      return response.getOutputStream();
+    }
+
+    @Override
+    public boolean isClosedByClient() {
+      return ClientDisconnectValve.isClosedByClient(request);
+    }
+  }
+}
