@@ -38,8 +38,8 @@ record WatchCall(Call call, Node node) implements WatchChannel {
 
   /** Without a leader, a watch starts at what this node has, as in etcd. */
   @Override
-  public void catchUp() {
-    var _ = node.awaitCurrent();
+  public boolean catchUp() {
+    return node.awaitCurrent();
   }
 
   @Override

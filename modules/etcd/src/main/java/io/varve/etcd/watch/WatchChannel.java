@@ -26,8 +26,8 @@ public interface WatchChannel {
   /** Identifies the caller anew, since a token may expire or lose rights. */
   Caller authenticate();
 
-  /** Tries to catch up with the cluster, so that this node has all that a client may have seen. */
-  void catchUp();
+  /** Tries to catch up with the cluster; returns whether it has all that a client may have seen. */
+  boolean catchUp();
 
   ResponseHeader header(long revision);
 }

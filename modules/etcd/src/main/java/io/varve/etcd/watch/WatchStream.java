@@ -37,6 +37,9 @@ public final class WatchStream implements AutoCloseable {
   /** The store does not wake a watch for commits to other keys, so progress is polled. */
   private static final long PROGRESS_POLL_NANOS = Duration.ofMillis(1).toNanos();
 
+  /** The pause between two attempts to catch up for a progress request that waits. */
+  private static final long CATCH_UP_RETRY_NANOS = Duration.ofMillis(100).toNanos();
+
   private final Store store;
   private final WatchChannel channel;
   private final WatchLimits limits;
@@ -51,6 +54,9 @@ public final class WatchStream implements AutoCloseable {
 
   /** The highest revision that any response has named as a position. */
   private long highestSent;
+
+  /** Whether a progress request waits for this node to catch up. One response serves all. */
+  private boolean owesProgress;
 
   private long authorizedNanos = System.nanoTime();
   private long notifiedNanos = System.nanoTime();
@@ -75,7 +81,8 @@ public final class WatchStream implements AutoCloseable {
         notifyIdleWatches();
       }
       boolean isBusy = hadRequests || !ready.isEmpty();
-      await(isBusy ? 0 : notifiedNanos + intervalNanos - nowNanos);
+      long idleNanos = notifiedNanos + intervalNanos - nowNanos;
+      await(isBusy ? 0 : owesProgress ? Math.min(idleNanos, CATCH_UP_RETRY_NANOS) : idleNanos);
     }
   }
 
@@ -100,14 +107,17 @@ public final class WatchStream implements AutoCloseable {
         break; // it no longer counts against the heap of the call
       }
     }
-    if (requests.stream().anyMatch(request -> !request.hasCancelRequest())) {
-      channel.catchUp();
+    boolean isCurrent =
+        (owesProgress || requests.stream().anyMatch(request -> !request.hasCancelRequest()))
+            && channel.catchUp();
+    if (owesProgress) {
+      reportProgress(isCurrent);
     }
     for (WatchRequest request : requests) {
       switch (request.getRequestUnionCase()) {
         case CREATE_REQUEST -> create(request.getCreateRequest());
         case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-        case PROGRESS_REQUEST -> sendProgress();
+        case PROGRESS_REQUEST -> reportProgress(isCurrent);
         case REQUESTUNION_NOT_SET -> {}
       }
     }
@@ -184,6 +194,17 @@ public final class WatchStream implements AutoCloseable {
     if (watch != null) {
       close(watch);
       channel.send(response(id, store.revision()).setCanceled(true).build());
+    }
+  }
+
+  /**
+   * A node that is behind responds later. Its revision may be below the start of a watch that has
+   * moved here, and a client that resumed there would get events again.
+   */
+  private void reportProgress(boolean isCurrent) {
+    owesProgress = !isCurrent;
+    if (isCurrent) {
+      sendProgress();
     }
   }
 
