@@ -99,11 +99,17 @@ final class CommandContext implements AutoCloseable {
 
   private VarveClient client(boolean discoversNodes) {
     if (client == null) {
-      var tls = new TlsFiles(authorities, certificate, privateKey);
-      connection = ConnectionSettings.of(url, tokenFile, tls, profile, shell.environment());
-      client = connection.connect(discoversNodes);
+      client = connection().connect(discoversNodes);
     }
     return client;
+  }
+
+  ConnectionSettings connection() {
+    if (connection == null) {
+      var tls = new TlsFiles(authorities, certificate, privateKey);
+      connection = ConnectionSettings.of(url, tokenFile, tls, profile, shell.environment());
+    }
+    return connection;
   }
 
   VarveAdmin admin() {

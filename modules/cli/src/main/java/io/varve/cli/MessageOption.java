@@ -12,6 +12,10 @@ final class MessageOption {
       description = "The reason for the write, which the history shows; at most 256 bytes.")
   private @Nullable String message;
 
+  boolean isPresent() {
+    return message != null;
+  }
+
   /** Returns the client of {@code context}, whose commits record the message. */
   VarveClient client(CommandContext context) {
     return context.client().withMessage(message);

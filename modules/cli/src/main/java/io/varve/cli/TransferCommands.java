@@ -1,7 +1,9 @@
 package io.varve.cli;
 
 import io.varve.cli.formats.EntryFormat;
+import io.varve.cli.formats.EtcdApiImport;
 import io.varve.cli.formats.EtcdGateway;
+import io.varve.cli.formats.EtcdSource;
 import io.varve.cli.formats.SkippedEntries;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
@@ -140,7 +142,8 @@ final class TransferCommands {
               arity = "0..1",
               paramLabel = "FILE",
               description =
-                  "Default: standard input. With --from etcd also a URL: http://host:2379")
+                  "Default: standard input. With --from etcd also a URL, http://host:2379, for"
+                      + " which ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_USER apply.")
           @Nullable String source,
       @Option(
               names = "--from",
@@ -152,11 +155,21 @@ final class TransferCommands {
       @Option(
               names = "--no-end-mark",
               description = "Accept a file without the end mark, the last line of an export.")
-          boolean noEndMark)
+          boolean noEndMark,
+      @Option(
+              names = "--etcd-api",
+              description =
+                  "With --from etcd: fill the keys of the server's etcd API, with versions and"
+                      + " leases, above the revision of the source.")
+          boolean isForEtcdApi)
       throws IOException {
     boolean isAddress = source != null && source.matches("https?://.*");
     if (isAddress && chosen != EntryFormat.ETCD) {
       throw new CommandException(ExitCode.USAGE, "Only --from etcd takes an address.");
+    }
+    if (isForEtcdApi && (chosen != EntryFormat.ETCD || message.isPresent())) {
+      throw new CommandException(
+          ExitCode.USAGE, "--etcd-api needs --from etcd, and takes no --message.");
     }
     Path file = source == null || source.equals("-") || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
@@ -164,13 +177,24 @@ final class TransferCommands {
     var skipped = new SkippedEntries(limits.keyBytes(), limits.valueBytes());
     Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
     String storeId = context.admin().storeId();
+    if (isForEtcdApi) {
+      EtcdApiImport.Result result =
+          isAddress
+              ? copyEtcd(context, URI.create(source), skipped)
+              : copyDump(context, file, skipped);
+      requireSameStore(context, storeId);
+      skipped.report(context.shell().err());
+      return reportCopy(context, result);
+    }
     String target = storeId + ' ' + format + ' ' + skipped.limits();
     var position = new ImportResumeFile(regular, target + ' ' + noEndMark);
     long before = position.resume(context.client());
     long entries;
     if (isAddress) {
-      try (EtcdGateway etcd = new EtcdGateway(URI.create(source), skipped)) {
+      try (EtcdGateway etcd =
+          new EtcdGateway(URI.create(source), context.shell().environment(), skipped)) {
         entries = load(context, message, new CountingEntryIterator(etcd.read()), position);
+        var _ = warnIfWritten(context, etcd.end());
       }
     } else {
       if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
@@ -191,6 +215,67 @@ final class TransferCommands {
     requireSameStore(context, storeId);
     position.finish();
     return report(context, entries, before, skipped);
+  }
+
+  private static EtcdApiImport.Result copyEtcd(
+      CommandContext context, URI url, SkippedEntries skipped) {
+    try (var etcd = new EtcdGateway(url, context.shell().environment(), skipped)) {
+      return copy(context, etcd);
+    }
+  }
+
+  private static EtcdApiImport.Result copyDump(
+      CommandContext context, @Nullable Path file, SkippedEntries skipped) throws IOException {
+    if (file != null && Files.isRegularFile(file)) { // it is refused as a whole
+      try (InputStream in = open(file, context.shell())) {
+        new CountingEntryIterator(EntryFormat.ETCD.read(in, skipped.empty(), false).stream())
+            .skip(Long.MAX_VALUE);
+      }
+    }
+    try (InputStream in = open(file, context.shell())) {
+      return copy(context, EtcdSource.ofDump(in, skipped));
+    }
+  }
+
+  private static EtcdApiImport.Result copy(CommandContext context, EtcdSource source) {
+    try (var target = new EtcdApiImport(context.connection());
+        var progress = new ProgressMeter(context.shell())) {
+      return target.run(source, progress::add);
+    }
+  }
+
+  private static boolean warnIfWritten(CommandContext context, EtcdSource.End source) {
+    if (source.wasWritten()) {
+      context
+          .shell()
+          .err()
+          .println(
+              "etcd was written to during the import, up to revision "
+                  + source.revision()
+                  + "; these changes are missing. Stop its writers, and import again.");
+    }
+    return source.wasWritten();
+  }
+
+  private static ExitCode reportCopy(CommandContext context, EtcdApiImport.Result result) {
+    boolean wasWritten = warnIfWritten(context, result.source());
+    if (result.otherKeys() > 0) {
+      context
+          .shell()
+          .err()
+          .println(
+              "Keys in the server's etcd API that the source does not have: "
+                  + result.otherKeys()
+                  + ". For an exact copy, delete all keys there and import again.");
+    }
+    ObjectNode json =
+        CommandOutput.object()
+            .put(ENTRIES, result.entries())
+            .put("leases", result.leases())
+            .put("sourceRevision", result.source().revision())
+            .put("revision", result.revision());
+    context.printer().one(CommandOutput.of(json));
+    return wasWritten || result.otherKeys() > 0 ? ExitCode.CONFLICT : ExitCode.OK;
   }
 
   /** A restore between two requests of an import has taken back the earlier ones. */

@@ -53,7 +53,7 @@ final class EtcdImportIT {
   private VarveClient client;
   private CommandLineRunner shell;
 
-  private static boolean isInstalled(String program) {
+  static boolean isInstalled(String program) {
     return Stream.of(System.getenv("PATH").split(":", -1))
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
@@ -172,6 +172,9 @@ final class EtcdImportIT {
     Ended ended = shell.run("import", "--from", "etcd", "http://127.0.0.1:" + server.port());
     assertThat(ended.code()).isEqualTo(1);
     assertThat(ended.err()).contains("404");
+    ended = shell.run("import", "--from", "etcd", "--etcd-api", address);
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err()).contains("Start it with --varve.etcd.enabled=true.");
     ended = shell.run("import", address);
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err()).contains("Only --from etcd takes an address.");

@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,6 +65,7 @@ final class ApiServer implements AutoCloseable {
   private final String url = "https://127.0.0.1:" + ports.getFirst();
   private final List<Process> processes = new CopyOnWriteArrayList<>();
   private @Nullable HttpClient client;
+  private @Nullable Process apiServer;
 
   ApiServer(Path dir) {
     this.dir = dir;
@@ -81,12 +83,27 @@ final class ApiServer implements AutoCloseable {
 
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     writeCredentials();
-    Process server = launchApiServer(launchEtcd());
+    startOn(launchEtcd());
+  }
+
+  /** Starts the API server alone, with its store at this URL. */
+  void startOn(String store) throws IOException {
+    Process server = launchApiServer(store);
+    apiServer = server;
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
         .until(() -> !server.isAlive() || send("GET", "readyz", "").status() == 200);
     assertThat(server.isAlive()).as(Files.readString(dir.resolve("kube-apiserver.log"))).isTrue();
+  }
+
+  /** Kills the API server, and leaves its etcd running. */
+  void stop() {
+    Objects.requireNonNull(apiServer).destroyForcibly().onExit().join();
+  }
+
+  String etcdUrl() {
+    return "http://127.0.0.1:" + ports.get(1);
   }
 
   private static Optional<Path> find(String program) {
@@ -121,7 +138,7 @@ final class ApiServer implements AutoCloseable {
 
   /** Returns the URL for clients. */
   private String launchEtcd() throws IOException {
-    String clients = "http://127.0.0.1:" + ports.get(1);
+    String clients = etcdUrl();
     String peers = "http://127.0.0.1:" + ports.get(2);
     var _ =
         launch(

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,10 +81,16 @@ public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFile
   public VarveClient connect(boolean discoversNodes) {
     VarveClient.Builder builder =
         VarveClient.builder(urls.getFirst(), urls.subList(1, urls.size()).toArray(URI[]::new));
-    if (usesTls() && !tls.isEmpty()) {
-      builder.sslContext(tls.read());
+    SSLContext context = sslContext();
+    if (context != null) {
+      builder.sslContext(context);
     }
     return (token == null ? builder : builder.token(token)).discoverNodes(discoversNodes).build();
+  }
+
+  /** Returns the context of the TLS files, or null if the JDK's default applies. */
+  public @Nullable SSLContext sslContext() {
+    return usesTls() && !tls.isEmpty() ? tls.read() : null;
   }
 
   boolean usesTls() {

@@ -55,7 +55,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   }
 
   /** Reads the files. Throws a {@link CommandException} if one is missing or invalid. */
-  SSLContext read() {
+  public SSLContext read() {
     if (certificate == null && key != null) {
       throw usage("The key " + key + " needs its certificate. Name that with --cert.");
     }

@@ -5,10 +5,14 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveOperation;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -16,12 +20,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The entries in the output of {@code etcdctl get --prefix -w json}. */
-final class EtcdDumpReader implements EntrySource {
+final class EtcdDumpReader implements EntrySource, EtcdSource {
   private static final String KVS = "kvs";
   private static final List<String> DUMP_FIELDS = List.of("header", KVS, "more", "count");
   private static final List<String> FIELDS =
       List.of("key", "value", "lease", "version", "create_revision", "mod_revision");
   private static final String REMEDY = " Use the output of: etcdctl get --prefix '' -w json";
+
+  /** A dump has no TTLs. This is the longest that Kubernetes uses by default, for its events. */
+  private static final Duration ASSUMED_TTL = Duration.ofHours(1);
 
   private final JsonParser parser;
   private final SkippedEntries skipped;
@@ -30,7 +37,7 @@ final class EtcdDumpReader implements EntrySource {
   private final ObjectNode summary = CommandOutput.object();
 
   /** Entries are held back until one has a value, so that a dump of keys alone writes nothing. */
-  private final Queue<VarveOperation.Put> read = new ArrayDeque<>();
+  private final Queue<JsonNode> read = new ArrayDeque<>();
 
   private boolean isInEntries;
   private long entries;
@@ -62,14 +69,58 @@ final class EtcdDumpReader implements EntrySource {
 
   @Override
   public VarveOperation.@Nullable Put next() {
+    for (JsonNode kv = poll(); kv != null; kv = poll()) {
+      byte[] key = decode(kv, "key");
+      if (StrictJsonReader.isSet(kv, "lease")) {
+        skipped.changed(
+            "With a lease, which the file does not describe, so they do not expire", key);
+      }
+      VarveOperation.Put put = skipped.putOrSkip(key, decode(kv, "value"));
+      if (put != null) {
+        return put;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public @Nullable JsonNode nextEntry() {
+    JsonNode kv = poll();
+    if (kv != null && StrictJsonReader.isSet(kv, "lease")) {
+      skipped.changed(
+          "With a lease, which the file does not describe, so its TTL is one hour",
+          decode(kv, "key"));
+    }
+    return kv;
+  }
+
+  @Override
+  public long revision() {
+    long revision = summary.path("header").path("revision").asLong(0);
+    require(revision > 0, "The dump does not begin with a header that has its revision.");
+    return revision;
+  }
+
+  @Override
+  public Map<String, Long> leases(Set<String> used) {
+    return used.stream().collect(Collectors.toMap(id -> id, _ -> ASSUMED_TTL.toSeconds()));
+  }
+
+  @Override
+  public End end() {
+    return new End(revision(), false);
+  }
+
+  private @Nullable JsonNode poll() {
     while (isInEntries && (read.isEmpty() || !hasValues)) {
       if (StrictJsonReader.skip(parser, JsonToken.END_ARRAY)) {
         isInEntries = readSummary();
       } else {
-        var put = entry(StrictJsonReader.object(StrictJsonReader.take(parser), FIELDS));
-        if (put != null) {
-          read.add(put);
-        }
+        JsonNode kv = StrictJsonReader.object(StrictJsonReader.take(parser), FIELDS);
+        var _ = StrictJsonReader.text(kv, "key");
+        entries++;
+        hasValues |= kv.hasNonNull("value");
+        read.add(kv);
       }
     }
     if (!isInEntries) {
@@ -78,15 +129,9 @@ final class EtcdDumpReader implements EntrySource {
     return read.poll();
   }
 
-  private VarveOperation.@Nullable Put entry(JsonNode kv) {
-    byte[] key = Base64.getDecoder().decode(StrictJsonReader.text(kv, "key"));
-    String value = StrictJsonReader.textOrNull(kv, "value"); // etcd omits an empty one
-    entries++;
-    hasValues |= value != null;
-    if (StrictJsonReader.isSet(kv, "lease")) {
-      skipped.changed("With a lease, which the file does not describe, so they do not expire", key);
-    }
-    return skipped.putOrSkip(key, Base64.getDecoder().decode(value == null ? "" : value));
+  private static byte[] decode(JsonNode kv, String field) {
+    String text = StrictJsonReader.textOrNull(kv, field); // etcd omits an empty value
+    return Base64.getDecoder().decode(text == null ? "" : text);
   }
 
   private void requireComplete() {

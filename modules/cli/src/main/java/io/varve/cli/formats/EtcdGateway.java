@@ -1,5 +1,6 @@
 package io.varve.cli.formats;
 
+import io.varve.cli.connection.TlsFiles;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
@@ -7,95 +8,180 @@ import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads the keys of a running etcd 3.4 or later through its JSON gateway. */
-public final class EtcdGateway implements AutoCloseable {
+/** Reads the keys of a running etcd 3.4 or later through its JSON gateway. Not thread-safe. */
+public final class EtcdGateway implements EtcdSource, AutoCloseable {
   /** The end of a range that has no upper bound. */
   private static final byte[] NO_END = {0};
 
   /** The size in characters up to which pages grow: values may be large, and keys many. */
   private static final int PAGE_CHARS = 1 << 20;
 
-  private final String base;
-  private final Duration timeout;
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(5))
-          .build();
+  /** A larger page is dropped, and read again in small ones. */
+  private static final int MAX_PAGE_BYTES = 32 << 20;
+
+  private static final int FIRST_PAGE_KEYS = 16;
+  private static final int MAX_PAGE_KEYS = 1024;
+
+  private final JsonGateway etcd;
+  private final Map<String, String> environment;
   private final SkippedEntries skipped;
+  private final Scan entries = new Scan(false);
 
   /** The time that each lease had left when it was first seen, by its id. */
   private final Map<String, Duration> leases = new HashMap<>();
 
-  private byte[] next = NO_END;
-  private long revision;
-  private int limit = 16;
-  private boolean isLast;
+  private boolean isLoggedIn;
 
-  public EtcdGateway(URI url, SkippedEntries skipped) {
-    this(url, skipped, Duration.ofMinutes(1));
+  /** Takes the certificates and the user from the variables that {@code etcdctl} reads. */
+  public EtcdGateway(URI url, Map<String, String> environment, SkippedEntries skipped) {
+    this(url, environment, skipped, JsonGateway.TIMEOUT);
   }
 
   /** Creates a gateway whose requests may each take {@code timeout}. */
-  EtcdGateway(URI url, SkippedEntries skipped, Duration timeout) {
-    this.base = url.toString().replaceFirst("/$", "");
-    this.timeout = timeout;
+  EtcdGateway(URI url, Map<String, String> environment, SkippedEntries skipped, Duration timeout) {
+    this.environment = environment;
     this.skipped = skipped;
+    var tls = new TlsFiles(file("ETCDCTL_CACERT"), file("ETCDCTL_CERT"), file("ETCDCTL_KEY"));
+    etcd = new JsonGateway(url, url.getScheme().equals("https") ? tls.read() : null, timeout);
   }
 
-  /** Reads all keys at one revision, lazily. */
+  private @Nullable Path file(String variable) {
+    String name = environment.getOrDefault(variable, "");
+    return name.isEmpty() ? null : Path.of(name);
+  }
+
+  /** A pass over all keys at the revision of its first page. */
+  private final class Scan {
+    private final boolean isKeysOnly;
+    private Iterator<JsonNode> page = Collections.emptyIterator();
+    private byte[] next = NO_END;
+    private int limit = FIRST_PAGE_KEYS;
+    private boolean isLast;
+    private long revision;
+    private long keysWithoutLease;
+    private long lastModified;
+
+    Scan(boolean isKeysOnly) {
+      this.isKeysOnly = isKeysOnly;
+    }
+
+    @Nullable JsonNode next() {
+      if (!page.hasNext() && !isLast) {
+        readPage();
+      }
+      if (!page.hasNext()) {
+        return null;
+      }
+      JsonNode entry = page.next();
+      keysWithoutLease += StrictJsonReader.isSet(entry, "lease") ? 0 : 1;
+      lastModified = Math.max(lastModified, entry.path("mod_revision").asLong(0));
+      return entry;
+    }
+
+    private void readPage() {
+      JsonNode response = range();
+      revision = revision == 0 ? revisionOf(response) : revision;
+      isLast = !response.path("more").asBoolean(false);
+      limit = response.toString().length() < PAGE_CHARS ? limit * 2 : limit / 2;
+      limit = Math.clamp(limit, 1, MAX_PAGE_KEYS);
+      JsonNode kvs = response.path("kvs");
+      byte[] last = KeyEscaping.ofBase64(kvs.path(kvs.size() - 1).path("key"));
+      next = Arrays.copyOf(last, last.length + 1); // the first key after it
+      page = kvs.iterator();
+    }
+
+    private JsonNode range() {
+      ObjectNode range =
+          CommandOutput.object()
+              .put("key", next)
+              .put("range_end", NO_END)
+              .put("limit", limit)
+              .put("revision", revision)
+              .put("keys_only", isKeysOnly);
+      boolean isSmall = limit <= FIRST_PAGE_KEYS;
+      try {
+        return post("/v3/kv/range", range, isSmall ? Long.MAX_VALUE : MAX_PAGE_BYTES);
+      } catch (CommandException e) {
+        if (String.valueOf(e.getMessage()).contains("has been compacted")) {
+          throw new CommandException(
+              ExitCode.CONFLICT,
+              "etcd has compacted revision %s during the import. Stop its writers."
+                  .formatted(revision));
+        } else if (isSmall || e.exitCode() != ExitCode.UNAVAILABLE) {
+          throw e;
+        }
+        limit = FIRST_PAGE_KEYS;
+        return range();
+      }
+    }
+  }
+
+  private long revisionOf(JsonNode range) {
+    if (!range.has("header")) {
+      throw new CommandException(
+          ExitCode.UNAVAILABLE,
+          "The response is not a range of keys. Is " + etcd.base() + " etcd?");
+    }
+    return range.path("header").path("revision").asLong();
+  }
+
+  /** Reads all keys at one revision, lazily, as plain entries. */
   public Stream<VarveOperation.Put> read() {
-    return Stream.generate(this::nextPage)
-        .takeWhile(page -> !page.isEmpty())
-        .flatMap(JsonNode::valueStream)
+    return Stream.generate(this::nextEntry)
+        .takeWhile(Objects::nonNull)
         .map(this::put)
         .filter(Objects::nonNull);
   }
 
-  /** Reads the next page; an empty one after the last. */
-  private JsonNode nextPage() {
-    if (isLast) {
-      return JsonNodeFactory.instance.missingNode();
+  @Override
+  public @Nullable JsonNode nextEntry() {
+    return entries.next();
+  }
+
+  @Override
+  public long revision() {
+    return entries.revision;
+  }
+
+  @Override
+  public Map<String, Long> leases(Set<String> used) {
+    Set<String> ids = new TreeSet<>(used);
+    post("/v3/lease/leases", CommandOutput.object(), Long.MAX_VALUE)
+        .path("leases")
+        .forEach(lease -> ids.add(lease.path("ID").asString()));
+    Map<String, Long> ttls = new TreeMap<>();
+    ids.forEach(id -> ttls.put(id, seconds(id, "grantedTTL")));
+    return ttls;
+  }
+
+  /** Leases go on expiring in an etcd without clients, so a higher revision alone is no write. */
+  @Override
+  public End end() {
+    Scan now = new Scan(true);
+    var _ = now.next();
+    if (now.revision == entries.revision) {
+      return new End(now.revision, false);
     }
-    ObjectNode range =
-        CommandOutput.object()
-            .put("key", next)
-            .put("range_end", NO_END)
-            .put("limit", limit)
-            .put("revision", revision);
-    JsonNode response = post("/v3/kv/range", range);
-    if (revision == 0 && !response.has("header")) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE, "The response is not a range of keys. Is " + base + " etcd?");
-    }
-    revision = revision == 0 ? response.path("header").path("revision").asLong() : revision;
-    isLast = !response.path("more").asBoolean(false);
-    limit = response.toString().length() < PAGE_CHARS ? limit * 2 : Math.max(1, limit / 2);
-    JsonNode page = response.path("kvs");
-    byte[] last = KeyEscaping.ofBase64(page.path(page.size() - 1).path("key"));
-    next = Arrays.copyOf(last, last.length + 1); // the first key after it
-    return page;
+    while (now.lastModified <= entries.revision && now.next() != null) {}
+    return new End(
+        now.revision,
+        now.lastModified > entries.revision || now.keysWithoutLease != entries.keysWithoutLease);
   }
 
   private VarveOperation.@Nullable Put put(JsonNode kv) {
@@ -106,61 +192,34 @@ public final class EtcdGateway implements AutoCloseable {
       return put;
     }
     skipped.changed("With a lease, whose remaining time becomes their TTL", key);
-    VarveValue value = put.value().expiringAfter(leases.computeIfAbsent(lease, this::left));
+    Duration left = leases.computeIfAbsent(lease, id -> Duration.ofSeconds(seconds(id, "TTL")));
+    VarveValue value = put.value().expiringAfter(left);
     return new VarveOperation.Put(put.key(), value);
   }
 
-  private Duration left(String lease) {
-    JsonNode response = post("/v3/lease/timetolive", CommandOutput.object().put("ID", lease));
-    return Duration.ofSeconds(Math.max(1, response.path("TTL").asLong()));
+  /** Returns a time of a lease; 1 if the lease has ended. */
+  private long seconds(String lease, String field) {
+    ObjectNode request = CommandOutput.object().put("ID", lease);
+    return Math.max(1, post("/v3/lease/timetolive", request, Long.MAX_VALUE).path(field).asLong(0));
   }
 
-  /**
-   * Sends a request once, and returns the JSON of the response.
-   *
-   * @throws CommandException if there is no response, or it is not a success
-   */
-  private JsonNode post(String path, JsonNode body) {
-    HttpResponse<String> response = send(path, body);
-    int status = response.statusCode();
-    JsonNode json;
-    try {
-      json = JsonMapper.shared().readTree(response.body());
-    } catch (JacksonException _) {
-      throw new CommandException(
-          ExitCode.ofStatus(status), status + ": The response is not JSON. Is " + base + " etcd?");
+  private JsonNode post(String path, JsonNode body, long maxBytes) {
+    String user = environment.getOrDefault("ETCDCTL_USER", "");
+    if (!isLoggedIn && !user.isEmpty()) {
+      String password = environment.get("ETCDCTL_PASSWORD");
+      String[] parts = password == null ? user.split(":", 2) : new String[] {user, password};
+      ObjectNode login =
+          CommandOutput.object()
+              .put("name", parts[0])
+              .put("password", parts.length > 1 ? parts[1] : "");
+      etcd.authorize(etcd.post("/v3/auth/authenticate", login).path("token").asString(""));
+      isLoggedIn = true;
     }
-    if (status >= 300) {
-      throw new CommandException(
-          ExitCode.ofStatus(status),
-          status + " " + json.path("code").asString("") + ": " + json.path("message").asString(""));
-    }
-    return json;
-  }
-
-  private HttpResponse<String> send(String path, JsonNode body) {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(base + path))
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(body.toString()))
-            .build();
-    String noResponse = "POST " + path + " got no response from " + base;
-    try {
-      // The timeout of a request ends with the headers; this one covers the whole response.
-      return http.sendAsync(request, BodyHandlers.ofString())
-          .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CommandException(ExitCode.UNAVAILABLE, "POST " + path + " was interrupted.");
-    } catch (ExecutionException _) {
-      throw new CommandException(ExitCode.UNAVAILABLE, noResponse + '.');
-    } catch (TimeoutException _) {
-      throw new CommandException(ExitCode.UNAVAILABLE, noResponse + " within " + timeout + '.');
-    }
+    return etcd.post(path, body, maxBytes);
   }
 
   @Override
   public void close() {
-    http.shutdownNow();
+    etcd.close();
   }
 }

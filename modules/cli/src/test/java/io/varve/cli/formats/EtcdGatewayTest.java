@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +51,7 @@ final class EtcdGatewayTest {
   void read_fromAServerThatIsSilent_fails() throws IOException {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       URI address = URI.create("http://127.0.0.1:" + silent.getLocalPort());
-      try (var etcd = new EtcdGateway(address, skipped, Duration.ofMillis(100))) {
+      try (var etcd = new EtcdGateway(address, Map.of(), skipped, Duration.ofMillis(100))) {
         assertThatThrownBy(() -> etcd.read().toList())
             .isInstanceOf(CommandException.class)
             .hasMessage("POST /v3/kv/range got no response from " + address + " within PT0.1S.");
@@ -65,7 +66,7 @@ final class EtcdGatewayTest {
     server.createContext("/", this::respond);
     server.start();
     URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    try (var etcd = new EtcdGateway(address, skipped)) {
+    try (var etcd = new EtcdGateway(address, Map.of(), skipped)) {
       assertThat(etcd.read())
           .containsExactly(
               new VarveOperation.Put(VarveKey.of("a"), VarveValue.of(new byte[] {'1'})),

@@ -1,0 +1,180 @@
+package io.varve.cli.formats;
+
+import io.varve.cli.connection.ConnectionSettings;
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Gatherers;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Copies an etcd into the keys of Varve's etcd API, with versions, creation revisions and leases.
+ * Each request can be repeated, and so can a whole import. Not thread-safe.
+ */
+public final class EtcdApiImport implements AutoCloseable {
+  /**
+   * What an import did.
+   *
+   * @param revision of the store after the import; above that of the source
+   * @param otherKeys the number of keys that the etcd API has besides the imported ones
+   */
+  public record Result(
+      long entries, long leases, EtcdSource.End source, long revision, long otherKeys) {}
+
+  private static final String IMPORT = "/v3/varve/import";
+
+  /** The server accepts 512 KB whatever its settings. A larger entry is sent alone. */
+  private static final int BATCH_CHARS = 400_000;
+
+  private static final int BATCH_ENTRIES = 1000;
+
+  /** The TTL of all leases until the last key is stored, so that none loses a part of its keys. */
+  private static final Duration PROVISIONAL_TTL = Duration.ofDays(1);
+
+  /** Enough for a change of leader or a write stall. */
+  private static final int ATTEMPTS = 15;
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+  private final List<JsonGateway> nodes = new ArrayList<>();
+  private final Set<String> usedLeases = new HashSet<>();
+  private int current;
+  private long entries;
+
+  public EtcdApiImport(ConnectionSettings connection) {
+    for (var url : connection.urls()) {
+      var node = new JsonGateway(url, connection.sslContext(), JsonGateway.TIMEOUT);
+      if (connection.token() != null) {
+        node.authorize("Bearer " + connection.token());
+      }
+      nodes.add(node);
+    }
+  }
+
+  /**
+   * Imports all keys and leases.
+   *
+   * @param progress receives the number of keys of each request
+   * @throws CommandException if the source or the server fails
+   */
+  public Result run(EtcdSource source, LongConsumer progress) {
+    try {
+      var _ = countKeys(); // fails if the API is off
+      copyKeys(source, progress);
+      long otherKeys = Math.max(0, countKeys() - entries);
+      Map<String, Long> leases = source.leases(usedLeases);
+      EtcdSource.End end = source.end();
+      for (var part :
+          leases.entrySet().stream().gather(Gatherers.windowFixed(BATCH_ENTRIES)).toList()) {
+        ObjectNode request = CommandOutput.object().put("revision", end.revision());
+        part.forEach(lease -> addLease(request, lease.getKey(), lease.getValue()));
+        var _ = post(IMPORT, request);
+      }
+      // This raises the revision for an empty source too, and for one whose leases have expired.
+      JsonNode last = post(IMPORT, CommandOutput.object().put("revision", end.revision()));
+      long revision = last.path("header").path("revision").asLong();
+      return new Result(entries, leases.size(), end, revision, otherKeys);
+    } catch (CommandException e) {
+      String state =
+          " (" + entries + " entries are imported; run the command again before clients connect)";
+      throw entries == 0 ? e : new CommandException(e.exitCode(), e.getMessage() + state);
+    }
+  }
+
+  private long countKeys() {
+    byte[] all = {0};
+    ObjectNode range =
+        CommandOutput.object().put("key", all).put("range_end", all).put("count_only", true);
+    try {
+      return post("/v3/kv/range", range).path("count").asLong(0);
+    } catch (CommandException e) {
+      throw e.exitCode() == ExitCode.NOT_FOUND
+          ? new CommandException(
+              ExitCode.USAGE,
+              "The server does not serve etcd's API. Start it with --varve.etcd.enabled=true.")
+          : e;
+    }
+  }
+
+  private void copyKeys(EtcdSource source, LongConsumer progress) {
+    JsonNode next = source.nextEntry();
+    while (next != null) {
+      ObjectNode request = CommandOutput.object().put("revision", source.revision());
+      ArrayNode kvs = request.putArray("kvs");
+      Set<String> leases = new HashSet<>();
+      long chars = 0;
+      do {
+        kvs.add(next);
+        chars += chars(next);
+        if (StrictJsonReader.isSet(next, "lease")) {
+          leases.add(next.get("lease").asString());
+        }
+        next = source.nextEntry();
+      } while (next != null && kvs.size() < BATCH_ENTRIES && chars + chars(next) <= BATCH_CHARS);
+      leases.forEach(id -> addLease(request, id, PROVISIONAL_TTL.toSeconds()));
+      usedLeases.addAll(leases);
+      store(request, kvs);
+      entries += kvs.size();
+      progress.accept(kvs.size());
+    }
+  }
+
+  private static long chars(JsonNode kv) {
+    return (long) kv.path("key").asString("").length() + kv.path("value").asString("").length();
+  }
+
+  private static void addLease(ObjectNode request, String id, long ttlSeconds) {
+    request.withArrayProperty("leases").addObject().put("ID", id).put("TTL", ttlSeconds);
+  }
+
+  private void store(ObjectNode request, ArrayNode kvs) {
+    try {
+      var _ = post(IMPORT, request);
+    } catch (CommandException e) {
+      if (!String.valueOf(e.getMessage()).matches(".*(too large|larger than|got 413).*")) {
+        throw e;
+      }
+      String first = KeyEscaping.writeLine(KeyEscaping.ofBase64(kvs.path(0).path("key")));
+      throw new CommandException(
+          ExitCode.USAGE,
+          ("The server refuses a key or value as too large, among %s from the key %s on. Raise"
+                  + " varve.etcd.max-request-bytes, or its limits for keys and values.")
+              .formatted(kvs.size(), first));
+    }
+  }
+
+  /** Sends a request; while the server is unavailable, again, to each of its URLs in turn. */
+  private JsonNode post(String path, JsonNode body) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return nodes.get(current).post(path, body);
+      } catch (CommandException e) {
+        if (e.exitCode() != ExitCode.UNAVAILABLE || attempt == ATTEMPTS) {
+          throw e;
+        }
+        current = (current + 1) % nodes.size();
+        try {
+          Thread.sleep(RETRY_PAUSE);
+        } catch (InterruptedException _) {
+          Thread.currentThread().interrupt();
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    nodes.forEach(JsonGateway::close);
+  }
+}
