@@ -6,6 +6,12 @@
     <format>jar</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <!-- Several jars of gRPC have providers of the same services. -->
+  <containerDescriptorHandlers>
+    <containerDescriptorHandler>
+      <handlerName>metaInf-services</handlerName>
+    </containerDescriptorHandler>
+  </containerDescriptorHandlers>
   <dependencySets>
     <dependencySet>
       <unpack>true</unpack>
@@ -17,6 +23,13 @@
         <include>io.varve:varve-benchmarks</include>
         <include>io.varve:varve-client</include>
         <include>io.varve:varve-evm</include>
+        <include>io.varve:varve-etcd</include>
+        <include>io.grpc:*</include>
+        <include>io.netty:*</include>
+        <include>io.perfmark:perfmark-api</include>
+        <include>com.google.protobuf:protobuf-java</include>
+        <include>com.google.guava:guava</include>
+        <include>com.google.guava:failureaccess</include>
         <include>org.openjdk.jmh:jmh-core</include>
         <include>net.sf.jopt-simple:jopt-simple</include>
         <include>org.apache.commons:commons-math3</include>

@@ -70,6 +70,11 @@ final class ClusterFaultsCommand implements Callable<Integer> {
   private boolean usesTls;
 
   @Option(
+      names = "--etcd-api",
+      description = "The clients use etcd's gRPC API, and check its calls, watches and leases.")
+  private boolean usesEtcdApi;
+
+  @Option(
       names = "--faults",
       split = ",",
       paramLabel = "NAME",
@@ -172,15 +177,15 @@ final class ClusterFaultsCommand implements Callable<Integer> {
     require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5.");
     require(server.etcd == null || !usesTls, "--tls cannot be combined with --etcd.");
     return server.etcd == null
-        ? new ClusterSetup(Product.VARVE, server(program, javaOptions), nodes, usesTls)
+        ? new ClusterSetup(Product.VARVE, server(program, javaOptions), nodes, usesTls, usesEtcdApi)
         : new ClusterSetup(
-            Product.ETCD, List.of(program.toAbsolutePath().toString()), nodes, false);
+            Product.ETCD, List.of(program.toAbsolutePath().toString()), nodes, false, usesEtcdApi);
   }
 
   private FaultRun.Plan plan() {
     List<String> possible =
         Fault.available().stream()
-            .filter(fault -> server.etcd == null || !fault.isQuiet())
+            .filter(fault -> server.etcd == null || usesEtcdApi || !fault.isQuiet())
             .map(Fault::label)
             .toList();
     List<String> chosen = labels == null ? possible : labels;

@@ -1,5 +1,7 @@
 package io.varve.bench.faults;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.varve.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -23,12 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class Cluster implements AutoCloseable {
   private static final int HTTP_PORT = 8080;
   private static final int PEER_PORT = 9600;
+  private static final int ETCD_PORT = 2379;
 
   private final List<Node> nodes;
   private final @Nullable Network network;
   private final Map<Node, Disk> disks = new HashMap<>();
   private final Http http;
   private final Database database;
+  private final ChannelCredentials grpcCredentials;
 
   /** A node that considers itself the leader of a term. */
   record Leader(Node node, long term) {}
@@ -38,13 +42,21 @@ final class Cluster implements AutoCloseable {
     Path home = Files.createDirectories(directory).toAbsolutePath();
     List<String> ids = IntStream.rangeClosed(1, setup.size()).mapToObj(i -> "n" + i).toList();
     network = Sandbox.isInside() ? new Network(ids) : null;
-    nodes = createNodes(home, ids, setup.usesTls() ? "https://" : "http://");
+    List<Integer> ports = new ArrayList<>(FreePorts.find(Sandbox.isInside() ? 0 : 3 * ids.size()));
+    nodes = createNodes(home, ids, setup.usesTls() ? "https://" : "http://", ports);
+    Map<Node, Integer> etcdPorts = new HashMap<>();
+    if (setup.usesEtcdApi()) {
+      nodes.forEach(
+          node -> etcdPorts.put(node, Sandbox.isInside() ? ETCD_PORT : ports.removeLast()));
+    }
     NodeKeyStore keyStore =
         setup.usesTls() ? NodeKeyStore.generate(home.resolve("nodes.p12"), ids) : null;
     http = new Http(keyStore == null ? null : keyStore.clientContext());
+    grpcCredentials =
+        keyStore == null ? InsecureChannelCredentials.create() : keyStore.grpcCredentials();
     database =
         switch (setup.product()) {
-          case VARVE -> new VarveDatabase(setup.server(), nodes, http, keyStore);
+          case VARVE -> new VarveDatabase(setup.server(), nodes, http, keyStore, etcdPorts);
           case ETCD -> new EtcdDatabase(setup.server(), nodes, http);
         };
     for (Node node : nodes) {
@@ -55,9 +67,9 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  private static List<Node> createNodes(Path home, List<String> ids, String scheme) {
+  private static List<Node> createNodes(
+      Path home, List<String> ids, String scheme, List<Integer> ports) {
     List<Node> nodes = new ArrayList<>();
-    List<Integer> ports = new ArrayList<>(FreePorts.find(Sandbox.isInside() ? 0 : 2 * ids.size()));
     for (String id : ids) {
       String authority =
           Sandbox.isInside() ? id + ":" + HTTP_PORT : "127.0.0.1:" + ports.removeLast();
@@ -96,6 +108,10 @@ final class Cluster implements AutoCloseable {
 
   Http http() {
     return http;
+  }
+
+  ChannelCredentials grpcCredentials() {
+    return grpcCredentials;
   }
 
   Database database() {

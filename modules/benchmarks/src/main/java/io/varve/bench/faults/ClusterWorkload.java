@@ -23,7 +23,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * follow real time: none may have an older revision than a response that arrived before its request
  * was sent, from whichever node. Thread-safe.
  */
-final class ClusterWorkload implements AutoCloseable {
+final class ClusterWorkload implements Workload {
   /** Shorter than most faults, so that some outcomes stay unknown. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -186,24 +186,25 @@ final class ClusterWorkload implements AutoCloseable {
     }
   }
 
-  /** Waits for the writes under way, and begins no more until this thread resumes them. */
-  void suspendWrites() {
+  @Override
+  public void suspendWrites() {
     writing.writeLock().lock();
   }
 
-  void resumeWrites() {
+  @Override
+  public void resumeWrites() {
     writing.writeLock().unlock();
   }
 
-  /** Attempts one write at a node while the others are suspended; returns whether it succeeded. */
-  boolean writeAt(Node node) {
+  @Override
+  public boolean writeAt(Node node) {
     long before = lists.acknowledged();
     attempt(lists::append, patientClient(node));
     return lists.acknowledged() > before;
   }
 
-  /** Checks that a linearizable read at a node sees the last write, if the node responds. */
-  void readAt(Node node) {
+  @Override
+  public void readAt(Node node) {
     attempt(lists::readLinearizably, patientClient(node));
   }
 
@@ -212,20 +213,21 @@ final class ClusterWorkload implements AutoCloseable {
     return lists.acknowledged() + bank.transfers() + counter.acknowledged();
   }
 
-  FaultReport.Load load() {
+  @Override
+  public FaultReport.Load load() {
     return new FaultReport.Load(
-        acknowledged(), unknown.get(), counter.retried(), lists.reads() + bank.audits());
+        acknowledged(), unknown.get(), counter.retried(), lists.reads() + bank.audits(), "");
   }
 
-  /** Removes and returns the broken guarantees that were found since the last call. */
-  List<String> takeWrong() {
+  @Override
+  public List<String> takeWrong() {
     List<String> taken = List.copyOf(wrong);
     taken.forEach(_ -> wrong.remove());
     return taken;
   }
 
-  /** Ends the clients, and compares the data of each node with what was acknowledged. */
-  void finish() throws IOException {
+  @Override
+  public void finish() throws IOException {
     close();
     Client last = patientClient(cluster.nodes().getFirst());
     lists.check(last);

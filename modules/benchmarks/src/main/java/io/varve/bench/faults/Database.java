@@ -18,6 +18,9 @@ interface Database {
   /** Returns the command that starts a node. */
   List<String> command(Node node);
 
+  /** Returns the port of etcd's gRPC API, in a run that uses it. */
+  int etcdPort(Node node);
+
   /** Returns the term of a node that considers itself the leader; otherwise nothing. */
   OptionalLong termAsLeader(Node node);
 

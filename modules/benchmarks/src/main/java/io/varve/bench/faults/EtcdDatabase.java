@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Starts the nodes of an etcd cluster with default settings, and calls their JSON gateway. */
 final class EtcdDatabase implements Database {
-  private static final String KEY = "\"key\":\"" + base64("probe") + "\"";
-  private static final String WRITE = "{" + KEY + ",\"value\":\"" + base64(PROBE_VALUE) + "\"}";
+  static final String KEY = "\"key\":\"" + base64("probe") + "\"";
+  static final String WRITE = "{" + KEY + ",\"value\":\"" + base64(PROBE_VALUE) + "\"}";
 
   private final List<String> server;
   private final List<Node> nodes;
@@ -52,6 +52,11 @@ final class EtcdDatabase implements Database {
     command.add("--initial-cluster=" + members);
     command.add("--initial-cluster-state=" + (replaced.contains(node) ? "existing" : "new"));
     return command;
+  }
+
+  @Override
+  public int etcdPort(Node node) {
+    return node.httpPort();
   }
 
   @Override

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rounds the faults that were injected and repaired
  * @param took the duration of the run
- * @param load what the checking clients did; null for etcd, which has none
+ * @param load what the checking clients did; null if the run had none
  * @param wrong the responses and data that break a guarantee
  * @param outages the faults during or after which the cluster did not serve
  */
@@ -59,8 +59,9 @@ public record FaultReport(
    * @param unknown writes without an idempotency key whose outcome their client never learned
    * @param retried writes with an idempotency key that succeeded only when they were sent again
    * @param reads that were correct
+   * @param details further sentences, each after a space
    */
-  public record Load(long acknowledged, long unknown, long retried, long reads) {}
+  public record Load(long acknowledged, long unknown, long retried, long reads, String details) {}
 
   /** Returns whether no guarantee was broken, and the cluster served whenever it had to. */
   public boolean isPass() {
@@ -94,13 +95,14 @@ public record FaultReport(
     return String.format(
         Locale.ROOT,
         "%s: **%s**. %,d writes were acknowledged, %,d of them after an idempotent retry; the"
-            + " outcome of %,d more is unknown. %,d reads were correct.",
+            + " outcome of %,d more is unknown. %,d reads were correct.%s",
         run,
         wrong.isEmpty() ? "nothing lost, stale or doubled" : wrong.size() + " violations",
         load.acknowledged,
         load.retried,
         load.unknown,
-        load.reads);
+        load.reads,
+        load.details);
   }
 
   private static String row(Fault fault, List<Round> rounds) {

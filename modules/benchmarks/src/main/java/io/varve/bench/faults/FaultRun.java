@@ -29,15 +29,14 @@ public final class FaultRun {
 
   private final Plan plan;
   private final Cluster cluster;
-  private final @Nullable ClusterWorkload work;
+  private final @Nullable Workload work;
   private final Consumer<String> progress;
   private final SplittableRandom random;
   private final List<Round> rounds = new ArrayList<>();
   private final List<String> wrong = new ArrayList<>();
   private final List<String> outages = new ArrayList<>();
 
-  private FaultRun(
-      Plan plan, Cluster cluster, @Nullable ClusterWorkload work, Consumer<String> progress) {
+  private FaultRun(Plan plan, Cluster cluster, @Nullable Workload work, Consumer<String> progress) {
     this.plan = plan;
     this.cluster = cluster;
     this.work = work;
@@ -56,13 +55,20 @@ public final class FaultRun {
       Plan plan, ClusterSetup setup, Path directory, Consumer<String> progress) throws IOException {
     try (Cluster cluster = new Cluster(directory, setup, plan.faults)) {
       cluster.awaitWhole();
-      try (ClusterWorkload work =
-          setup.product() == ClusterSetup.Product.VARVE
-              ? new ClusterWorkload(cluster, plan.pace, new SplittableRandom(plan.seed))
-              : null) {
+      try (Workload work = startClients(plan, setup, cluster)) {
         return new FaultRun(plan, cluster, work, progress).runRounds();
       }
     }
+  }
+
+  private static @Nullable Workload startClients(Plan plan, ClusterSetup setup, Cluster cluster) {
+    SplittableRandom random = new SplittableRandom(plan.seed);
+    if (setup.usesEtcdApi()) {
+      return new EtcdWorkload(cluster, plan.pace, random);
+    }
+    return setup.product() == ClusterSetup.Product.VARVE
+        ? new ClusterWorkload(cluster, plan.pace, random)
+        : null;
   }
 
   private FaultReport runRounds() {

@@ -2,6 +2,8 @@ package io.varve.bench.faults;
 
 import static java.util.stream.Collectors.joining;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -16,8 +18,9 @@ import javax.net.ssl.TrustManagerFactory;
  * A key store with one self-signed certificate, which all nodes of a run present and trust.
  *
  * @param clientContext of a client that trusts the certificate
+ * @param grpcCredentials of a gRPC client that trusts it
  */
-record NodeKeyStore(Path file, SSLContext clientContext) {
+record NodeKeyStore(Path file, SSLContext clientContext, ChannelCredentials grpcCredentials) {
   private static final String ALIAS = "node";
   private static final String PASSWORD = "cluster-faults";
 
@@ -49,7 +52,10 @@ record NodeKeyStore(Path file, SSLContext clientContext) {
       trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
-      return new NodeKeyStore(file, context);
+      return new NodeKeyStore(
+          file,
+          context,
+          TlsChannelCredentials.newBuilder().trustManager(trust.getTrustManagers()).build());
     } catch (GeneralSecurityException e) {
       throw new IOException("The key store " + file + " cannot be used.", e);
     }

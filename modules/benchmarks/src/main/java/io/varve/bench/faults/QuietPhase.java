@@ -24,11 +24,11 @@ final class QuietPhase implements AutoCloseable {
   private static final int READS = 8;
 
   private final Cluster cluster;
-  private final ClusterWorkload work;
+  private final Workload work;
   private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
 
   /** Suspends the clients that write, until {@link #close}. */
-  QuietPhase(Cluster cluster, ClusterWorkload work) {
+  QuietPhase(Cluster cluster, Workload work) {
     this.cluster = cluster;
     this.work = work;
     work.suspendWrites();

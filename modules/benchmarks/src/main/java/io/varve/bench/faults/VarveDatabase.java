@@ -5,14 +5,24 @@ import static java.util.stream.Collectors.joining;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Starts and calls the nodes of a Varve cluster. */
+/**
+ * Starts and calls the nodes of a Varve cluster.
+ *
+ * @param etcdPorts empty unless the nodes serve etcd's API, whose gateway then gets the probes
+ */
 public record VarveDatabase(
-    List<String> server, List<Node> nodes, Http http, @Nullable NodeKeyStore keyStore)
+    List<String> server,
+    List<Node> nodes,
+    Http http,
+    @Nullable NodeKeyStore keyStore,
+    Map<Node, Integer> etcdPorts)
     implements Database {
   private static final String WRITE =
       "{\"success\":[{\"put\":{\"key\":\"probe\",\"value\":\"" + PROBE_VALUE + "\"}}]}";
@@ -36,6 +46,11 @@ public record VarveDatabase(
     command.add("--varve.cluster.enabled=true");
     command.add("--varve.cluster.node-id=" + node.id());
     command.add("--varve.cluster.members=" + members);
+    if (!etcdPorts.isEmpty()) {
+      command.add("--varve.etcd.enabled=true");
+      command.add("--varve.etcd.port=" + etcdPort(node));
+      command.add("--varve.etcd.progress-notify-interval=1s");
+    }
     if (Sandbox.isInside()) {
       command.add("--server.address=0.0.0.0");
       command.add("--varve.security.allow-anonymous=true");
@@ -43,6 +58,11 @@ public record VarveDatabase(
     command.addAll(
         keyStore == null ? List.of("--varve.cluster.allow-unencrypted=true") : keyStore.settings());
     return command;
+  }
+
+  @Override
+  public int etcdPort(Node node) {
+    return Objects.requireNonNull(etcdPorts.get(node), "the nodes do not serve etcd's API");
   }
 
   private Optional<JsonNode> status(Node node) {
@@ -65,12 +85,16 @@ public record VarveDatabase(
 
   @Override
   public boolean write(Node node, Duration timeout) {
-    return http.post(node, "/v1/txn", WRITE, timeout).isPresent();
+    return etcdPorts.isEmpty()
+        ? http.post(node, "/v1/txn", WRITE, timeout).isPresent()
+        : http.post(node, "/v3/kv/put", EtcdDatabase.WRITE, timeout).isPresent();
   }
 
   @Override
   public boolean read(Node node, Duration timeout) {
-    return http.get(node, "/v1/kv/probe", timeout).isPresent();
+    return etcdPorts.isEmpty()
+        ? http.get(node, "/v1/kv/probe", timeout).isPresent()
+        : http.post(node, "/v3/kv/range", "{" + EtcdDatabase.KEY + "}", timeout).isPresent();
   }
 
   @Override

@@ -49,6 +49,17 @@ final class ClusterFaultsLabIT {
   }
 
   @Test
+  void everyFault_underEtcdsApi_keepsCallsWatchesAndLeases() throws Exception {
+    int status = command.start("--etcd-api", "--hold=8").waitFor();
+
+    assertThat(status).as(command.output()).isZero();
+    assertThat(command.output())
+        .containsPattern("[1-9][0-9,]* writes were acknowledged")
+        .containsPattern("[1-9][0-9,]* of them after progress")
+        .containsPattern("leases had [1-9][0-9,]* keep-alives");
+  }
+
+  @Test
   void run_killedWhileDiskHangs_leavesNoProcessOrLoopDevice() throws Exception {
     Process run = command.start("--faults=stall-leader-disk", "--hold=3600");
     await().atMost(Waits.PATIENCE).until(() -> command.output().contains("injected"));

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
@@ -41,7 +42,7 @@ final class Machines implements AutoCloseable {
       URI uri = URI.create("http://127.0.0.1:" + (HTTP_PORT + i));
       nodes.add(new Node("n" + i, uri, PEER_PORT + i, directory.resolve("n" + i)));
     }
-    cluster = new VarveDatabase(plan.server(), nodes, http, null);
+    cluster = new VarveDatabase(plan.server(), nodes, http, null, Map.of());
     power = new PowerSupply(nodes);
     for (Node node : nodes) {
       disks.add(new VolatileDisk(plan.fileSystem(), node.volume(), power, random.split()));
