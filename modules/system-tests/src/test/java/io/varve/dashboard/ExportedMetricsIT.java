@@ -2,6 +2,7 @@ package io.varve.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.dashboard.Exposition.Family;
 import io.varve.evm.rpc.TestRpc;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What a running server exports, and what is said of it elsewhere. It is in a cluster and has a
- * chain and a backup: these have meters too.
+ * chain, a backup and the etcd API: these have meters too.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ExportedMetricsIT {
@@ -35,8 +36,8 @@ final class ExportedMetricsIT {
   /** The values of these are few, whatever the server does. */
   private static final Set<String> LABELS =
       Set.of(
-          "class", "dir", "holder", "java", "job", "kind", "outcome", "part", "phase", "pool",
-          "reason", "result", "rocksdb", "rule", "state", "type", "version");
+          "class", "code", "dir", "holder", "java", "job", "kind", "method", "outcome", "part",
+          "phase", "pool", "reason", "result", "rocksdb", "rule", "state", "type", "version");
 
   /** Their values are those of a build. */
   private static final Set<String> VERSIONS = Set.of("java", "rocksdb", "version");
@@ -52,6 +53,8 @@ final class ExportedMetricsIT {
             "server",
             List.of(
                 "-Dvarve.evm.enabled=true",
+                "-Dvarve.etcd.enabled=true",
+                "-Dvarve.etcd.port=" + FreePorts.find(1).getFirst(),
                 "-Dvarve.backup.url=file:" + directory.resolve("backup")),
             ServerProcess.clusterOfOne())) {
       server.awaitLeader();

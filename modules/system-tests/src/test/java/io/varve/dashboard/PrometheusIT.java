@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.chart.ChartGrid;
 import io.varve.dashboard.PrometheusProcess.Sample;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * From the store to the panel, with the real thing: a server under load, a Prometheus that scrapes
  * it, and every query of the dashboard and of the alert rules asked through Prometheus. The server
- * is a cluster of one with a chain and a backup, for there are panels about each.
+ * is a cluster of one with a chain, a backup and the etcd API, for there are panels about each.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PrometheusIT {
@@ -67,6 +68,8 @@ final class PrometheusIT {
     settings.add("--varve.evm.enabled=true");
     settings.add("--varve.evm.dev=true");
     settings.add("--varve.evm.chain-id=31337");
+    settings.add("--varve.etcd.enabled=true");
+    settings.add("--varve.etcd.port=" + FreePorts.find(1).getFirst());
     ServerProcess running =
         ServerProcess.start(
             directory, "server", List.of("-Xmx512m"), settings.toArray(String[]::new));
@@ -105,6 +108,7 @@ final class PrometheusIT {
       try {
         for (int turn = 0; scrapes(prometheus) < SCRAPES; turn++) {
           load.useChain();
+          load.useEtcd();
           load.flush();
           load.prune();
           if (turn % 10 == 0) {
@@ -226,6 +230,8 @@ final class PrometheusIT {
     double records =
         load.committed.doubleValue()
             + blocks
+            + load.etcdRounds.doubleValue()
+            + 1 // the state of the etcd API
             + load.prunes.doubleValue()
             + 2; // the secret of page tokens, the hold
     assertThat(value("sum(varve_commit_batch_size_sum)")).isEqualTo(records);
@@ -248,6 +254,16 @@ final class PrometheusIT {
   }
 
   @Test
+  void etcdCalls_areThoseOfTheLoad() {
+    double rounds = load().etcdRounds.doubleValue();
+    assertThat(value("sum(varve_etcd_calls_seconds_count{method=\"lease\"})")).isEqualTo(rounds);
+    assertThat(value("sum(varve_etcd_calls_seconds_count{method=\"range\"})"))
+        .isEqualTo(2 * rounds);
+    assertThat(value("sum(varve_etcd_errors_total{code=\"invalid_argument\"})")).isEqualTo(rounds);
+    assertThat(value("max(varve_etcd_leases)")).isEqualTo(rounds);
+  }
+
+  @Test
   void maintenance_isThatOfTheLoad() {
     WatchedLoad load = load();
     assertThat(value("sum(varve_job_runs_total{exported_job=\"flush\",result=\"ok\"})"))
@@ -258,7 +274,8 @@ final class PrometheusIT {
     assertThat(value("sum(varve_flush_bytes_total)")).isPositive();
     assertThat(value("sum(varve_flush_versions_total) + sum(varve_flush_collapsed_total)"))
         .isPositive()
-        .isLessThanOrEqualTo(load.committed.doubleValue() + load.chainWrites());
+        .isLessThanOrEqualTo(
+            load.committed.doubleValue() + load.chainWrites() + load.etcdRounds.doubleValue() + 1);
     assertThat(value("sum(varve_prune_versions_total)"))
         .isPositive()
         .isLessThan(value("sum(varve_flush_versions_total)"));

@@ -26,6 +26,7 @@ final class VarveDashboard {
             Row.of("Jobs and checkpoints", ProcessPanels.jobs()),
             Row.of("Backup", BackupPanels.backup()),
             Row.of("Chain", ChainPanels.chain()),
-            Row.of("JSON-RPC", ChainPanels.rpc())));
+            Row.of("JSON-RPC", ChainPanels.rpc()),
+            Row.of("etcd API", EtcdPanels.etcd())));
   }
 }

@@ -39,6 +39,9 @@ final class WatchedLoad {
   /** Calls of {@link #useChain}. */
   final AtomicLong chainRounds = new AtomicLong();
 
+  /** Calls of {@link #useEtcd}. */
+  final AtomicLong etcdRounds = new AtomicLong();
+
   WatchedLoad(Api api, TestRpc chain) {
     this.api = api;
     this.chain = chain;
@@ -121,6 +124,16 @@ final class WatchedLoad {
   private static Data creation(long nonce, String initCode) {
     return TestChain.sign(0, TestChain.transaction(nonce, null, BigInteger.ZERO, initCode, 1))
         .encoded();
+  }
+
+  /**
+   * Makes three calls of the etcd API: a grant, which commits, a range, and one that is refused.
+   */
+  void useEtcd() {
+    assertStatus(200, api.post("/v3/lease/grant", "{\"TTL\":3600}"));
+    assertStatus(200, api.post("/v3/kv/range", "{\"key\":\"YQ==\"}"));
+    assertStatus(400, api.post("/v3/kv/range", "{}"));
+    etcdRounds.incrementAndGet();
   }
 
   void flush() {
