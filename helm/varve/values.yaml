@@ -178,6 +178,15 @@ evm:
     interval: ""
     # -- Gas limit of a block; 0 for the service's own default.
     gasLimit: 0
+etcd:
+  # -- Serves etcd's v3 gRPC API, with the TLS, the tokens and the clients of the API. See "etcd clients".
+  enabled: false
+  # -- Its port in the Service. The pods listen on 2379.
+  port: 2379
+  # -- Its port on the nodes for `NodePort` and `LoadBalancer`; 0 lets the cluster choose.
+  nodePort: 0
+  # -- URL that the member list gives to clients, such as that of a load balancer; empty for the name of each pod.
+  advertiseUrl: ""
 # -- Any settings of the service, as in `application.yml`; they win over those above. No secrets: they are an
 # annotation of the pod.
 config: {}
@@ -351,7 +360,7 @@ metrics:
 networkPolicy:
   # -- Allow only what is named here. Needs a network plugin that enforces policies.
   enabled: false
-  # -- Who may reach the API; pods of the release always may. The default is every pod of the namespace.
+  # -- Who may reach the API and the etcd port; pods of the release always may. The default is every pod of the namespace.
   clients:
     - podSelector: {}
   # -- Who may reach the port of metrics.

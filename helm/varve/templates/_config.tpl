@@ -175,6 +175,10 @@ mirrors:
     {{- end }}
   {{- end }}
 {{- end }}
+{{- if .Values.etcd.enabled }}
+etcd:
+  enabled: true
+{{- end }}
 {{- if .Values.evm.enabled }}
 {{- with .Values.evm }}
 evm:

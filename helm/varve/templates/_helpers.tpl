@@ -63,9 +63,13 @@ annotations:
 {{- end }}
 {{- end -}}
 
+{{- define "varve.scheme" -}}
+{{- ternary "https" "http" .Values.tls.enabled -}}
+{{- end -}}
+
 {{/* Where pods of the release find the service. The name is one that the certificate has. */}}
 {{- define "varve.url" -}}
-{{- printf "%s://%s.%s.svc:%d" (ternary "https" "http" .Values.tls.enabled) (include "varve.fullname" .) .Release.Namespace (int .Values.service.port) -}}
+{{- printf "%s://%s.%s.svc:%d" (include "varve.scheme" .) (include "varve.fullname" .) .Release.Namespace (int .Values.service.port) -}}
 {{- end -}}
 
 {{/* Something if there is more than one pod: they are the nodes of a cluster. */}}

@@ -63,6 +63,11 @@ containers:
       - name: peers
         containerPort: 9600
         protocol: TCP
+      {{- if .Values.etcd.enabled }}
+      - name: etcd
+        containerPort: 2379
+        protocol: TCP
+      {{- end }}
     env:
       - name: MANAGEMENT_SERVER_PORT
         value: "8081"
@@ -80,6 +85,12 @@ containers:
         value: nodes
       - name: VARVE_CLUSTER_STOPTIMEOUT
         value: {{ printf "%ds" (int .Values.shutdown.stopTimeoutSeconds) }}
+      {{- if .Values.etcd.enabled }}
+      {{- /* Clients replace their endpoints with this URL, so it must resolve in every namespace, and be in the certificate. */}}
+      {{- $own := printf "%s://$(VARVE_CLUSTER_NODEID).%s-headless.%s.svc:2379" (include "varve.scheme" .) (include "varve.fullname" .) .Release.Namespace }}
+      - name: VARVE_ETCD_ADVERTISEURL
+        value: {{ default $own .Values.etcd.advertiseUrl | quote }}
+      {{- end }}
       {{- with .Values.javaOptions }}
       - name: VARVE_JAVA_OPTIONS
         value: {{ . | quote }}

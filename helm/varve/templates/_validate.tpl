@@ -7,6 +7,9 @@
 {{- if include "varve.isCluster" . -}}
 {{- include "varve.validate.cluster" . -}}
 {{- end -}}
+{{- if .Values.etcd.enabled -}}
+{{- include "varve.validate.etcd" . -}}
+{{- end -}}
 {{- if and .Values.metrics.serviceMonitor.enabled (not .Values.metrics.enabled) -}}
 {{- fail "metrics.serviceMonitor needs the Service of metrics: set metrics.enabled=true." -}}
 {{- end -}}
@@ -115,6 +118,15 @@
 {{- end -}}
 {{- if .Values.checkpoints.volume.enabled -}}
 {{- fail "With replicaCount above 1 each pod makes checkpoints of its own, in the volume of its data: set checkpoints.volume.enabled=false. For copies elsewhere, set backup.url." -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "varve.validate.etcd" -}}
+{{- if or (ne .Values.durability.profile "wal-on") (ne .Values.durability.sync "commit") -}}
+{{- fail "etcd.enabled needs every commit to be synced: set durability.profile=wal-on and durability.sync=commit." -}}
+{{- end -}}
+{{- if eq (int .Values.etcd.port) (int .Values.service.port) -}}
+{{- fail (printf "etcd.port and service.port are both %d: change one of them." (int .Values.etcd.port)) -}}
 {{- end -}}
 {{- end -}}
 

@@ -23,6 +23,10 @@ spec:
       ports:
         - port: http
           protocol: TCP
+        {{- if .Values.etcd.enabled }}
+        - port: etcd
+          protocol: TCP
+        {{- end }}
     # Also for a single store: after a change to replicaCount=1 the other nodes need a minute to leave.
     - from:
         - podSelector:

@@ -20,3 +20,10 @@ spec:
       targetPort: peers
       protocol: TCP
       appProtocol: grpc
+    {{- if .Values.etcd.enabled }}
+    - name: etcd
+      port: 2379
+      targetPort: etcd
+      protocol: TCP
+      appProtocol: {{ ternary "https" "grpc" .Values.tls.enabled }}
+    {{- end }}

@@ -29,3 +29,13 @@ spec:
       {{- with .Values.service.nodePort }}
       nodePort: {{ . }}
       {{- end }}
+    {{- if .Values.etcd.enabled }}
+    - name: etcd
+      port: {{ .Values.etcd.port }}
+      targetPort: etcd
+      protocol: TCP
+      appProtocol: {{ ternary "https" "grpc" .Values.tls.enabled }}
+      {{- with .Values.etcd.nodePort }}
+      nodePort: {{ . }}
+      {{- end }}
+    {{- end }}

@@ -127,7 +127,15 @@ final class SettingsCheckPostProcessorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"VARVE", "VARVE_HEADLESS", "VARVE_CLUSTER", "VARVE_EVM", "VARVE_MIRRORS"})
+  @ValueSource(
+      strings = {
+        "VARVE",
+        "VARVE_HEADLESS",
+        "VARVE_CLUSTER",
+        "VARVE_ETCD",
+        "VARVE_EVM",
+        "VARVE_MIRRORS"
+      })
   void variablesOfAKubernetesService_areNoSettings(String service) {
     ConfigurableEnvironment environment =
         environment(

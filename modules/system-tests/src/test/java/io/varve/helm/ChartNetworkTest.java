@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Who is selected by whom, and who may talk to whom. */
 final class ChartNetworkTest {
   private static final String MINIMAL = "ci/minimal-values.yaml";
+  private static final String ETCD = "ci/etcd-values.yaml";
   private static final String JWT = "ci/jwt-values.yaml";
   private static final String EVERYTHING = "ci/everything-values.yaml";
   private static final String PRODUCTION = "values-production.yaml";
@@ -186,6 +187,39 @@ final class ChartNetworkTest {
     assertThat(ports(ingress.getLast())).containsExactly("metrics");
     assertThat(peers(ingress.getLast())).contains("{kubernetes.io/metadata.name=monitoring}");
     assertThat(policy.at("spec", "policyTypes").value()).isEqualTo(List.of("Ingress", "Egress"));
+  }
+
+  @Test
+  void etcdPort_isOpenToTheClientsOfTheApi_andOnlyIfEnabled() {
+    Rendered rendered = Chart.render(ETCD);
+    Node service = rendered.named("Service", "rel-varve").at("spec", "ports").named("etcd");
+    assertThat(service.at("port").number()).isEqualTo(12379);
+    assertThat(service.at("nodePort").number()).isEqualTo(32379);
+    assertThat(rendered.container().at("ports").named("etcd").at("containerPort").number())
+        .isEqualTo(headless(rendered).at("spec", "ports").named("etcd").at("port").number())
+        .isEqualTo(2379);
+    assertThat(ports(rendered.only("NetworkPolicy").at("spec", "ingress").items().getFirst()))
+        .containsExactly("http", "etcd");
+    assertThat(Chart.render(ETCD, Map.of("etcd.enabled", "false")).manifests())
+        .filteredOn(manifest -> !manifest.kind().equals("Secret"))
+        .noneMatch(manifest -> manifest.root().json().contains("etcd"));
+  }
+
+  /** A change of {@code replicaCount} must replace no pod, so a single store has the same URL. */
+  @ParameterizedTest
+  @CsvSource({
+    "replicaCount, 3, https://$(VARVE_CLUSTER_NODEID).rel-varve-headless.ns.svc:2379",
+    "replicaCount, 1, https://$(VARVE_CLUSTER_NODEID).rel-varve-headless.ns.svc:2379",
+    "tls.enabled, false, http://$(VARVE_CLUSTER_NODEID).rel-varve-headless.ns.svc:2379",
+    "etcd.advertiseUrl, https://store.example.com:2379, https://store.example.com:2379"
+  })
+  void etcdMember_hasAUrlThatOtherNamespacesResolve(String value, String given, String url) {
+    Node env = Chart.render(ETCD, Map.of(value, given)).container().at("env");
+    assertThat(env.named("VARVE_ETCD_ADVERTISEURL").at("value").text()).isEqualTo(url);
+    assertThat(env.items())
+        .as("Kubernetes expands only the variables before")
+        .map(variable -> variable.at("name").text())
+        .containsSubsequence("VARVE_CLUSTER_NODEID", "VARVE_ETCD_ADVERTISEURL");
   }
 
   /** The pod of {@code helm test} is a client too. */

@@ -39,6 +39,16 @@ final class ChartNotesTest {
         .doesNotContain("WARNING");
   }
 
+  @Test
+  void etcd_isReachedWithTokenAndCertificate() {
+    assertThat(Chart.notes("ci/etcd-values.yaml"))
+        .contains(
+            "https://rel-varve.ns.svc:12379",
+            "8080:8080 2379:12379",
+            "etcdctl --endpoints https://localhost:2379 --cacert ca.crt --user \"varve:$TOKEN\"");
+    assertThat(Chart.notes("values-production.yaml")).doesNotContain("etcd", "2379");
+  }
+
   /** {@code rollout status} fails with this strategy. */
   @Test
   void onDelete_waitsInAnotherWay() {

@@ -49,6 +49,8 @@ final class ChartRefusalsTest {
           prune.rules[0].keepAge                  | 1d                   | /prune/rules/0
           prune.keepVersions                      | -1                   | /prune/keepVersions
           disk.reserve                            | 10%                  | /disk/reserve
+          etcd.port                               | 0                    | /etcd/port
+          etcd.advertiseUrl                       | varve:2379           | /etcd/advertiseUrl
           evm.chain                               | a/b                  | /evm/chain
           evm.chainId                             | 0                    | /evm/chainId
           evm.fork                                | london               | /evm/fork
@@ -118,6 +120,9 @@ final class ChartRefusalsTest {
           replicaCount=3 durability.profile=wal-off                                   | durability.profile=wal-on
           replicaCount=3 durability.sync=interval                                     | durability.sync=commit
           replicaCount=3 checkpoints.volume.enabled=true                              | set backup.url
+          etcd.enabled=true durability.profile=wal-off                                | etcd.enabled needs every commit
+          etcd.enabled=true durability.sync=interval                                  | etcd.enabled needs every commit
+          etcd.enabled=true service.port=2379                                         | are both 2379
           checkpoints.cronJob.enabled=true                                            | Set backup.url for a continuous backup
           backup=null                                                                 | --reset-then-reuse-values
           restore.to=17                                                               | restore.to needs restore.from

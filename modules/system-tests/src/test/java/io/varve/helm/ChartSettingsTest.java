@@ -133,6 +133,7 @@ final class ChartSettingsTest {
     "perCaller.bytesPerSecond, 7MB, varve.limits.per-caller.bytes-per-second",
     "perCaller.transactions, 7, varve.transaction.max-active-per-caller",
     "perCaller.watchers, 7, varve.watch.max-watchers-per-caller",
+    "etcd.enabled, true, varve.etcd.enabled",
     "scrub.interval, 7h, varve.scrub.interval",
     "scrub.rate, 7MB, varve.scrub.rate",
     "backup.url, s3://bucket/path, varve.backup.url",
