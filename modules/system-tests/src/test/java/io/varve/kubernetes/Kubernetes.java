@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +51,10 @@ final class Kubernetes implements AutoCloseable {
   }
 
   private static Kubernetes ofScript() {
-    boolean isOwn = !Command.start(CLUSTER, "running").succeeds();
+    boolean isOwn = !script("running").succeeds();
     if (isOwn) {
-      Command.start(CLUSTER, "up").finish(BUILD_PATIENCE);
-      Command.start(CLUSTER, "image", IMAGE).finish(BUILD_PATIENCE);
+      script("up").finish(BUILD_PATIENCE);
+      script("image", IMAGE).finish(BUILD_PATIENCE);
     }
     return new Kubernetes(List.of(CLUSTER, "run", "bash"), isOwn);
   }
@@ -68,6 +69,17 @@ final class Kubernetes implements AutoCloseable {
       Command.start("kind", "load", "docker-image", IMAGE, "--name", name).finish(BUILD_PATIENCE);
     }
     return new Kubernetes(List.of("bash"), false);
+  }
+
+  /** Starts the script {@code cluster}. */
+  static Command script(String... arguments) {
+    return Command.start(
+        Stream.concat(Stream.of(CLUSTER), Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  /** Returns whether this is the script's cluster, with three Varve nodes as its store. */
+  boolean runsOnVarve() {
+    return shell.contains(CLUSTER) && Files.exists(RESULTS.resolveSibling("state/varve.jar"));
   }
 
   /** Starts lines of bash in which {@code kubectl} and {@code helm} reach the cluster. */
@@ -86,7 +98,7 @@ final class Kubernetes implements AutoCloseable {
   public void close() {
     logs.close();
     if (isOwn) {
-      Command.start(CLUSTER, "down").finish(PATIENCE);
+      script("down").finish(PATIENCE);
     }
   }
 }

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,8 +20,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -39,6 +44,9 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The scenarios are ordered so that each can use the store that the one before has left. A
  * scenario that runs alone, or after a failure, installs its own. The measurements and the logs of
  * all pods are written to {@link Kubernetes#RESULTS}.
+ *
+ * <p>With {@code KUBERNETES_STORE=varve}, Kubernetes itself runs on Varve, whose leader fails again
+ * and again during the scenarios; see {@link ControlPlane}.
  */
 @Tag("lab")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -59,7 +67,15 @@ final class KubernetesLabIT {
   private final Namespace namespace = new Namespace(kubernetes, "varve-lab", "restricted");
   private final Production production = new Production(namespace);
 
-  private String scenario = "";
+  private volatile String scenario = "";
+  private @Nullable ControlPlane controlPlane;
+
+  @BeforeAll
+  void disturbStore() {
+    if (kubernetes.runsOnVarve()) {
+      controlPlane = new ControlPlane(measurement -> record("store: " + measurement));
+    }
+  }
 
   @BeforeEach
   void noteScenario(TestInfo test) {
@@ -68,6 +84,9 @@ final class KubernetesLabIT {
 
   @AfterAll
   void closeKubernetes() {
+    if (controlPlane != null) {
+      controlPlane.close();
+    }
     kubernetes.close();
   }
 
@@ -124,11 +143,42 @@ final class KubernetesLabIT {
   }
 
   @Test
-  @Order(10)
+  @Order(9)
   void install_productionValues_passesHelmTestAndNotes() {
     production.install(3);
 
     assertNotesWork(namespace);
+  }
+
+  @Test
+  @Order(10)
+  @DisabledIfSystemProperty(
+      named = "varve.kubernetes.context",
+      matches = ".+",
+      disabledReason = "etcdctl is among the programs of the script's cluster.")
+  void etcdPort_ofACluster_servesTheNotesAndEveryMemberUrl() {
+    production.require(3);
+    String etcdctl =
+        """
+        etcdctl --endpoints https://localhost:2379 --cacert ca.crt --user "varve:$TOKEN" \
+        """;
+
+    String output =
+        runNotes(
+            namespace,
+            "kubectl|TOKEN=|etcdctl",
+            etcdctl + "get varve-smoke-test/hello\n" + etcdctl + "member list");
+
+    assertThat(output).contains("world");
+    List<String> urls =
+        Stream.of(output.split("[,\\s]+")).filter(url -> url.endsWith(":2379")).toList();
+    assertThat(urls)
+        .containsExactlyInAnyOrderElementsOf(
+            namespace.pods().stream()
+                .map(pod -> "https://" + pod.name() + ".varve-headless.varve-lab.svc:2379")
+                .toList());
+    assertThat(urls).allSatisfy(url -> assertThat(production.grpcStatus(url)).endsWith(": 0"));
+    assertThat(production.grpcStatus("https://varve.varve-lab.svc:2379")).endsWith(": 0");
   }
 
   @RepeatedTest(5)
@@ -401,6 +451,14 @@ final class KubernetesLabIT {
     }
   }
 
+  @Test
+  @Order(40)
+  void informers_afterFaultsOfTheStore_equalAListAndEveryNode() {
+    assumeThat(controlPlane).as("Kubernetes runs on Varve").isNotNull();
+
+    Objects.requireNonNull(controlPlane).assertConsistent();
+  }
+
   private void assertKeepsItsStore(Runnable operation) {
     String storeId = production.storeId();
 
@@ -433,18 +491,22 @@ final class KubernetesLabIT {
     assertThat(Collections.max(delays)).as("readiness").isLessThanOrEqualTo(MAX_READINESS_DELAY);
   }
 
-  /** Runs the commands that the notes of the release print for a first request. */
   private static void assertNotesWork(Namespace release) {
+    assertThat(runNotes(release, "kubectl|curl|TOKEN=", "")).contains("world", "valueBytes");
+  }
+
+  /** Runs the lines of the release's notes that begin with {@code programs}, then {@code more}. */
+  private static String runNotes(Namespace release, String programs, String more) {
     List<String> lines = release.run("helm get notes varve").lines().map(String::strip).toList();
     String forward =
         lines.stream().filter(line -> line.contains("port-forward")).findAny().orElseThrow();
     String others =
         lines.stream()
-            .filter(line -> line.matches("(kubectl|curl|TOKEN=).*") && !line.equals(forward))
+            .filter(line -> line.matches("(" + programs + ").*") && !line.equals(forward))
             .collect(Collectors.joining("\n"));
     try (Command forwarding = release.start(forward)) {
       await().until(() -> forwarding.output().contains("Forwarding from"));
-      assertThat(release.run(others)).contains("world", "valueBytes");
+      return release.run(others + "\n" + more);
     }
   }
 

@@ -121,6 +121,7 @@ final class Production {
         """
         cat >my-values.yaml <<END
         replicaCount: %s
+        etcd: {enabled: true}
         resources:
           requests: {cpu: 300m, memory: 1Gi}
         podAnnotations:
@@ -166,6 +167,18 @@ final class Production {
     return members.isEmpty()
         ? List.of(pod.name())
         : members.valueStream().map(member -> member.path("id").asString()).toList();
+  }
+
+  /** Returns the status of a gRPC call from the client's pod, which verifies the certificate. */
+  String grpcStatus(String etcdUrl) {
+    return namespace.run(
+        """
+        kubectl exec client -- bash -c 'head -c 5 /dev/zero | curl -H "token: $(</secrets/app)" "$@"' - \
+          --silent --show-error --max-time 60 --http2 --cacert /secrets/ca.crt --data-binary @- \
+          --header 'content-type: application/grpc' --header 'te: trailers' --dump-header - --output /dev/null \
+          %s/etcdserverpb.Cluster/MemberList | grep grpc-status
+        """
+            .formatted(etcdUrl));
   }
 
   Pod leader() {
