@@ -6,8 +6,10 @@ import io.varve.config.properties.ClusterProperties;
 import io.varve.config.properties.EtcdProperties;
 import io.varve.etcd.server.EtcdService;
 import io.varve.etcd.server.GrpcServer;
+import io.varve.etcd.store.RowLayout;
 import io.varve.model.Key;
 import io.varve.model.OwnedRange;
+import io.varve.model.StoreException;
 import io.varve.mvcc.MvccSettings;
 import io.varve.session.StoreManager;
 import java.io.IOException;
@@ -40,6 +42,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
   private final SslBundles bundles;
   private final MvccSettings settings;
   private final StoreManager stores;
+  private final RowLayout layout;
   private volatile @Nullable GrpcServer server;
 
   EtcdLifecycle(
@@ -48,13 +51,15 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
       ServerProperties http,
       SslBundles bundles,
       MvccSettings settings,
-      StoreManager stores) {
+      StoreManager stores,
+      RowLayout layout) {
     this.service = service;
     this.etcd = etcd;
     this.http = http;
     this.bundles = bundles;
     this.settings = settings;
     this.stores = stores;
+    this.layout = layout;
   }
 
   @Override
@@ -73,6 +78,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
     RetentionCheck.requireUnsplit(
         OwnedRange.ofEtcd(Key.of(etcd.prefix())),
         settings.retention().over(stores.latest().store().retentionPolicy()));
+    requireUnusedOrOwn();
     service.start();
     try {
       server =
@@ -85,12 +91,26 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
           "Stop the process that listens there, or set varve.etcd.port to another port.",
           e);
     }
-    log.info("etcd's v3 API is on port {}; its keys are below {}k/", port(), etcd.prefix());
+    log.info(
+        "etcd's v3 API is on port {}; its keys are below {}k/",
+        Objects.requireNonNull(server).port(),
+        etcd.prefix());
   }
 
-  /** The port that it listens on, once it has started. */
-  int port() {
-    return Objects.requireNonNull(server).port();
+  /** The keys of an application would become read-only, or be taken for leases. */
+  private void requireUnusedOrOwn() {
+    boolean isInUse;
+    try {
+      isInUse = layout.hasForeignKeys(stores.store());
+    } catch (StoreException _) {
+      return; // a node that is being repaired must start, and has no store yet
+    }
+    if (isInUse) {
+      throw new FailureAnalyzedException(
+          "The store has keys below %s, where the etcd API would keep its own."
+              .formatted(etcd.prefix()),
+          "Set varve.etcd.prefix to an unused prefix, or move those keys. Nothing was changed.");
+    }
   }
 
   /**

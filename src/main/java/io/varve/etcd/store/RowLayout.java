@@ -8,6 +8,7 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
+import io.varve.mvcc.MvccStore;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -26,7 +27,6 @@ public final class RowLayout {
   private static final String MEDIA_TYPE = "application/x-etcd";
   private static final int ID_DIGITS = 16;
 
-  private final Key prefix;
   private final byte[] keys;
   private final byte[] leases;
   private final byte[] attachments;
@@ -37,7 +37,6 @@ public final class RowLayout {
 
   /** {@code maxStoredKeyBytes} is the limit of the store, which the longest row must fit. */
   public RowLayout(Key prefix, int maxStoredKeyBytes) {
-    this.prefix = prefix;
     this.keys = concat(prefix.array(), ByteString.copyFromUtf8("k/"));
     this.leases = concat(prefix.array(), ByteString.copyFromUtf8("l/"));
     this.attachments = concat(prefix.array(), ByteString.copyFromUtf8("a/"));
@@ -47,16 +46,19 @@ public final class RowLayout {
     this.maxKeyBytes = maxStoredKeyBytes - attachmentsOf(0).length();
   }
 
-  public Key prefix() {
-    return prefix;
-  }
-
   KeyRange all() {
     return all;
   }
 
   Key state() {
     return state;
+  }
+
+  /** Whether the range has keys, although the API has never used it. */
+  public boolean hasForeignKeys(MvccStore store) {
+    try (var rows = store.snapshot()) {
+      return rows.head(state) == null && rows.hasKeys(all);
+    }
   }
 
   /** The length of the longest key of the API. */

@@ -2,6 +2,7 @@ package io.varve.bench;
 
 import io.varve.bench.backup.BackupCommand;
 import io.varve.bench.compare.CompareCommand;
+import io.varve.bench.etcd.EtcdCommand;
 import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
 import io.varve.bench.mixed.MixedCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine;
       ClusterFaultsCommand.class,
       CompareCommand.class,
       DeletesCommand.class,
+      EtcdCommand.class,
       EvmCommand.class,
       GrowthCommand.class,
       HistoriesCommand.class,

@@ -60,7 +60,8 @@ final class ShippedJarIT {
   }
 
   @Test
-  void jar_hasRocksDbForFivePlatformsAndAtMost105MegabytesBesideTheS3Client() throws IOException {
+  void jar_hasRocksDbForFivePlatformsAndAtMost105MegabytesBesideTheS3ClientAndGrpc()
+      throws IOException {
     assertThat(nativeLibrariesOfRocksDb())
         .containsExactlyInAnyOrder(
             "librocksdbjni-linux64.so",
@@ -70,7 +71,20 @@ final class ShippedJarIT {
             "librocksdbjni-win64.dll");
     long s3ClientBytes = s3ClientBytes();
     assertThat(s3ClientBytes).isLessThanOrEqualTo(13_000_000);
-    assertThat(Files.size(JAR) - s3ClientBytes).isLessThanOrEqualTo(105_000_000);
+    long grpcBytes = grpcBytes();
+    assertThat(grpcBytes).isLessThanOrEqualTo(14_000_000);
+    assertThat(Files.size(JAR) - s3ClientBytes - grpcBytes).isLessThanOrEqualTo(105_000_000);
+  }
+
+  /** The module of the etcd API, and the libraries that only it needs. */
+  private static long grpcBytes() throws IOException {
+    String names = LIBRARIES + "(varve-etcd|grpc|netty|protobuf|guava|gson)-.*";
+    try (var jar = new JarFile(JAR.toFile())) {
+      return libraries(jar).stream()
+          .filter(library -> library.getName().matches(names))
+          .mapToLong(JarEntry::getSize)
+          .sum();
+    }
   }
 
   /** The libraries of the AWS SDK, which share a version, and its HTTP client. */

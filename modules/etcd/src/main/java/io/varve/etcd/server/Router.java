@@ -104,7 +104,9 @@ final class Router {
   /** Executes a request here. Throws {@link EtcdError#NO_LEADER} unless this node leads. */
   Message asLeader(Call call, Message request) {
     Keyspace keyspace = leading();
-    return backend.write(() -> execute(keyspace, call, request));
+    return request instanceof LeaseKeepAliveRequest // leases must outlast a stall of writes
+        ? execute(keyspace, call, request)
+        : backend.write(() -> execute(keyspace, call, request));
   }
 
   /** Even a write that changes nothing tells what is stored, so the leadership is confirmed. */

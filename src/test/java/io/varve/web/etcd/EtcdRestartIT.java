@@ -1,0 +1,141 @@
+package io.varve.web.etcd;
+
+import static io.varve.web.etcd.EtcdClient.below;
+import static io.varve.web.etcd.EtcdClient.bytes;
+import static io.varve.web.etcd.EtcdClient.errorOf;
+import static io.varve.web.etcd.EtcdClient.watchOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.etcd.api.ImportRequest;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.api.LeaseGrantRequest;
+import io.varve.etcd.api.MigrationGrpc;
+import io.varve.etcd.api.RangeResponse;
+import io.varve.web.Api;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The etcd API across restarts, prunes, restores and imports. */
+@Timeout(300)
+final class EtcdRestartIT {
+  private static final String COMPACTED =
+      "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted";
+
+  @TempDir private Path directory;
+
+  @Test
+  void restartAndPrune_keepVersionsAndLeasesAndLetAWatchStartAtTheNewestRevision() {
+    String[] settings = {"--varve.log.keep-age=0s"};
+    long created;
+    long lease;
+    Watches open;
+    try (EtcdNode node = new EtcdNode(directory, settings)) {
+      EtcdClient etcd = node.client();
+      lease = etcd.grant(600);
+      created = etcd.put("a/key", "one");
+      var _ = etcd.put("a/key", "two", lease);
+      open = etcd.watches();
+      var _ = open.create(watchOf("a"));
+    }
+    assertThat(open.end()).isEqualTo("UNAVAILABLE: etcdserver: server stopped");
+
+    try (EtcdNode node = new EtcdNode(directory, settings);
+        Watches stream = node.client().watches()) {
+      EtcdClient etcd = node.client();
+      String all = "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}";
+      assertThat(node.api().post("/v1/admin/prune", all).status()).isEqualTo(200);
+      RangeResponse found = etcd.get("a/key");
+
+      assertThat(found.getKvs(0))
+          .returns(2L, KeyValue::getVersion)
+          .returns(created, KeyValue::getCreateRevision);
+      assertThat(etcd.timeToLive(lease).getKeysList()).containsExactly(bytes("a/key"));
+      assertThat(errorOf(() -> etcd.range(below("a").setRevision(created)))).isEqualTo(COMPACTED);
+      etcd.compact(created);
+
+      long newest = found.getHeader().getRevision();
+      var _ = stream.create(watchOf("a").setStartRevision(newest).setPrevKv(true));
+      var _ = etcd.revoke(lease);
+      assertThat(stream.events(1).getLast().getPrevKv()).isEqualTo(found.getKvs(0));
+    }
+  }
+
+  @Test
+  void restore_endsStreamsAndCompactsEveryRevisionThatAClientMayHold() {
+    try (EtcdNode node = new EtcdNode(directory);
+        Watches before = node.client().watches()) {
+      EtcdClient etcd = node.client();
+      Api api = node.api();
+      long kept = etcd.put("a/key", "kept");
+      Api.Response checkpoint = api.post("/v1/admin/checkpoints", "");
+      long lostLease = etcd.grant(600);
+      long lost = etcd.put("a/key", "lost", lostLease);
+      var _ = before.create(watchOf("a"));
+
+      String restore =
+          "/v1/admin/checkpoints/" + checkpoint.json().get("id").asString() + "/restore";
+      assertThat(api.post(restore, "{\"storeId\":\"" + checkpoint.storeId() + "\"}").status())
+          .isEqualTo(200);
+
+      assertThat(before.end()).startsWith("UNAVAILABLE");
+      RangeResponse found = etcd.get("a/key");
+      assertThat(found.getKvs(0).getValue()).isEqualTo(bytes("kept"));
+      assertThat(found.getHeader().getRevision()).isGreaterThan(lost);
+      assertThat(etcd.keepAlive(lostLease)).isZero();
+      assertThat(errorOf(() -> etcd.range(below("a").setRevision(kept)))).isEqualTo(COMPACTED);
+      try (Watches resumed = etcd.watches()) {
+        var _ = resumed.create(watchOf("a").setStartRevision(lost + 1));
+        assertThat(resumed.next().getCompactRevision()).isGreaterThan(lost + 1);
+      }
+    }
+  }
+
+  @Test
+  void import_continuesAboveTheSourceAlsoAfterARestart() {
+    long source = 5_000_000_000L;
+    KeyValue.Builder entry =
+        KeyValue.newBuilder().setKey(bytes("a/key")).setVersion(7).setCreateRevision(9).setLease(3);
+    ImportRequest request =
+        ImportRequest.newBuilder()
+            .setRevision(source)
+            .addLeases(LeaseGrantRequest.newBuilder().setID(3).setTTL(600))
+            .addKvs(entry)
+            .build();
+    try (EtcdNode node = new EtcdNode(directory)) {
+      var migration = MigrationGrpc.newBlockingStub(node.client().channel());
+      entry.setModRevision(migration.import_(request).getHeader().getRevision());
+    }
+
+    try (EtcdNode node = new EtcdNode(directory);
+        Watches resumed = node.client().watches()) {
+      EtcdClient etcd = node.client();
+      assertThat(etcd.get("a/key").getKvsList()).containsExactly(entry.build());
+      assertThat(etcd.keepAlive(3)).isEqualTo(600);
+      var _ = resumed.create(watchOf("a").setStartRevision(source + 1));
+      assertThat(resumed.next().getCompactRevision()).isEqualTo(entry.getModRevision());
+      assertThat(etcd.put("a/key", "")).isGreaterThan(source);
+    }
+  }
+
+  @Test
+  void start_isRefusedIfThePrefixHasOtherKeys() {
+    try (EtcdNode node = new EtcdNode(directory, "--varve.etcd.prefix=elsewhere/")) {
+      assertThat(node.api().put("/v1/kv/etcd/l/mine", "").status()).isEqualTo(201);
+    }
+
+    assertThatThrownBy(() -> new EtcdNode(directory).close())
+        .hasStackTraceContaining("The store has keys below etcd/");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--spring.profiles.active=wal-off", "--varve.wal.sync=interval"})
+  void start_isRefusedUnlessCommitsAreSynced(String setting) {
+    assertThatThrownBy(() -> new EtcdNode(directory, setting).close())
+        .hasStackTraceContaining("The etcd API needs commits that are synced");
+  }
+}

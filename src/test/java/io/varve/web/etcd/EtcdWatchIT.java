@@ -1,0 +1,281 @@
+package io.varve.web.etcd;
+
+import static io.varve.web.etcd.EtcdClient.below;
+import static io.varve.web.etcd.EtcdClient.bytes;
+import static io.varve.web.etcd.EtcdClient.errorOf;
+import static io.varve.web.etcd.EtcdClient.watchOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.varve.ServerProcess;
+import io.varve.etcd.api.Event;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.api.WatchCreateRequest;
+import io.varve.etcd.api.WatchResponse;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Watches of the etcd API. Each test has a folder of its own. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // start() sets the fields
+final class EtcdWatchIT {
+  private EtcdNode node;
+  private EtcdClient etcd;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    node = new EtcdNode(directory, "--varve.etcd.progress-notify-interval=200ms");
+    etcd = node.client();
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  private static List<Long> revisionsOf(List<Event> events) {
+    return events.stream().map(event -> event.getKv().getModRevision()).toList();
+  }
+
+  @Test
+  void ids_countFromZeroAndSkipThoseInUse() {
+    try (Watches stream = etcd.watches()) {
+      assertThat(stream.create(watchOf("ids").setWatchId(1)).getWatchId()).isEqualTo(1);
+      assertThat(stream.create(watchOf("ids")).getWatchId()).isZero();
+      assertThat(stream.create(watchOf("ids").setWatchId(1)))
+          .returns(-1L, WatchResponse::getWatchId)
+          .returns(true, WatchResponse::getCanceled)
+          .extracting(WatchResponse::getCancelReason)
+          .isEqualTo("mvcc: duplicate watch ID provided on the WatchStream");
+      assertThat(stream.create(watchOf("ids")).getWatchId()).isEqualTo(2);
+
+      stream.cancel(77);
+      stream.cancel(2);
+
+      assertThat(stream.next())
+          .returns(2L, WatchResponse::getWatchId)
+          .returns(true, WatchResponse::getCanceled);
+    }
+  }
+
+  @Test
+  void startInTheFuture_waits() {
+    try (Watches stream = etcd.watches()) {
+      var _ = stream.create(watchOf("future").setStartRevision(etcd.revision() + 2));
+      stream.halfClose();
+      var _ = etcd.put("future/a", "too early");
+      long second = etcd.put("future/a", "");
+
+      assertThat(revisionsOf(stream.events(1))).containsExactly(second);
+    }
+  }
+
+  @Test
+  void compaction_cancelsWatchesBelowItButNotThoseAtIt() {
+    long put = etcd.put("floor/a", "gone");
+    long deleted = etcd.deleteBelow("floor").getHeader().getRevision();
+    etcd.compact(deleted);
+
+    try (Watches stream = etcd.watches()) {
+      assertThat(stream.create(watchOf("floor").setStartRevision(put)).getCanceled()).isFalse();
+      assertThat(stream.next())
+          .returns(true, WatchResponse::getCanceled)
+          .returns(deleted, WatchResponse::getCompactRevision);
+
+      var _ = stream.create(watchOf("floor").setStartRevision(deleted));
+
+      assertThat(stream.events(1))
+          .containsExactly(
+              Event.newBuilder()
+                  .setType(Event.EventType.DELETE)
+                  .setKv(KeyValue.newBuilder().setKey(bytes("floor/a")).setModRevision(deleted))
+                  .build());
+    }
+    assertThat(errorOf(() -> etcd.range(below("floor").setRevision(put))))
+        .isEqualTo("OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted");
+    assertThat(etcd.range(below("floor").setRevision(deleted)).getCount()).isZero();
+  }
+
+  @Test
+  void eventsFromTheLog_havePreviousValuesAndTheirOwnRevisionInTheHeader() {
+    long first = etcd.put("past/a", "one");
+    var _ = etcd.put("past/a", "two");
+    long deleted = etcd.deleteBelow("past").getHeader().getRevision();
+    var _ = etcd.put("elsewhere", "");
+    assertThat(node.api().post("/v1/admin/flush", "").status()).isEqualTo(200);
+
+    try (Watches stream = etcd.watches()) {
+      var _ = stream.create(watchOf("past").setStartRevision(first).setPrevKv(true));
+      WatchResponse response = stream.next();
+
+      assertThat(response.getEventsList())
+          .extracting(event -> event.getPrevKv().getValue().toStringUtf8())
+          .containsExactly("", "one", "two");
+      assertThat(response.getHeader().getRevision()).isEqualTo(deleted);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void largeRevision_isSplitOnlyIfFragmentsAreAllowed(boolean allowsFragments) {
+    String folder = "fragment-" + allowsFragments;
+    IntStream.range(0, 3).forEach(i -> etcd.put(folder + "/" + i, "v".repeat(900_000)));
+    try (Watches stream = etcd.watches()) {
+      var _ = stream.create(watchOf(folder).setPrevKv(true).setFragment(allowsFragments));
+      var _ = etcd.deleteBelow(folder);
+      List<Integer> counts = new ArrayList<>();
+      WatchResponse response;
+      do {
+        response = stream.next();
+        counts.add(response.getEventsCount());
+      } while (response.getFragment());
+
+      assertThat(counts).isEqualTo(allowsFragments ? List.of(1, 1, 1) : List.of(3));
+    }
+  }
+
+  @Test
+  void progress_reachesACommitToOtherKeys() {
+    try (Watches stream = etcd.watches()) {
+      var _ = stream.create(watchOf("quiet"));
+      long other = node.api().put("/v1/kv/other", "").revision();
+
+      stream.requestProgress();
+
+      assertThat(stream.next())
+          .returns(-1L, WatchResponse::getWatchId)
+          .returns(other, response -> response.getHeader().getRevision());
+    }
+  }
+
+  /** A client resumes all its watches above that revision, so it would miss or repeat events. */
+  @Test
+  void progress_separatesTheEventsOfAllWatchesWhileWritesGoOn() {
+    long first = etcd.put("busy/n", "");
+    AtomicBoolean isDone = new AtomicBoolean();
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!isDone.get()) {
+                var _ = etcd.put("busy/n", "");
+              }
+            });
+    Map<Long, Long> positions = new HashMap<>();
+    try (Watches stream = etcd.watches()) {
+      for (long id = 0; id < 60; id++) {
+        positions.put(id, first - 1);
+        stream.request(watchOf("busy").setStartRevision(first));
+        stream.requestProgress();
+        WatchResponse response = stream.next();
+        for (; response.getWatchId() != -1; response = stream.next()) {
+          for (long revision : revisionsOf(response.getEventsList())) {
+            assertThat(positions.put(response.getWatchId(), revision)).isEqualTo(revision - 1);
+          }
+        }
+        assertThat(positions.values()).containsOnly(response.getHeader().getRevision());
+      }
+    } finally {
+      isDone.set(true);
+      writer.join();
+    }
+  }
+
+  @Test
+  void idleWatch_getsItsPositionIfItAsks() {
+    try (Watches stream = etcd.watches()) {
+      var _ = stream.create(watchOf("idle"));
+      long id = stream.create(watchOf("idle").setProgressNotify(true)).getWatchId();
+      long other = etcd.put("other", "");
+
+      WatchResponse response;
+      do {
+        response = stream.next();
+        assertThat(response.getWatchId()).isEqualTo(id);
+      } while (response.getHeader().getRevision() < other);
+    }
+  }
+
+  @Test
+  void clientThatDoesNotRead_delaysNobodyAndMissesNothing() {
+    try (EtcdClient slow = EtcdClient.plain(node.etcdPort());
+        Watches stalled = slow.watches();
+        Watches reading = etcd.watches()) {
+      var _ = stalled.create(watchOf("slow"));
+      var _ = reading.create(watchOf("slow"));
+      List<Long> revisions = new ArrayList<>();
+
+      for (int i = 0; i < 100; i++) {
+        revisions.add(etcd.put("slow/a", "v".repeat(200_000)));
+        assertThat(revisionsOf(reading.events(1))).containsExactly(revisions.getLast());
+      }
+
+      assertThat(revisionsOf(stalled.events(100))).isEqualTo(revisions);
+    }
+  }
+
+  @Test
+  void tenThousandWatches_shareAStream() {
+    try (Watches stream = etcd.watches()) {
+      for (int i = 0; i < 10_000; i++) {
+        stream.request(WatchCreateRequest.newBuilder().setKey(bytes("all/" + (100_000 + i))));
+      }
+      for (int i = 0; i < 10_000; i++) {
+        assertThat(stream.next().getWatchId()).isEqualTo(i);
+      }
+
+      etcd.fill("all", 10_000, 0);
+
+      assertThat(stream.events(10_000).stream().map(event -> event.getKv().getKey()).distinct())
+          .hasSize(10_000);
+    }
+    awaitNoWatches();
+  }
+
+  @Test
+  void gatewayWatch_sendsChunksAndEndsWithItsConnection() throws Exception {
+    long revision = etcd.put("json", "");
+    String create = "{\"create_request\":{\"key\":\"anNvbg==\",\"start_revision\":\"%s\"}}";
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/v3/watch"))
+            .POST(HttpRequest.BodyPublishers.ofString(create.formatted(revision)))
+            .build();
+
+    try (HttpClient http = HttpClient.newHttpClient();
+        Stream<String> lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+      assertThat(lines.limit(2))
+          .satisfiesExactly(
+              created ->
+                  assertThat(created).startsWith("{\"result\":").contains("\"created\":true"),
+              event -> assertThat(event).contains("\"events\":[{\"kv\":{\"key\":\"anNvbg==\""));
+    }
+
+    awaitNoWatches();
+  }
+
+  private void awaitNoWatches() {
+    Gauge watches = node.bean(MeterRegistry.class).get("varve.etcd.watches").gauge();
+    await().atMost(ServerProcess.PATIENCE).until(() -> watches.value() == 0);
+  }
+}
