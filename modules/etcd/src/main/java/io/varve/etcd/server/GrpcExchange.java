@@ -104,7 +104,12 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
 
   @Override
   public void onMessage(ByteString message) {
-    if (method.hasOneRequest() && !requests.isEmpty()) {
+    int maxBytes = service.settings().maxMessageBytes();
+    if (message.size() > maxBytes) {
+      String text = "grpc: received message larger than max (%s vs. %s)";
+      close(new EtcdException(Status.Code.RESOURCE_EXHAUSTED, text.formatted(message.size(), maxBytes)));
+      onCancel();
+    } else if (method.hasOneRequest() && !requests.isEmpty()) {
       close(EtcdException.malformed("This call takes exactly one request."));
       onCancel();
     } else if (!isCanceled && inbound.received(message.size())) {

@@ -60,6 +60,12 @@ public final class GrpcServer implements AutoCloseable {
   /** Finds clients that have vanished, whose calls would hold their places in locks. */
   private static final long PING_SECONDS = 60;
 
+  /**
+   * A message of up to so many times the limit is received, so that it gets etcd's error. gRPC
+   * refuses a larger one with the same code, and with a text of its own.
+   */
+  private static final long OVERSIZE_FACTOR = 4;
+
   private static final long STOP_SECONDS = 5;
 
   private final EventLoopGroup threads;
@@ -99,12 +105,13 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private NettyServerBuilder builder(EtcdService service, InetSocketAddress address) {
+    long maxReceivedBytes = OVERSIZE_FACTOR * service.settings().maxMessageBytes();
     return NettyServerBuilder.forAddress(address)
         .channelType(NioServerSocketChannel.class)
         .bossEventLoopGroup(threads)
         .workerEventLoopGroup(threads)
         .directExecutor()
-        .maxInboundMessageSize(service.settings().maxMessageBytes())
+        .maxInboundMessageSize((int) Math.min(maxReceivedBytes, Integer.MAX_VALUE))
         .maxInboundMetadataSize(MAX_METADATA_BYTES)
         .permitKeepAliveTime(MIN_PING_SECONDS, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)

@@ -58,6 +58,9 @@ final class JsonExchange implements Exchange {
         Message.Builder request = method.newRequest();
         PARSER.merge(values.next().toString(), request);
         requests.add(request.build());
+        if (method.hasOneRequest()) {
+          break; // etcd ignores the rest
+        }
       }
     } catch (JsonParseException | InvalidProtocolBufferException | IllegalStateException _) {
       // The message of the parser would quote values.

@@ -8,10 +8,16 @@ import io.varve.etcd.backend.EtcdException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The API as JSON over HTTP, in the form of etcd's gateway. Thread-safe. */
 public final class JsonGateway {
-  private static final String PREFIX = "/v3/";
+  /** etcd 3.5 still serves the prefix of its older clients. */
+  private static final Pattern PREFIX = Pattern.compile("/v3(?:beta)?/");
+
+  /** The services of which Varve lacks some calls. */
+  private static final Pattern PARTIAL_SERVICES = Pattern.compile("auth/|cluster/|maintenance/");
 
   /** The OpenAPI document is below the same prefix. */
   private static final String OPENAPI = "/v3/api-docs";
@@ -29,20 +35,26 @@ public final class JsonGateway {
   public static boolean serves(String path) {
     return path.equals(VERSION)
         || path.equals(HEALTH)
-        || (path.startsWith(PREFIX) && !path.startsWith(OPENAPI));
+        || (PREFIX.matcher(path).lookingAt() && !path.startsWith(OPENAPI));
   }
 
   /** Responds to a request whose path it {@link #serves}. Blocks until the call has ended. */
   public void serve(HttpCall http) throws IOException {
-    if (!http.path().startsWith(PREFIX)) {
+    Matcher prefix = PREFIX.matcher(http.path());
+    if (!prefix.lookingAt()) {
       serveProbe(http);
       return;
     }
-    Method method = Method.at(http.path().substring(PREFIX.length()));
+    String path = http.path().substring(prefix.end());
+    Method method = Method.at(path);
     if (method == null) {
-      fail(http, new EtcdException(Status.Code.UNIMPLEMENTED, "Varve does not have this call."));
+      fail(
+          http,
+          PARTIAL_SERVICES.matcher(path).lookingAt()
+              ? new EtcdException(Status.Code.UNIMPLEMENTED, "Varve does not have this call.")
+              : new EtcdException(Status.Code.NOT_FOUND, "Not Found"));
     } else if (!http.method().equals("POST")) {
-      refuseMethod(http);
+      fail(http, new EtcdException(Status.Code.UNIMPLEMENTED, "Method Not Allowed"));
     } else {
       try (Allocation allocation = service.allocate()) {
         serve(method, new JsonExchange(method, http, allocation));

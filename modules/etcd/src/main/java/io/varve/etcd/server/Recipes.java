@@ -1,6 +1,7 @@
 package io.varve.etcd.server;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.varve.etcd.api.CampaignRequest;
 import io.varve.etcd.api.CampaignResponse;
 import io.varve.etcd.api.Compare;
@@ -53,20 +54,20 @@ final class Recipes {
   }
 
   LockResponse lock(Call call, LockRequest request) {
-    LeaderKey own = enqueue(call, request.getName(), request.getLease(), null);
+    LeaderKey own = enqueue(call, request.getName(), request.getLease(), null).getLeader();
     return LockResponse.newBuilder().setHeader(awaitTurn(call, own)).setKey(own.getKey()).build();
   }
 
   UnlockResponse unlock(Call call, UnlockRequest request) {
     var delete = DeleteRangeRequest.newBuilder().setKey(request.getKey()).build();
-    return UnlockResponse.newBuilder()
-        .setHeader(router.deleteRange(call, delete).getHeader())
-        .build();
+    var txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete));
+    return UnlockResponse.newBuilder().setHeader(txn(call, txn.build()).getHeader()).build();
   }
 
   CampaignResponse campaign(Call call, CampaignRequest request) {
-    LeaderKey own = enqueue(call, request.getName(), request.getLease(), request.getValue());
-    return CampaignResponse.newBuilder().setHeader(awaitTurn(call, own)).setLeader(own).build();
+    CampaignResponse response = enqueue(call, request.getName(), request.getLease(), request.getValue());
+    var _ = awaitTurn(call, response.getLeader());
+    return response;
   }
 
   ProclaimResponse proclaim(Call call, ProclaimRequest request) {
@@ -79,7 +80,7 @@ final class Recipes {
   }
 
   private ResponseHeader proclaim(Call call, LeaderKey own, ByteString value) {
-    TxnResponse put = router.txn(call, ifUnchanged(own).addSuccess(put(own, value)).build());
+    TxnResponse put = txn(call, ifUnchanged(own).addSuccess(put(own, value)).build());
     if (!put.getSucceeded()) {
       throw EtcdError.NOT_ELECTED.exception();
     }
@@ -138,9 +139,9 @@ final class Recipes {
 
   /**
    * Creates the key of a contender. If it exists, it keeps its place, and gets {@code value} unless
-   * that is null.
+   * that is null. As in etcd, the header is that of the first step.
    */
-  private LeaderKey enqueue(Call call, ByteString name, long lease, @Nullable ByteString value) {
+  private CampaignResponse enqueue(Call call, ByteString name, long lease, @Nullable ByteString value) {
     RangeRequest.Builder contenders = first(name);
     call.caller().requireRead(KeyInterval.of(contenders.getKey(), contenders.getRangeEnd()));
     long id = lease == 0 ? grant(call) : lease;
@@ -151,16 +152,17 @@ final class Recipes {
             .addSuccess(put(absent, value == null ? ByteString.EMPTY : value))
             .addFailure(RequestOp.newBuilder().setRequestRange(get(key)))
             .build();
-    TxnResponse response = router.txn(call, create);
+    TxnResponse response = txn(call, create);
+    var enqueued = CampaignResponse.newBuilder().setHeader(response.getHeader());
     if (response.getSucceeded()) {
-      return absent.toBuilder().setRev(response.getHeader().getRevision()).build();
+      return enqueued.setLeader(absent.toBuilder().setRev(response.getHeader().getRevision())).build();
     }
     KeyValue existing = response.getResponses(0).getResponseRange().getKvs(0);
     LeaderKey own = absent.toBuilder().setRev(existing.getCreateRevision()).build();
     if (value != null && !value.equals(existing.getValue())) {
       var _ = proclaim(call, own, value);
     }
-    return own;
+    return enqueued.setLeader(own).build();
   }
 
   private long grant(Call call) {
@@ -218,7 +220,23 @@ final class Recipes {
   private ResponseHeader delete(Call call, LeaderKey own) {
     var delete = DeleteRangeRequest.newBuilder().setKey(own.getKey());
     var request = ifUnchanged(own).addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete));
-    return router.txn(call, request.build()).getHeader();
+    return txn(call, request.build()).getHeader();
+  }
+
+  /**
+   * Runs a step of a recipe. As in etcd, an invalid request keeps the text of its error, but has
+   * the code {@code UNKNOWN}.
+   */
+  private TxnResponse txn(Call call, TxnRequest request) {
+    try {
+      return router.txn(call, request);
+    } catch (EtcdException e) {
+      boolean isInvalid =
+          e.is(EtcdError.LEASE_NOT_FOUND)
+              || e.is(EtcdError.EMPTY_KEY)
+              || e.is(EtcdError.REQUEST_TOO_LARGE);
+      throw isInvalid ? new EtcdException(Status.Code.UNKNOWN, e.text()) : e;
+    }
   }
 
   /** Returns a transaction that succeeds if the key still has its creation revision. */
