@@ -141,6 +141,13 @@
         <exclusion><groupId>io.consensys.tuweni</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- A client of etcd. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>0.8.7</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Helm itself as a library. -->
     <dependency>
       <groupId>com.marcnuri.helm-java</groupId>

@@ -107,7 +107,9 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
     int maxBytes = service.settings().maxMessageBytes();
     if (message.size() > maxBytes) {
       String text = "grpc: received message larger than max (%s vs. %s)";
-      close(new EtcdException(Status.Code.RESOURCE_EXHAUSTED, text.formatted(message.size(), maxBytes)));
+      close(
+          new EtcdException(
+              Status.Code.RESOURCE_EXHAUSTED, text.formatted(message.size(), maxBytes)));
       onCancel();
     } else if (method.hasOneRequest() && !requests.isEmpty()) {
       close(EtcdException.malformed("This call takes exactly one request."));

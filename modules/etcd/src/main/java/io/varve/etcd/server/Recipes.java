@@ -60,12 +60,14 @@ final class Recipes {
 
   UnlockResponse unlock(Call call, UnlockRequest request) {
     var delete = DeleteRangeRequest.newBuilder().setKey(request.getKey()).build();
-    var txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete));
+    var txn =
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete));
     return UnlockResponse.newBuilder().setHeader(txn(call, txn.build()).getHeader()).build();
   }
 
   CampaignResponse campaign(Call call, CampaignRequest request) {
-    CampaignResponse response = enqueue(call, request.getName(), request.getLease(), request.getValue());
+    CampaignResponse response =
+        enqueue(call, request.getName(), request.getLease(), request.getValue());
     var _ = awaitTurn(call, response.getLeader());
     return response;
   }
@@ -141,7 +143,8 @@ final class Recipes {
    * Creates the key of a contender. If it exists, it keeps its place, and gets {@code value} unless
    * that is null. As in etcd, the header is that of the first step.
    */
-  private CampaignResponse enqueue(Call call, ByteString name, long lease, @Nullable ByteString value) {
+  private CampaignResponse enqueue(
+      Call call, ByteString name, long lease, @Nullable ByteString value) {
     RangeRequest.Builder contenders = first(name);
     call.caller().requireRead(KeyInterval.of(contenders.getKey(), contenders.getRangeEnd()));
     long id = lease == 0 ? grant(call) : lease;
@@ -155,7 +158,9 @@ final class Recipes {
     TxnResponse response = txn(call, create);
     var enqueued = CampaignResponse.newBuilder().setHeader(response.getHeader());
     if (response.getSucceeded()) {
-      return enqueued.setLeader(absent.toBuilder().setRev(response.getHeader().getRevision())).build();
+      return enqueued
+          .setLeader(absent.toBuilder().setRev(response.getHeader().getRevision()))
+          .build();
     }
     KeyValue existing = response.getResponses(0).getResponseRange().getKvs(0);
     LeaderKey own = absent.toBuilder().setRev(existing.getCreateRevision()).build();
