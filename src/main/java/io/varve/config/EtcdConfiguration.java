@@ -89,14 +89,14 @@ final class EtcdConfiguration {
       EtcdAccess access,
       Bulkheads bulkheads,
       WorkPools pools,
-      ByteBudget budget,
-      WriteAdmission admission) {
+      ByteBudget budget, WriteAdmission admission) {
+    ByteBudget unauthenticated = new ByteBudget(budget.maxBytes() / 4);
     return new ServiceBackend(
         stores,
         layout,
         node,
         access,
-        new ServiceBackend.Limits(bulkheads, pools, budget),
+        new ServiceBackend.Limits(bulkheads, pools, budget, unauthenticated),
         () -> admission.policy().isShortOfSpace());
   }
 

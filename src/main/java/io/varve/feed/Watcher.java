@@ -155,12 +155,9 @@ public final class Watcher implements AutoCloseable {
     return take(hasCapacity, Long.MAX_VALUE);
   }
 
-  /** Takes commits as {@link #take()} does, but leaves those above {@code maxRevision}. */
-  public Batch takeUpTo(long maxRevision) {
-    return take(_ -> true, Math.max(position, maxRevision));
-  }
-
-  private Batch take(LongPredicate hasCapacity, long maxRevision) {
+  /** Takes commits as {@link #take(LongPredicate)} does, but leaves those above {@code limit}. */
+  public Batch take(LongPredicate hasCapacity, long limit) {
+    long maxRevision = Math.max(position, limit);
     releaseTaken();
     if (joinedAt == NOT_JOINED && feed.isNear(position)) {
       joinedAt = feed.join(this);

@@ -1,5 +1,6 @@
 package io.varve.etcd.store;
 
+import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.etcd.api.KeyValue;
@@ -54,6 +55,11 @@ public final class RowLayout {
     return state;
   }
 
+  /** A row that never exists. Deleting it makes a revision, even on a full disk. */
+  Key absentRow() {
+    return state.successor();
+  }
+
   /** Whether the range has keys, although the API has never used it. */
   public boolean hasForeignKeys(MvccStore store) {
     try (var rows = store.snapshot()) {
@@ -93,8 +99,10 @@ public final class RowLayout {
     return KeyRange.prefix(Key.wrap(leases));
   }
 
-  long leaseOf(Key leaseRow) {
-    return HexFormat.fromHexDigitsToLong(suffix(leaseRow, leases.length).toStringUtf8());
+  /** Returns the id in the key of a lease, or null if it has none. */
+  @Nullable Long leaseOf(Key leaseRow) {
+    String id = suffix(leaseRow, leases.length).toStringUtf8();
+    return id.matches("[0-9a-f]{16}") ? HexFormat.fromHexDigitsToLong(id) : null;
   }
 
   Key attachmentsOf(long lease) {

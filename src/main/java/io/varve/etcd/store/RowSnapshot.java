@@ -69,7 +69,7 @@ class RowSnapshot implements Snapshot {
   }
 
   @Override
-  public final long count(KeyInterval keys) {
+  public final long count(KeyInterval keys, Runnable betweenSteps) {
     long count = 0;
     int limit = SMALL_PAGE;
     for (KeyRange rest = layout.rowsOf(keys); rest != null; limit = KEYS_PER_COUNT) {
@@ -78,6 +78,7 @@ class RowSnapshot implements Snapshot {
       KeyCount part = step(limit, () -> rows.count(range, most));
       count += part.keys();
       rest = part.rest();
+      betweenSteps.run();
     }
     return count;
   }
@@ -103,8 +104,11 @@ class RowSnapshot implements Snapshot {
     forEachRow(
         layout.leaseRows(),
         row -> {
-          action.accept(
-              layout.leaseOf(row.key()), Long.valueOf(String.valueOf(row.value().utf8())));
+          String ttlSeconds = String.valueOf(row.value().utf8());
+          Long id = layout.leaseOf(row.key());
+          if (id != null && ttlSeconds.matches("[0-9]{1,10}")) { // else written with the API off
+            action.accept(id, Long.valueOf(ttlSeconds));
+          }
           return true;
         });
   }

@@ -1,5 +1,7 @@
 package io.varve.etcd.store;
 
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.KeyValue;
@@ -31,8 +33,12 @@ record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLa
   }
 
   @Override
-  public List<Commit> take(long maxRevision) {
-    List<FeedEvent> events = EtcdErrors.translating(() -> watcher.takeUpTo(maxRevision)).events();
+  public List<Commit> take(long maxRevision, LongConsumer reserve) {
+    LongPredicate hasCapacity = bytes -> {
+ reserve.accept(bytes);
+ return true;
+ };
+    List<FeedEvent> events = EtcdErrors.translating(() -> watcher.take(hasCapacity, maxRevision)).events();
     List<Commit> commits = new ArrayList<>(events.size());
     events.forEach(event -> commits.add(new RowCommit(this, event)));
     return commits;

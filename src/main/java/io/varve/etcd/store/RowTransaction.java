@@ -1,5 +1,6 @@
 package io.varve.etcd.store;
 
+import java.util.function.BooleanSupplier;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.backend.EtcdError;
@@ -30,13 +31,15 @@ final class RowTransaction extends RowSnapshot implements Transaction {
   private final RowLayout layout;
   private final TransactionLimits limits;
   private final String storeId;
+  private final BooleanSupplier isDiskFull;
   private final Map<Key, Write> writes = new LinkedHashMap<>();
 
   RowTransaction(
-      OwnedRangeTransaction transaction, StoreSession session, RowLayout layout, ScanPool pool) {
+      OwnedRangeTransaction transaction, StoreSession session, RowLayout layout, ScanPool pool, BooleanSupplier isDiskFull) {
     super(transaction.snapshot(), layout, pool);
     this.transaction = transaction;
     this.layout = layout;
+    this.isDiskFull = isDiskFull;
     this.limits = session.transactions().limits();
     this.storeId = session.store().storeId().text();
   }
@@ -94,10 +97,12 @@ final class RowTransaction extends RowSnapshot implements Transaction {
   @Override
   public void writeState() {
     StateRow state = state();
-    if (state == null || state.storeId().equals(storeId)) {
-      compact(compactedRevision());
-    } else {
+    if (state != null && !state.storeId().equals(storeId)) {
       compactAll();
+    } else if (state != null && isDiskFull.getAsBoolean()) {
+      write(layout.absentRow(), null);
+    } else {
+      compact(compactedRevision());
     }
   }
 

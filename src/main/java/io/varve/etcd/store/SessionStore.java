@@ -82,7 +82,7 @@ public final class SessionStore implements Store {
     OwnedRangeTransaction transaction =
         EtcdErrors.translating(
             () -> session.transactions().beginOwned(OwnedRange.ETCD, layout.all()));
-    return new RowTransaction(transaction, session, layout, pool);
+    return new RowTransaction(transaction, session, layout, pool, isDiskFull);
   }
 
   @Override

@@ -27,8 +27,12 @@ public final class ServiceBackend implements Backend {
   private final Limits limits;
   private final BooleanSupplier isDiskFull;
 
-  /** What both APIs share, so that together they stay within the limits of the service. */
-  public record Limits(Bulkheads bulkheads, WorkPools pools, ByteBudget budget) {}
+  /**
+   * The limits of the service, which both APIs share.
+   *
+   * @param unauthenticated the part of {@code budget} that unknown callers may hold
+   */
+  public record Limits(Bulkheads bulkheads, WorkPools pools, ByteBudget budget, ByteBudget unauthenticated) {}
 
   /** {@code isDiskFull} tells whether puts are refused for lack of space. */
   public ServiceBackend(
@@ -76,6 +80,11 @@ public final class ServiceBackend implements Backend {
   @Override
   public Allocation allocate() {
     return new SharedAllocation(limits.budget().open());
+  }
+
+  @Override
+  public Allocation allocateUnauthenticated() {
+    return new SharedAllocation(limits.unauthenticated().open());
   }
 
   @Override

@@ -30,7 +30,7 @@ public final class ByteBudget {
   }
 
   /** Bytes that all requests may hold. */
-  long maxBytes() {
+  public long maxBytes() {
     return maxBytes;
   }
 

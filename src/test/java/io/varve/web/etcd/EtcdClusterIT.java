@@ -221,6 +221,13 @@ final class EtcdClusterIT {
     }
   }
 
+  @Test
+  void streamWithoutCredentials_endsByItself() {
+    try (Watches stream = connect(find(false), false).watches()) {
+      assertThat(stream.end()).isEqualTo("INVALID_ARGUMENT: etcdserver: user name is empty");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void grants_applyToEveryKeyThatACallMayTouch(boolean onLeader) throws Exception {

@@ -1,5 +1,8 @@
 package io.varve.web.etcd;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import static io.varve.web.etcd.EtcdClient.below;
 import static io.varve.web.etcd.EtcdClient.bytes;
 import static io.varve.web.etcd.EtcdClient.errorOf;
@@ -205,6 +208,23 @@ final class EtcdFuzzIT {
     }
     for (String body : List.of("[".repeat(10_000), "null", "1", "{\"limit\":1e999}", "{} {}")) {
       assertThat(api.post("/v3/kv/range", body).status()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void watchersOfLargePreviousValues_takeTurnsWithTheHeap() throws IOException {
+    IntStream.range(0, 30).forEach(i -> etcd.put("previous/" + i, "v".repeat(1_400_000)));
+    assertThat(server.api().post("/v1/admin/flush", "").status()).isEqualTo(200);
+    List<Watches> streams = Stream.generate(etcd::watches).limit(10).toList();
+    streams.forEach(stream -> stream.create(watchOf("previous").setPrevKv(true)));
+
+    var _ = etcd.deleteBelow("previous");
+
+    try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+      var counts = streams.stream().map(stream -> CompletableFuture.supplyAsync(() -> stream.next().getEventsCount(), readers)).toList();
+      assertThat(counts).extracting(CompletableFuture::join).containsOnly(30);
+    } finally {
+      streams.forEach(Watches::close);
     }
   }
 

@@ -26,6 +26,9 @@ public interface Backend {
   /** Opens an empty share of the heap that all requests may hold. */
   Allocation allocate();
 
+  /** Opens an empty share of the smaller limit on calls that have not authenticated yet. */
+  Allocation allocateUnauthenticated();
+
   /** Runs a read within the limit of concurrent reads. */
   <T> T read(Supplier<T> work);
 

@@ -24,7 +24,8 @@ public interface Snapshot extends AutoCloseable {
    */
   Page scan(KeyInterval keys, int limit, boolean isDescending);
 
-  long count(KeyInterval keys);
+  /** Counts keys in steps; {@code betweenSteps} may throw to end that. */
+  long count(KeyInterval keys, Runnable betweenSteps);
 
   /** The revision of the last compaction up to this one. */
   long compactedRevision();

@@ -1,5 +1,6 @@
 package io.varve.etcd.backend;
 
+import java.util.function.LongConsumer;
 import io.varve.etcd.api.Event;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,8 +10,11 @@ public interface Subscription extends AutoCloseable {
   /**
    * Takes the next commits, none above {@code maxRevision}, without waiting. Throws {@link
    * EtcdError#COMPACTED} if the log no longer has them.
+   *
+   * @param reserve gets the heap of commits that are read from the log. If it throws, the next call
+   *     reads them again.
    */
-  List<Commit> take(long maxRevision);
+  List<Commit> take(long maxRevision, LongConsumer reserve);
 
   /** All commits up to this revision were taken. */
   long position();

@@ -1,5 +1,7 @@
 package io.varve.etcd.kv;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.LeaseGrantRequest;
 import io.varve.etcd.api.LeaseGrantResponse;
@@ -50,6 +52,9 @@ public final class Leases {
   private final Writer writer;
   private final LeaseDeadlines deadlines;
   private final long maxHeapBytes;
+
+  /** The leases whose end is ordered, but may not be durable yet. */
+  private final Set<Long> ending = ConcurrentHashMap.newKeySet();
   private final RandomGenerator random = new SecureRandom();
 
   /** {@code maxHeapBytes} bounds all deadlines together, and the deletes of one commit. */
@@ -103,7 +108,7 @@ public final class Leases {
   /** Renews a lease, and returns its TTL; 0 if it has ended, which is then durable. */
   long renew(long id) {
     long ttlSeconds = deadlines.renew(id);
-    if (ttlSeconds == 0) {
+    if (ttlSeconds == 0 && (deadlines.get(id) != null || ending.contains(id))) {
       awaitEnd(id, expire(id));
     }
     return ttlSeconds;
@@ -125,6 +130,7 @@ public final class Leases {
     do {
       last = writer.order(caller.id(), revoke, isGone -> forgetIf(isGone, id)).get();
     } while (!last.result());
+    ending.remove(id);
     return LeaseRevokeResponse.newBuilder().setHeader(context.header(last.revision())).build();
   }
 
@@ -169,10 +175,12 @@ public final class Leases {
     while (!isDone) {
       isDone = expire(id).get().result();
     }
+    ending.remove(id);
   }
 
   private void forgetIf(boolean isGone, long id) {
     if (isGone) {
+      ending.add(id);
       deadlines.remove(id);
     }
   }

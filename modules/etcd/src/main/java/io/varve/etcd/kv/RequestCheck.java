@@ -79,20 +79,27 @@ public record RequestCheck(int maxTxnOps) {
     }
   }
 
-  /** Whether both branches have only ranges. */
+  /** Whether it has only ranges, in all branches and at any depth. */
   public static boolean isReadOnly(TxnRequest txn) {
     return isEvery(txn, RequestOp::hasRequestRange);
   }
 
-  /** Whether it has ranges, and all of them accept the state of any node. */
+  /** Whether it has only ranges, and all of them accept the state of any node. */
   public static boolean isSerializable(TxnRequest txn) {
-    return txn.getSuccessCount() + txn.getFailureCount() > 0
+    return !isEvery(txn, _ -> false)
         && isEvery(txn, operation -> operation.getRequestRange().getSerializable());
   }
 
+  /** Tests all operations that are not transactions themselves. */
   private static boolean isEvery(TxnRequest txn, Predicate<RequestOp> test) {
-    return txn.getSuccessList().stream().allMatch(test)
-        && txn.getFailureList().stream().allMatch(test);
+    for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+      for (RequestOp each : branch) {
+        if (!(each.hasRequestTxn() ? isEvery(each.getRequestTxn(), test) : test.test(each))) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /** Returns what a branch may write. Throws {@link EtcdError#DUPLICATE_KEY}. */

@@ -9,6 +9,9 @@ public interface RequestContext {
 
   HeapMeter heap();
 
+  /** Throws if the call must end, so that long work stops once its client has left. */
+  void requireLive();
+
   /** Returns the header of a response at {@code revision}. */
   ResponseHeader header(long revision);
 }

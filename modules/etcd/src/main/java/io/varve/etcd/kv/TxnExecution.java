@@ -49,7 +49,7 @@ final class TxnExecution {
   TxnExecution(Store store, Snapshot snapshot, CountCache counts, RequestContext context) {
     this.store = store;
     this.snapshot = snapshot;
-    this.view = new View(snapshot);
+    this.view = new View(snapshot, context::requireLive);
     this.counts = counts;
     this.context = context;
   }
@@ -150,11 +150,11 @@ final class TxnExecution {
       return query.run(view, counts);
     }
     if (revision == snapshot.revision()) {
-      return query.run(new View(snapshot), counts);
+      return query.run(new View(snapshot, context::requireLive), counts);
     }
     requireReadable(revision);
     try (Snapshot earlier = store.snapshotAt(revision)) {
-      return query.run(new View(earlier), counts);
+      return query.run(new View(earlier, context::requireLive), counts);
     }
   }
 

@@ -22,6 +22,7 @@ final class View {
   private static final int LARGE_PAGE = 2000;
 
   private final Snapshot base;
+  private final Runnable betweenPages;
   private final NavigableMap<ByteString, Change> changes = new TreeMap<>(KeyInterval.ORDER);
 
   /**
@@ -34,7 +35,9 @@ final class View {
     static final Change DELETED = new Change(null, true);
   }
 
-  View(Snapshot base) {
+  /** {@code betweenPages} throws to end a long scan. */
+  View(Snapshot base, Runnable betweenPages) {
+    this.betweenPages = betweenPages;
     this.base = base;
   }
 
@@ -70,7 +73,7 @@ final class View {
   }
 
   long count(KeyInterval keys) {
-    long count = base.count(keys);
+    long count = base.count(keys, betweenPages);
     for (Change change : changesIn(keys).values()) {
       count += (change.entry() == null ? 0 : 1) - (change.wasStored() ? 1 : 0);
     }
@@ -120,6 +123,7 @@ final class View {
       rest = rest.after(page.entries().getLast().getKey(), isDescending);
       left -= page.entries().size();
       maxPage = LARGE_PAGE;
+      betweenPages.run();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import java.util.concurrent.locks.LockSupport;
 import com.google.protobuf.Message;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.backend.Backend;
@@ -19,18 +20,18 @@ final class Call implements RequestContext {
 
   private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** A response of a stream counts against the heap of all requests if it is larger. */
-  private static final int SMALL_RESPONSE_BYTES = 32 << 10;
+  /** How long a stream may be open without a request that shows valid credentials. */
+  private static final long UNAUTHENTICATED_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final Method method;
   private final Exchange exchange;
   private final Backend backend;
   private final BooleanSupplier isStopping;
   private final HeapMeter heap;
+  private final long startedNanos = System.nanoTime();
   private @Nullable Caller caller;
 
-  /** The size of the last large response, until the client has read it. */
-  private int unreadBytes;
+  
 
   Call(
       Method method,
@@ -56,6 +57,7 @@ final class Call implements RequestContext {
   /** Identifies the caller anew. */
   Caller authenticate() {
     caller = backend.authenticate(exchange.credentials(), method.fullName());
+    exchange.onAuthenticated();
     return caller;
   }
 
@@ -81,7 +83,8 @@ final class Call implements RequestContext {
   }
 
   /** Throws if the client has left, the service stops, or a required leader is missing. */
-  void requireLive() {
+  @Override
+  public void requireLive() {
     if (exchange.isCanceled()) {
       throw EtcdError.CANCELED.exception();
     }
@@ -94,8 +97,8 @@ final class Call implements RequestContext {
   }
 
   /**
-   * Waits for a signal, at most so long. With 0, it only lets other threads run. Throws as {@link
-   * #requireLive} does.
+   * Waits for a signal, at most so long. With 0, it only lets other threads run. Gives back the
+   * heap of the responses that the client has read. Throws as {@link #requireLive} does.
    */
   void await(long nanos) {
     if (nanos > 0) {
@@ -103,47 +106,47 @@ final class Call implements RequestContext {
     } else {
       Thread.yield();
     }
-    releaseIfRead();
+    if (exchange.isReady()) {
+      heap.reset();
+    }
     requireLive();
+    if (caller == null && System.nanoTime() - startedNanos > UNAUTHENTICATED_NANOS) {
+      var _ = authenticate();
+    }
   }
 
-  /** Waits a moment before another attempt. */
+  /** Waits a moment before another attempt. Signals neither end the wait nor get lost. */
   void pause() {
-    await(RETRY_NANOS);
+    LockSupport.parkNanos(RETRY_NANOS);
+    requireLive();
   }
 
   void wake() {
     exchange.signal().raise();
   }
 
-  /** Sends a response of a stream, once the client has read most of the earlier ones. */
-  void send(Message response) {
-    boolean hasWaited = !exchange.isReady();
-    while (!exchange.isReady()) {
-      await(CHECK_NANOS);
-    }
-    releaseIfRead();
-    int bytes = response.getSerializedSize();
-    if (bytes > SMALL_RESPONSE_BYTES) {
-      while (!exchange.allocation().tryAdd(bytes)) {
-        hasWaited = true;
-        pause();
+  /** Waits until the client has read most of the earlier responses. */
+  void awaitReady() {
+    if (!exchange.isReady()) {
+      while (!exchange.isReady()) {
+        exchange.signal().await(CHECK_NANOS);
+        requireLive();
       }
-      unreadBytes += bytes;
-    }
-    exchange.send(response);
-    if (caller != null) {
-      caller.countBytes(bytes);
-    }
-    if (hasWaited) {
       wake(); // the wait may have taken a signal that was meant for the caller of this method
     }
   }
 
-  private void releaseIfRead() {
-    if (unreadBytes > 0 && exchange.isReady()) {
-      exchange.allocation().remove(unreadBytes);
-      unreadBytes = 0;
+  /** Sends a response of a stream at once. Its heap must be counted, unless it is small. */
+  void sendNow(Message response) {
+    exchange.send(response);
+    if (caller != null) {
+      caller.countBytes(response.getSerializedSize());
     }
+  }
+
+  /** Sends a response of a stream, once the client has read most of the earlier ones. */
+  void send(Message response) {
+    awaitReady();
+    sendNow(response);
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import io.varve.etcd.backend.Credentials;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -81,6 +82,19 @@ public final class EtcdService {
 
   Allocation allocate() {
     return backend.allocate();
+  }
+
+  Allocation allocateUnauthenticated() {
+    return backend.allocateUnauthenticated();
+  }
+
+  boolean requiresCredentials() {
+    return backend.requiresCredentials();
+  }
+
+  /** Throws unless a caller may send a large request: it must be known before that is read. */
+  void admitLargeRequest(Method method, Credentials credentials) {
+    var _ = backend.authenticate(credentials, method.fullName());
   }
 
   void setPort(int port) {

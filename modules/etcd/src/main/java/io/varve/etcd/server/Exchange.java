@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 interface Exchange {
   Credentials credentials();
 
+  /** Notes that the credentials are valid. */
+  default void onAuthenticated() {}
+
   /** Whether the client wants the call to end when this node has no leader. */
   boolean requiresLeader();
 

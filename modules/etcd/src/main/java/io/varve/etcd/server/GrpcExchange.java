@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -73,6 +74,9 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
 
   /** Asks for the requests. A call with one request is served once the client has sent all. */
   GrpcExchange start() {
+    if (service.requiresCredentials() && !hasAuthenticated().get()) {
+      inbound.limitTo(service.allocateUnauthenticated());
+    }
     if (!inbound.open(this::refuse)) {
       refuse();
     } else if (method.hasOneRequest()) {
@@ -157,6 +161,17 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
         Objects.requireNonNullElse(connection.get(GrpcServer.CLIENT_ADDRESS), ""));
   }
 
+  /** Strangers share a small limit, so that they cannot take the heap of known callers. */
+  @Override
+  public void onAuthenticated() {
+    hasAuthenticated().set(true);
+    inbound.endLimit();
+  }
+
+  private AtomicBoolean hasAuthenticated() {
+    return Objects.requireNonNull(call.getAttributes().get(GrpcServer.HAS_AUTHENTICATED));
+  }
+
   @Override
   public boolean requiresLeader() {
     return "true".equals(headers.get(HAS_LEADER));
@@ -195,7 +210,7 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
       return null;
     }
     if (!method.hasOneRequest()) {
-      inbound.served(bytes.size());
+      inbound.remove(bytes.size());
       call.request(1);
     }
     return method.parseRequest(bytes);

@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
@@ -47,6 +48,9 @@ public final class GrpcServer implements AutoCloseable {
   static final Attributes.Key<Credentials.Certificate> CERTIFICATE =
       Attributes.Key.create("varve-certificate");
   static final Attributes.Key<String> CLIENT_ADDRESS = Attributes.Key.create("varve-address");
+
+  /** Whether a call of the connection has had valid credentials. */
+  static final Attributes.Key<AtomicBoolean> HAS_AUTHENTICATED = Attributes.Key.create("varve-authenticated");
 
   /** As many as on the HTTP port, so that file descriptors are left for the store. */
   private static final int MAX_CONNECTIONS = 8192;
@@ -198,7 +202,7 @@ public final class GrpcServer implements AutoCloseable {
       }
       var client = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
       Attributes.Builder noted =
-          connection.toBuilder()
+          connection.toBuilder().set(HAS_AUTHENTICATED, new AtomicBoolean())
               .set(CLIENT_ADDRESS, Objects.requireNonNull(client).getAddress().getHostAddress());
       SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
       try {

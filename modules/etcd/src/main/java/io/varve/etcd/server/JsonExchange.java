@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import io.varve.etcd.kv.HeapMeter;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonStreamParser;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -49,9 +50,13 @@ final class JsonExchange implements Exchange {
     this.allocation = allocation;
   }
 
-  /** Reads the requests, which follow each other in the body. An empty body is an empty request. */
-  void read(int maxMessageBytes) throws IOException {
-    String text = readText(2L * maxMessageBytes);
+  /**
+   * Reads the requests, which follow each other in the body. An empty body is an empty request.
+   *
+   * @param admission runs before more than the first few kilobytes are read, and may throw
+   */
+  void read(int maxMessageBytes, Runnable admission) throws IOException {
+    String text = readText(2L * maxMessageBytes, admission);
     try {
       JsonStreamParser values = new JsonStreamParser(text);
       while (!text.isBlank() && values.hasNext()) {
@@ -74,12 +79,19 @@ final class JsonExchange implements Exchange {
     if (requests.stream().anyMatch(request -> request.getSerializedSize() > maxMessageBytes)) {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
     }
+    if (!method.hasOneResponse()) { // a stream lasts, and holds only its messages
+      long heldBytes = requests.stream().mapToLong(request -> HeapMeter.ofEntry(request.getSerializedSize())).sum();
+      allocation.remove(Math.max(0, (long) HEAP_PER_BYTE * text.length() - heldBytes));
+    }
   }
 
-  private String readText(long maxBytes) throws IOException {
+  private String readText(long maxBytes, Runnable admission) throws IOException {
     InputStream input = http.body();
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (byte[] part = input.readNBytes(STEP_BYTES); part.length > 0; ) {
+      if (all.size() == STEP_BYTES) {
+        admission.run();
+      }
       if (all.size() + part.length > maxBytes) {
         throw EtcdError.REQUEST_TOO_LARGE.exception();
       }

@@ -68,6 +68,11 @@ final class Peers {
       throw new EtcdException(
           Status.fromCodeValue(response.getCode()).getCode(), response.getDescription());
     }
+    try {
+      call.heap().add(response.getMessage().size(), EtcdError.RESPONSE_TOO_LARGE);
+    } catch (EtcdException _) {
+      throw EtcdError.TIMED_OUT.exception(); // a refusal would deny that the leader has executed it
+    }
     return fromThisNode(method.parseResponse(response.getMessage()), call);
   }
 

@@ -175,7 +175,7 @@ final class Recipes {
     return ((LeaseGrantResponse) router.onLeader(call, Method.LEASE_GRANT, request)).getID();
   }
 
-  /** Waits until no earlier contender is left. Gives up the place if the client leaves. */
+  /** Waits until no earlier contender is left. Gives up the place if that fails. */
   private ResponseHeader awaitTurn(Call call, LeaderKey own) {
     RangeRequest.Builder previous =
         first(own.getName())
@@ -186,7 +186,7 @@ final class Recipes {
         ifUnchanged(own).addSuccess(RequestOp.newBuilder().setRequestRange(previous)).build();
     try {
       while (true) {
-        TxnResponse found = router.txn(call, look);
+        TxnResponse found = readPatiently(call, look);
         if (!found.getSucceeded()) {
           throw EtcdError.SESSION_EXPIRED.exception();
         }
@@ -198,10 +198,34 @@ final class Recipes {
         var _ = awaitChange(call, key, found.getHeader().getRevision());
       }
     } catch (EtcdException e) {
-      if (call.exchange().isCanceled()) {
-        var _ = delete(call, own);
-      }
+      leave(call, own);
       throw e;
+    }
+  }
+
+  /** A contender keeps its place through an election, and while the service is busy. */
+  private TxnResponse readPatiently(Call call, TxnRequest request) {
+    while (true) {
+      try {
+        return router.txn(call, request);
+      } catch (EtcdException e) {
+        if (!e.isRefusedForNow() && !e.is(EtcdError.TOO_MANY_REQUESTS)) {
+          throw e;
+        }
+      }
+      call.pause();
+    }
+  }
+
+  /**
+   * Gives up a place, which would block all later contenders. A canceled call tries only once:
+   * later, its client may hold the lock through another node, with the same key.
+   */
+  private void leave(Call call, LeaderKey own) {
+    try {
+      var _ = delete(call, own);
+    } catch (EtcdException _) {
+      // The key goes with its lease.
     }
   }
 
@@ -210,7 +234,7 @@ final class Recipes {
     Store store = router.localStore(call);
     try (Subscription changes = store.subscribe(keys, afterRevision, call::wake)) {
       while (!store.isClosed()) {
-        List<Subscription.Commit> commits = changes.take(Long.MAX_VALUE);
+        List<Subscription.Commit> commits = changes.take(Long.MAX_VALUE, _ -> {});
         if (!commits.isEmpty()) {
           return commits.getFirst().revision();
         }

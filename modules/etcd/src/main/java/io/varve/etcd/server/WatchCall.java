@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
@@ -22,8 +23,29 @@ record WatchCall(Call call, Node node) implements WatchChannel {
   }
 
   @Override
+  public void awaitReady() {
+    call.awaitReady();
+    call.heap().reset();
+  }
+
+  @Override
+  public void reserve(long bytes) {
+    call.heap().add(bytes, EtcdError.COMPACTED);
+  }
+
+  @Override
+  public void sendReserved(WatchResponse response) {
+    call.sendNow(response);
+  }
+
+  @Override
   public void await(long nanos) {
     call.await(nanos);
+  }
+
+  @Override
+  public void pause() {
+    call.pause();
   }
 
   @Override

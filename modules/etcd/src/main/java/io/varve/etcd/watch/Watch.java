@@ -1,5 +1,6 @@
 package io.varve.etcd.watch;
 
+import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.KeyValue;
@@ -21,6 +22,8 @@ final class Watch {
   /** Responses end at the first revision beyond this size. */
   private static final int RESPONSE_BYTES = 1 << 20;
 
+  
+
   /** The heap of a watch with its subscription, beside the copies of its bounds. */
   private static final int WATCH_BYTES = 1024;
 
@@ -30,7 +33,7 @@ final class Watch {
   private final boolean wantsDeletes;
   private final Store store;
   private final WatchChannel channel;
-  private final long maxRevisionBytes;
+  
 
   /** Whether it waits in the queue of its stream. */
   private final AtomicBoolean isQueued = new AtomicBoolean();
@@ -43,14 +46,14 @@ final class Watch {
 
   private boolean isIdle = true;
 
-  Watch(long id, WatchCreateRequest request, Store store, WatchChannel channel, long maxBytes) {
+  Watch(long id, WatchCreateRequest request, Store store, WatchChannel channel) {
     this.id = id;
     this.request = request;
     this.wantsPuts = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT);
     this.wantsDeletes = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
     this.store = store;
     this.channel = channel;
-    this.maxRevisionBytes = maxBytes;
+    
   }
 
   /** Returns the keys that a request names. An empty key is the lowest one. */
@@ -124,16 +127,18 @@ final class Watch {
     if (open == null) {
       return 0;
     }
+    channel.awaitReady();
     Responses responses = new Responses();
     long needed = open.position() + 1;
     try {
       boolean isCatchingUp = open.isCatchingUp();
-      List<Subscription.Commit> commits = open.take(maxRevision);
+      List<Subscription.Commit> commits =
+          responses.withHeap(() -> open.take(maxRevision, channel::reserve));
       long floor = isCatchingUp && !commits.isEmpty() ? store.floor() : 0;
       for (Subscription.Commit commit : commits) {
         needed = commit.revision();
         if (needed >= request.getStartRevision()) {
-          responses.add(needed, eventsOf(commit, floor));
+          responses.add(needed, responses.withHeap(() -> eventsOf(commit, floor)));
         }
       }
       responses.flush();
@@ -153,18 +158,16 @@ final class Watch {
     }
     boolean withPrevious = request.getPrevKv() && commit.revision() > floor;
     List<Event> events = new ArrayList<>(1);
-    long[] bytes = {0};
     commit.forEachEvent(
         withPrevious,
         event -> {
           boolean isPut = event.getType() == Event.EventType.PUT;
           if (isPut ? wantsPuts : wantsDeletes) {
-            events.add(event);
-            bytes[0] += event.getSerializedSize();
-            // The client can list again, but could not make up for an event that is incomplete.
-            if (bytes[0] > maxRevisionBytes || (withPrevious && lacksPrevious(event))) {
+            if (withPrevious && lacksPrevious(event)) {
               throw EtcdError.COMPACTED.exception();
             }
+            channel.reserve(event.getSerializedSize());
+            events.add(event);
           }
         });
     return events;
@@ -226,6 +229,30 @@ final class Watch {
     private long revision;
     private int sent;
 
+    /** What was collected since the client was last ready. */
+    private long unreadBytes;
+
+    /** Runs a step until there is heap for it. Holds none while it waits, so others can finish. */
+    <T> T withHeap(Supplier<T> step) {
+      while (true) {
+        try {
+          return step.get();
+        } catch (EtcdException e) {
+          if (!e.is(EtcdError.TOO_MANY_REQUESTS)) {
+            throw e;
+          }
+        }
+        drain();
+        channel.pause();
+      }
+    }
+
+    private void drain() {
+      flush();
+      channel.awaitReady();
+      unreadBytes = 0;
+    }
+
     void add(long itsRevision, List<Event> ofRevision) {
       long itsBytes = 0;
       for (Event event : ofRevision) {
@@ -242,6 +269,10 @@ final class Watch {
         events.add(event);
         bytes += event.getSerializedSize();
       }
+      unreadBytes += itsBytes;
+      if (unreadBytes > RESPONSE_BYTES) {
+        drain();
+      }
     }
 
     void flush() {
@@ -251,7 +282,7 @@ final class Watch {
     /** The header has the revision of the last event, since some clients resume above it. */
     private void send(boolean isFragment) {
       if (!events.isEmpty()) {
-        channel.send(response(revision).addAllEvents(events).setFragment(isFragment).build());
+        channel.sendReserved(response(revision).addAllEvents(events).setFragment(isFragment).build());
         sent += events.size();
         lastSent = revision;
         isIdle = false;

@@ -1,5 +1,6 @@
 package io.varve.etcd.watch;
 
+import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
@@ -18,10 +19,25 @@ public interface WatchChannel {
   /** Sends a response, once the client has read most of the earlier ones. */
   void send(WatchResponse response);
 
+  /** Waits until the client has read most responses, and gives back what was {@link #reserve}d. */
+  void awaitReady();
+
+  /**
+   * Counts the heap of events. Throws {@link EtcdError#TOO_MANY_REQUESTS} if it is not available at
+   * the moment, and {@link EtcdError#COMPACTED} if it never is: the client can then list again.
+   */
+  void reserve(long bytes);
+
+  /** Sends a response whose heap is reserved, without waiting. */
+  void sendReserved(WatchResponse response);
+
   /** Waits for a request or for {@link #wake}, at most so long. May return early. */
   void await(long nanos);
 
   void wake();
+
+  /** Waits a moment, whatever is signaled. */
+  void pause();
 
   /** Identifies the caller anew, since a token may expire or lose rights. */
   Caller authenticate();

@@ -16,7 +16,7 @@ public final class WatchLimits {
    * Creates limits.
    *
    * @param progressInterval the time between two responses to an idle watch that asks for them
-   * @param maxBytes the heap of all watches, and that of the events of one revision
+   * @param maxBytes the heap of all watches
    */
   public WatchLimits(Duration progressInterval, long maxBytes) {
     this.progressInterval = progressInterval;
@@ -27,9 +27,7 @@ public final class WatchLimits {
     return progressInterval;
   }
 
-  long maxRevisionBytes() {
-    return maxBytes;
-  }
+  
 
   /** Counts a watch that takes so many bytes. Throws {@link EtcdError#TOO_MANY_REQUESTS}. */
   void add(long watchBytes) {

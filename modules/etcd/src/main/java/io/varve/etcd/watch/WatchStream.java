@@ -134,7 +134,7 @@ public final class WatchStream implements AutoCloseable {
       return;
     }
     long id = request.getWatchId() == 0 ? nextId() : request.getWatchId();
-    Watch watch = new Watch(id, request, store, channel, limits.maxRevisionBytes());
+    Watch watch = new Watch(id, request, store, channel);
     watches.put(id, watch);
     channel.send(response.setWatchId(id).build());
     watch.open(now, enqueue);

@@ -1,5 +1,6 @@
 package io.varve.etcd.kv;
 
+import io.varve.etcd.api.RangeRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -66,6 +67,15 @@ final class RequestCheckTest {
                 outcomeOf(either(put("a"), put("a"))),
                 outcomeOf(either(put("a"), delete("a", "")))))
         .containsOnly("ok");
+  }
+
+  /** It must not take the turn of writers. */
+  @Test
+  void nestedRanges_areReadOnly() {
+    RequestOp range = RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance()).build();
+
+    assertThat(RequestCheck.isReadOnly(either(range, either(range, range)).getRequestTxn())).isTrue();
+    assertThat(RequestCheck.isReadOnly(either(range, either(range, put("a"))).getRequestTxn())).isFalse();
   }
 
   @Test
