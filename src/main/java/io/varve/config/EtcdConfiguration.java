@@ -89,7 +89,8 @@ final class EtcdConfiguration {
       EtcdAccess access,
       Bulkheads bulkheads,
       WorkPools pools,
-      ByteBudget budget, WriteAdmission admission) {
+      ByteBudget budget,
+      WriteAdmission admission) {
     ByteBudget unauthenticated = new ByteBudget(budget.maxBytes() / 4);
     return new ServiceBackend(
         stores,

@@ -1,6 +1,5 @@
 package io.varve.etcd.store;
 
-import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.etcd.api.KeyValue;
@@ -12,6 +11,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the data of the etcd API is stored, and in which form; see

@@ -1,7 +1,5 @@
 package io.varve.etcd.store;
 
-import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.KeyValue;
@@ -19,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Watcher} whose commits are events of the etcd API. */
@@ -34,11 +34,13 @@ record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLa
 
   @Override
   public List<Commit> take(long maxRevision, LongConsumer reserve) {
-    LongPredicate hasCapacity = bytes -> {
- reserve.accept(bytes);
- return true;
- };
-    List<FeedEvent> events = EtcdErrors.translating(() -> watcher.take(hasCapacity, maxRevision)).events();
+    LongPredicate hasCapacity =
+        bytes -> {
+          reserve.accept(bytes);
+          return true;
+        };
+    List<FeedEvent> events =
+        EtcdErrors.translating(() -> watcher.take(hasCapacity, maxRevision)).events();
     List<Commit> commits = new ArrayList<>(events.size());
     events.forEach(event -> commits.add(new RowCommit(this, event)));
     return commits;

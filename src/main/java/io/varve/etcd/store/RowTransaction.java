@@ -1,6 +1,5 @@
 package io.varve.etcd.store;
 
-import java.util.function.BooleanSupplier;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.backend.EtcdError;
@@ -18,6 +17,7 @@ import io.varve.txn.options.TransactionLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,11 @@ final class RowTransaction extends RowSnapshot implements Transaction {
   private final Map<Key, Write> writes = new LinkedHashMap<>();
 
   RowTransaction(
-      OwnedRangeTransaction transaction, StoreSession session, RowLayout layout, ScanPool pool, BooleanSupplier isDiskFull) {
+      OwnedRangeTransaction transaction,
+      StoreSession session,
+      RowLayout layout,
+      ScanPool pool,
+      BooleanSupplier isDiskFull) {
     super(transaction.snapshot(), layout, pool);
     this.transaction = transaction;
     this.layout = layout;

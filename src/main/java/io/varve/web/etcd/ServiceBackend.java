@@ -32,7 +32,8 @@ public final class ServiceBackend implements Backend {
    *
    * @param unauthenticated the part of {@code budget} that unknown callers may hold
    */
-  public record Limits(Bulkheads bulkheads, WorkPools pools, ByteBudget budget, ByteBudget unauthenticated) {}
+  public record Limits(
+      Bulkheads bulkheads, WorkPools pools, ByteBudget budget, ByteBudget unauthenticated) {}
 
   /** {@code isDiskFull} tells whether puts are refused for lack of space. */
   public ServiceBackend(

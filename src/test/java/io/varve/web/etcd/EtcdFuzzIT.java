@@ -1,8 +1,5 @@
 package io.varve.web.etcd;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import static io.varve.web.etcd.EtcdClient.below;
 import static io.varve.web.etcd.EtcdClient.bytes;
 import static io.varve.web.etcd.EtcdClient.errorOf;
@@ -43,6 +40,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -221,7 +221,12 @@ final class EtcdFuzzIT {
     var _ = etcd.deleteBelow("previous");
 
     try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
-      var counts = streams.stream().map(stream -> CompletableFuture.supplyAsync(() -> stream.next().getEventsCount(), readers)).toList();
+      var counts =
+          streams.stream()
+              .map(
+                  stream ->
+                      CompletableFuture.supplyAsync(() -> stream.next().getEventsCount(), readers))
+              .toList();
       assertThat(counts).extracting(CompletableFuture::join).containsOnly(30);
     } finally {
       streams.forEach(Watches::close);

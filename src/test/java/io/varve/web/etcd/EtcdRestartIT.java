@@ -6,14 +6,21 @@ import static io.varve.web.etcd.EtcdClient.errorOf;
 import static io.varve.web.etcd.EtcdClient.watchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.varve.ServerProcess;
+import io.varve.etcd.api.AlarmRequest;
+import io.varve.etcd.api.Event;
 import io.varve.etcd.api.ImportRequest;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.LeaseGrantRequest;
+import io.varve.etcd.api.MaintenanceGrpc;
 import io.varve.etcd.api.MigrationGrpc;
 import io.varve.etcd.api.RangeResponse;
 import io.varve.web.Api;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +126,39 @@ final class EtcdRestartIT {
       var _ = resumed.create(watchOf("a").setStartRevision(source + 1));
       assertThat(resumed.next().getCompactRevision()).isEqualTo(entry.getModRevision());
       assertThat(etcd.put("a/key", "")).isGreaterThan(source);
+    }
+  }
+
+  @Test
+  void fullDisk_raisesTheAlarmAndStillServesWatchesAndRevocations() {
+    long lease;
+    try (EtcdNode node = new EtcdNode(directory)) {
+      lease = node.client().grant(600);
+      byte[] value = new byte[1_000_000];
+      for (int i = 0; i < 6; i++) {
+        new SplittableRandom(i).nextBytes(value);
+        var _ = node.client().put("a/" + i, new String(value, StandardCharsets.ISO_8859_1), lease);
+      }
+    }
+
+    try (EtcdNode node = new EtcdNode(directory, "--varve.disk.max-store-bytes=4MB");
+        Watches stream = node.client().watches()) {
+      EtcdClient etcd = node.client();
+      var maintenance = MaintenanceGrpc.newBlockingStub(etcd.channel());
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(() -> maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsCount() == 1);
+      assertThat(errorOf(() -> etcd.put("a/more", "")))
+          .isEqualTo("RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded");
+      String all = "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}";
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(() -> node.api().post("/v1/admin/prune", all).status() == 200);
+
+      var _ = stream.create(watchOf("a").setStartRevision(etcd.revision()));
+      var _ = etcd.revoke(lease);
+
+      assertThat(stream.events(6).getLast().getType()).isEqualTo(Event.EventType.DELETE);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.varve.etcd.backend;
 
-import java.util.function.LongConsumer;
 import io.varve.etcd.api.Event;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** The changes of some keys, in order and once each. Used by one thread at a time. */
 public interface Subscription extends AutoCloseable {

@@ -1,7 +1,5 @@
 package io.varve.etcd.kv;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.LeaseGrantRequest;
 import io.varve.etcd.api.LeaseGrantResponse;
@@ -20,6 +18,8 @@ import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -55,6 +55,7 @@ public final class Leases {
 
   /** The leases whose end is ordered, but may not be durable yet. */
   private final Set<Long> ending = ConcurrentHashMap.newKeySet();
+
   private final RandomGenerator random = new SecureRandom();
 
   /** {@code maxHeapBytes} bounds all deadlines together, and the deletes of one commit. */

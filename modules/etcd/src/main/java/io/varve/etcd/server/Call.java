@@ -1,6 +1,5 @@
 package io.varve.etcd.server;
 
-import java.util.concurrent.locks.LockSupport;
 import com.google.protobuf.Message;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.backend.Backend;
@@ -10,6 +9,7 @@ import io.varve.etcd.backend.Node;
 import io.varve.etcd.kv.HeapMeter;
 import io.varve.etcd.kv.RequestContext;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,6 @@ final class Call implements RequestContext {
   private final HeapMeter heap;
   private final long startedNanos = System.nanoTime();
   private @Nullable Caller caller;
-
-  
 
   Call(
       Method method,

@@ -1,6 +1,5 @@
 package io.varve.etcd.server;
 
-import io.varve.etcd.backend.Credentials;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -27,6 +26,7 @@ import io.varve.etcd.api.UnlockRequest;
 import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Backend;
 import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.watch.WatchLimits;

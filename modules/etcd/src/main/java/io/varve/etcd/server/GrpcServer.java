@@ -1,6 +1,5 @@
 package io.varve.etcd.server;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -50,7 +50,8 @@ public final class GrpcServer implements AutoCloseable {
   static final Attributes.Key<String> CLIENT_ADDRESS = Attributes.Key.create("varve-address");
 
   /** Whether a call of the connection has had valid credentials. */
-  static final Attributes.Key<AtomicBoolean> HAS_AUTHENTICATED = Attributes.Key.create("varve-authenticated");
+  static final Attributes.Key<AtomicBoolean> HAS_AUTHENTICATED =
+      Attributes.Key.create("varve-authenticated");
 
   /** As many as on the HTTP port, so that file descriptors are left for the store. */
   private static final int MAX_CONNECTIONS = 8192;
@@ -202,7 +203,8 @@ public final class GrpcServer implements AutoCloseable {
       }
       var client = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
       Attributes.Builder noted =
-          connection.toBuilder().set(HAS_AUTHENTICATED, new AtomicBoolean())
+          connection.toBuilder()
+              .set(HAS_AUTHENTICATED, new AtomicBoolean())
               .set(CLIENT_ADDRESS, Objects.requireNonNull(client).getAddress().getHostAddress());
       SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
       try {

@@ -1,15 +1,16 @@
 package io.varve.etcd.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import org.jspecify.annotations.Nullable;
 import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.varve.etcd.backend.Allocation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts a call and its requests against the heap of all requests, from their first byte on: gRPC
- * buffers a message until it is complete, however many calls do so. Thread-safe, but only Netty's thread receives.
+ * buffers a message until it is complete, however many calls do so. Thread-safe, but only Netty's
+ * thread receives.
  */
 final class InboundBytes extends ServerStreamTracer {
   static final Context.Key<InboundBytes> KEY = Context.key("varve-inbound-bytes");

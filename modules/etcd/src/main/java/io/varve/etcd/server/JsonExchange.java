@@ -1,6 +1,5 @@
 package io.varve.etcd.server;
 
-import io.varve.etcd.kv.HeapMeter;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonStreamParser;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -10,6 +9,7 @@ import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.kv.HeapMeter;
 import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -80,7 +80,10 @@ final class JsonExchange implements Exchange {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
     }
     if (!method.hasOneResponse()) { // a stream lasts, and holds only its messages
-      long heldBytes = requests.stream().mapToLong(request -> HeapMeter.ofEntry(request.getSerializedSize())).sum();
+      long heldBytes =
+          requests.stream()
+              .mapToLong(request -> HeapMeter.ofEntry(request.getSerializedSize()))
+              .sum();
       allocation.remove(Math.max(0, (long) HEAP_PER_BYTE * text.length() - heldBytes));
     }
   }

@@ -65,7 +65,9 @@ public final class JsonGateway {
   private void serve(Method method, JsonExchange exchange) throws IOException {
     EtcdException error;
     try {
-      exchange.read(service.settings().maxMessageBytes(), () -> service.admitLargeRequest(method, exchange.credentials()));
+      exchange.read(
+          service.settings().maxMessageBytes(),
+          () -> service.admitLargeRequest(method, exchange.credentials()));
       error = service.serve(method, exchange);
     } catch (EtcdException e) {
       error = e;

@@ -1,10 +1,10 @@
 package io.varve.etcd.server;
 
-import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
 import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.Node;
 import io.varve.etcd.watch.WatchChannel;
 import io.varve.etcd.watch.WatchStream;

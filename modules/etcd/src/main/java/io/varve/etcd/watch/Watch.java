@@ -1,6 +1,5 @@
 package io.varve.etcd.watch;
 
-import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.KeyValue;
@@ -15,14 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One watch of a stream: turns commits into responses. Used by the thread of its stream. */
 final class Watch {
   /** Responses end at the first revision beyond this size. */
   private static final int RESPONSE_BYTES = 1 << 20;
-
-  
 
   /** The heap of a watch with its subscription, beside the copies of its bounds. */
   private static final int WATCH_BYTES = 1024;
@@ -33,7 +31,6 @@ final class Watch {
   private final boolean wantsDeletes;
   private final Store store;
   private final WatchChannel channel;
-  
 
   /** Whether it waits in the queue of its stream. */
   private final AtomicBoolean isQueued = new AtomicBoolean();
@@ -53,7 +50,6 @@ final class Watch {
     this.wantsDeletes = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
     this.store = store;
     this.channel = channel;
-    
   }
 
   /** Returns the keys that a request names. An empty key is the lowest one. */
@@ -282,7 +278,8 @@ final class Watch {
     /** The header has the revision of the last event, since some clients resume above it. */
     private void send(boolean isFragment) {
       if (!events.isEmpty()) {
-        channel.sendReserved(response(revision).addAllEvents(events).setFragment(isFragment).build());
+        channel.sendReserved(
+            response(revision).addAllEvents(events).setFragment(isFragment).build());
         sent += events.size();
         lastSent = revision;
         isIdle = false;

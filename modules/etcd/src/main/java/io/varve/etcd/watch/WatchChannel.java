@@ -1,10 +1,10 @@
 package io.varve.etcd.watch;
 
-import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
 import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
 import org.jspecify.annotations.Nullable;
 

@@ -27,8 +27,6 @@ public final class WatchLimits {
     return progressInterval;
   }
 
-  
-
   /** Counts a watch that takes so many bytes. Throws {@link EtcdError#TOO_MANY_REQUESTS}. */
   void add(long watchBytes) {
     if (bytes.addAndGet(watchBytes) > maxBytes) {

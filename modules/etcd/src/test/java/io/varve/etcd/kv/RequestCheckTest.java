@@ -1,11 +1,11 @@
 package io.varve.etcd.kv;
 
-import io.varve.etcd.api.RangeRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.DeleteRangeRequest;
 import io.varve.etcd.api.PutRequest;
+import io.varve.etcd.api.RangeRequest;
 import io.varve.etcd.api.RequestOp;
 import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.backend.EtcdException;
@@ -72,10 +72,13 @@ final class RequestCheckTest {
   /** It must not take the turn of writers. */
   @Test
   void nestedRanges_areReadOnly() {
-    RequestOp range = RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance()).build();
+    RequestOp range =
+        RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance()).build();
 
-    assertThat(RequestCheck.isReadOnly(either(range, either(range, range)).getRequestTxn())).isTrue();
-    assertThat(RequestCheck.isReadOnly(either(range, either(range, put("a"))).getRequestTxn())).isFalse();
+    assertThat(RequestCheck.isReadOnly(either(range, either(range, range)).getRequestTxn()))
+        .isTrue();
+    assertThat(RequestCheck.isReadOnly(either(range, either(range, put("a"))).getRequestTxn()))
+        .isFalse();
   }
 
   @Test
