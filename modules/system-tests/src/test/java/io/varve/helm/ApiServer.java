@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.FreePorts;
+import io.varve.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A real API server of Kubernetes with its etcd, on loopback. It has no controllers and no nodes,
+ * A real API server of Kubernetes with its store, on loopback. It has no controllers and no nodes,
  * so nothing changes unless a test or Helm changes it.
  */
 final class ApiServer implements AutoCloseable {
@@ -65,14 +66,31 @@ final class ApiServer implements AutoCloseable {
   private final String url = "https://127.0.0.1:" + ports.getFirst();
   private final List<Process> processes = new CopyOnWriteArrayList<>();
   private @Nullable HttpClient client;
+  private volatile @Nullable ServerProcess varve;
   private @Nullable Process apiServer;
 
   ApiServer(Path dir) {
     this.dir = dir;
   }
 
-  /** Starts the processes. Skips the test if the programs are missing, except in CI. */
+  /** Starts etcd and the API server. */
   void start() throws IOException, GeneralSecurityException {
+    prepare();
+    startOn(launchEtcd());
+  }
+
+  /** Starts one Varve node and the API server. */
+  void startOnVarve() throws IOException, GeneralSecurityException {
+    prepare();
+    String port = "--varve.etcd.port=" + ports.get(1);
+    varve =
+        ServerProcess.start(
+            dir, "store", List.of("-Xmx512m"), "--spring.profiles.active=etcd", port);
+    startOn(etcdUrl());
+  }
+
+  /** Skips the test if the programs are missing, except in CI. */
+  private void prepare() throws IOException, GeneralSecurityException {
     boolean isInstalled =
         Stream.of("etcd", "kube-apiserver", "helm").allMatch(name -> find(name).isPresent());
     String programs = "etcd, kube-apiserver and helm are in " + INSTALLED + " or on the path";
@@ -83,7 +101,6 @@ final class ApiServer implements AutoCloseable {
 
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     writeCredentials();
-    startOn(launchEtcd());
   }
 
   /** Starts the API server alone, with its store at this URL. */
@@ -219,6 +236,21 @@ final class ApiServer implements AutoCloseable {
 
   /** Sends a request whose body is YAML or JSON. A patch is a merge patch. */
   Response send(String method, String path, String body) {
+    var response = exchange(method, path, body, HttpResponse.BodyHandlers.ofString());
+    return new Response(response.statusCode(), response.body());
+  }
+
+  /** Returns the first events of a watch, or fewer if it ends. {@code path} must have a query. */
+  List<Node> watch(String path, int events) {
+    String bounded = path + "&timeoutSeconds=" + PATIENCE.toSeconds();
+    try (Stream<String> lines =
+        exchange("GET", bounded, "", HttpResponse.BodyHandlers.ofLines()).body()) {
+      return lines.limit(events).map(Node::parseOne).toList();
+    }
+  }
+
+  private <T> HttpResponse<T> exchange(
+      String method, String path, String body, HttpResponse.BodyHandler<T> handler) {
     String json = body.isEmpty() ? "" : Node.parseOne(body).json();
     String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
     HttpRequest request =
@@ -229,8 +261,7 @@ final class ApiServer implements AutoCloseable {
             .method(method, HttpRequest.BodyPublishers.ofString(json))
             .build();
     try {
-      var response = client().send(request, HttpResponse.BodyHandlers.ofString());
-      return new Response(response.statusCode(), response.body());
+      return client().send(request, handler);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -256,6 +287,7 @@ final class ApiServer implements AutoCloseable {
   @Override
   public synchronized void close() {
     processes.reversed().forEach(process -> process.destroyForcibly().onExit().join());
+    Optional.ofNullable(varve).ifPresent(ServerProcess::close);
     if (client != null) {
       client.shutdownNow();
     }

@@ -1,7 +1,13 @@
 package io.varve.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.varve.etcd.api.CompactionRequest;
+import io.varve.etcd.api.KVGrpc;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -20,7 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.ssl.pem.PemContent;
 
-/** What an operator does with Helm either works or is refused before anything changes. */
+/**
+ * What an operator does with Helm either works or is refused before anything changes. The API
+ * server runs on Varve, so this is also the test of what kube-apiserver needs of its store.
+ */
 final class ChartApiServerIT {
   private static final String THREE = "replicaCount=3";
   private static final String FIVE = "replicaCount=5";
@@ -37,7 +46,7 @@ final class ChartApiServerIT {
   @BeforeAll
   static void start() throws Exception {
     server = new ApiServer(dir);
-    server.start();
+    server.startOnVarve();
     server.createNamespace(Chart.NAMESPACE);
     server.createNamespace("monitoring");
     String priority = "{metadata: {name: storage-critical}, value: 1000}";
@@ -54,6 +63,97 @@ final class ChartApiServerIT {
     release.apply(values);
     release.rollOut();
     return release;
+  }
+
+  @Test
+  void store_servesPagesAndWatches_untilItIsCompacted() {
+    server.createNamespace("store");
+    String path = ApiServer.path("store", "Event");
+    String event = "{metadata: {name: %s}, involvedObject: {namespace: store}}";
+    List<String> versions =
+        Stream.of("a", "b", "c")
+            .map(name -> version(server.send("POST", path, event.formatted(name)).object()))
+            .toList();
+
+    // Events have no watch cache, so each of these requests reaches the store.
+    Node first = server.send("GET", path + "?limit=2", "").object();
+    var _ = server.send("DELETE", path + "/c", "").object();
+    String next = path + "?limit=2&continue=" + first.at("metadata", "continue").text();
+    assertThat(names(first)).containsExactly("a", "b");
+    assertThat(first.at("metadata", "remainingItemCount").number()).isOne();
+    assertThat(names(server.send("GET", next, "").object())).containsExactly("c");
+    String watch = path + "?watch=true&resourceVersion=" + versions.getFirst();
+    assertThat(server.watch(watch, 3))
+        .map(change -> change.at("type").text() + " " + name(change.at("object")))
+        .containsExactly("ADDED b", "ADDED c", "DELETED c");
+
+    compact(Long.parseLong(version(server.send("GET", path, "").object())));
+
+    assertThat(server.send("GET", next, "").status()).isEqualTo(410);
+    assertThat(server.watch(watch, 1).getFirst().at("object", "code").number()).isEqualTo(410);
+    assertThat(names(server.send("GET", path, "").object())).containsExactly("a", "b");
+  }
+
+  /** The cache learns the store's revision only from the response to a progress request. */
+  @Test
+  void store_letsTheCacheServeAConsistentList_afterAWriteToAnotherResource() {
+    server.createNamespace("cache");
+    String path = ApiServer.path("cache", "LimitRange");
+    var _ = server.send("POST", path, "metadata: {name: a}").object();
+    Node other =
+        server.send("POST", ApiServer.path("cache", "Secret"), "metadata: {name: b}").object();
+
+    // The API server gives up on its cache after 3 s, which an overloaded machine may take.
+    await()
+        .atMost(ApiServer.PATIENCE)
+        .untilAsserted(
+            () -> {
+              long before = consistentListsFromCache();
+              Node list = server.send("GET", path, "").object();
+              assertThat(names(list)).containsExactly("a");
+              assertThat(Long.parseLong(version(list)))
+                  .isGreaterThanOrEqualTo(Long.parseLong(version(other)));
+              assertThat(consistentListsFromCache()).isGreaterThan(before);
+            });
+  }
+
+  private static long consistentListsFromCache() {
+    return server
+        .send("GET", "metrics", "")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith("apiserver_watch_cache_consistent_read_total"))
+        .filter(line -> line.matches(".*fallback=\"false\".*\"limitranges\".*success=\"true\".*"))
+        .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
+  }
+
+  /** Compacts as the API server does, but only every five minutes. */
+  private static void compact(long revision) {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(URI.create(server.etcdUrl()).getAuthority())
+            .usePlaintext()
+            .build();
+    try {
+      var _ =
+          KVGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(ApiServer.PATIENCE)
+              .compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static String version(Node object) {
+    return object.at("metadata", "resourceVersion").text();
+  }
+
+  private static String name(Node object) {
+    return object.at("metadata", "name").text();
+  }
+
+  private static List<String> names(Node list) {
+    return list.at("items").items().stream().map(ChartApiServerIT::name).toList();
   }
 
   static List<String> valueFiles() {

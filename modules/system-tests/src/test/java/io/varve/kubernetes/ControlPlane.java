@@ -76,9 +76,15 @@ final class ControlPlane implements AutoCloseable {
 
   private void breakLeader() {
     String fault = faults.get() % 2 == 0 ? "kill" : "cut";
-    measurements.accept(Kubernetes.script("store", fault).finish(PATIENCE));
+    withoutOtherFault(
+        () -> measurements.accept(Kubernetes.script("store", fault).finish(PATIENCE)));
     await().until(() -> Kubernetes.script("store", "ready").succeeds());
     faults.incrementAndGet();
+  }
+
+  /** Runs {@code steps} once no fault is in force, and begins none until they have ended. */
+  synchronized void withoutOtherFault(Runnable steps) {
+    steps.run();
   }
 
   /** A repeated request finds what an earlier attempt has done, hence 409 and 404. */

@@ -284,16 +284,26 @@ final class KubernetesLabIT {
     Duration wait =
         longestWaitOf(
             () -> {
-              namespace.run("kubectl delete pod varve-0 --wait=false");
-              production.startUpgrade();
-              assertThat(namespace.pods())
-                  .as("two pods are down")
-                  .filteredOn(Pod::isReady)
-                  .hasSize(1);
+              withoutPause(this::stopFirstAndLastPod);
               production.awaitMembers(3);
             });
 
     assertThat(wait).isLessThan(OUTAGE);
+  }
+
+  private void stopFirstAndLastPod() {
+    namespace.run("kubectl delete pod varve-0 --wait=false");
+    production.startUpgrade();
+    assertThat(namespace.pods()).as("two pods are down").filteredOn(Pod::isReady).hasSize(1);
+  }
+
+  /** Runs steps that race with the pods. A fault of the store would pause their commands. */
+  private void withoutPause(Runnable steps) {
+    if (controlPlane == null) {
+      steps.run();
+    } else {
+      controlPlane.withoutOtherFault(steps);
+    }
   }
 
   @Test
@@ -362,6 +372,11 @@ final class KubernetesLabIT {
   @Order(19)
   void uninstall_cluster_doesNotWaitForTheMajority() {
     production.require(3);
+
+    withoutPause(this::assertUninstallsInAMinute);
+  }
+
+  private void assertUninstallsInAMinute() {
     Instant begin = Instant.now();
 
     namespace.run(GUIDE.block("uninstall"));
