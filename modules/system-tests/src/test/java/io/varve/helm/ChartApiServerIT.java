@@ -69,10 +69,10 @@ final class ChartApiServerIT {
   void store_servesPagesAndWatches_untilItIsCompacted() {
     server.createNamespace("store");
     String path = ApiServer.path("store", "Event");
-    String event = "{metadata: {name: %s}, involvedObject: {namespace: store}}";
     List<String> versions =
         Stream.of("a", "b", "c")
-            .map(name -> version(server.send("POST", path, event.formatted(name)).object()))
+            .map("{metadata: {name: %s}, involvedObject: {namespace: store}}"::formatted)
+            .map(event -> version(server.send("POST", path, event).object()))
             .toList();
 
     // Events have no watch cache, so each of these requests reaches the store.
