@@ -287,6 +287,9 @@ final class EtcdClusterIT {
     try (Watches patient = last.watches()) {
       var _ = patient.create(watchOf("loss").setStartRevision(revision));
       assertThat(patient.events(2)).hasSize(2);
+      // A node that cannot catch up reports no progress, so the next response is the creation.
+      patient.requestProgress();
+      var _ = patient.create(watchOf("loss"));
     }
   }
 
