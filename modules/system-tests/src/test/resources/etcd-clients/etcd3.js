@@ -57,14 +57,17 @@ test("locks", async () => {
 });
 
 test("elects the second candidate when the first resigns", async () => {
-  const first = client.election("election", 600).campaign("first");
-  await first.wait();
   const election = client.election("election", 600);
+  const first = await election.campaign("first").wait();
   const second = election.campaign("second");
   const elected = second.wait();
-  assert.equal(await election.getLeader(), "first");
+  const observer = await election.observe();
+  assert.equal(observer.leader(), "first");
   await first.resign();
   await elected;
-  assert.equal(await election.getLeader(), "second");
+  while (observer.leader() !== "second") {
+    await once(observer, "change");
+  }
+  await observer.cancel();
   await second.resign();
 });

@@ -36,8 +36,9 @@ final class EtcdClientsLabIT {
     try (Server server = Server.varve(directory);
         Program check = server.etcdctl(directory, "check", "perf")) {
       int exitCode = check.awaitExit(PATIENCE.multipliedBy(2));
-      List<String> verdicts =
-          check.output().lines().filter(line -> line.matches("(PASS|FAIL).*")).toList();
+      // A progress bar comes first, and the last line is the verdict.
+      String output = check.output();
+      List<String> verdicts = output.substring(output.lastIndexOf('%') + 1).lines().toList();
       reporter.publishEntry(verdicts.toString());
       assertThat(verdicts).last().as(verdicts.toString()).isEqualTo("PASS");
       assertThat(exitCode).isZero();
@@ -57,6 +58,7 @@ final class EtcdClientsLabIT {
     try (Server server =
         Server.varve(
             directory,
+            "--varve.security.mode=token",
             "--varve.security.tokens.patroni.sha256=" + HexFormat.of().formatHex(hash),
             "--varve.security.tokens.patroni.roles=writer",
             "--varve.security.tokens.patroni.prefixes=etcd/k//service/")) {
