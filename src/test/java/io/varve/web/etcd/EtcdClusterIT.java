@@ -183,7 +183,7 @@ final class EtcdClusterIT {
     }
 
     assertThat(https(find(false), "/v1/history?key=etcd/k/any/key"))
-        .contains("\"author\":\"kube\"");
+        .contains("\"author\":\"token:kube\"");
   }
 
   @Test
@@ -257,27 +257,29 @@ final class EtcdClusterIT {
           .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
     }
     assertThat(https(find(onLeader), "/v1/admin/audit"))
-        .contains("\"who\":\"app\"", "/etcdserverpb.Watch/Watch", "/etcdserverpb.KV/Range")
+        .contains("\"who\":\"token:app\"", "/etcdserverpb.Watch/Watch", "/etcdserverpb.KV/Range")
         .doesNotContain("of-app");
   }
 
   @Test
   @Order(Integer.MAX_VALUE) // it stops nodes
   void lossOfLeaders_keepsLeasesAndEndsOnlyTheStreamsThatNeedALeader() {
-    EtcdClient etcd = connect(find(false), true);
+    EtcdNode first = find(true);
+    EtcdClient etcd = connectToOtherThan(first);
     long lease = etcd.grant(600);
     long revision = etcd.put("loss/key", "", lease);
 
-    stopNode(find(true));
+    stopNode(first);
 
     assertThat(etcd.keepAlive(lease)).isEqualTo(600);
     assertThat(etcd.put("loss/key", "", lease)).isGreaterThan(revision);
 
-    EtcdClient last = connect(find(false), true);
+    EtcdNode second = find(true);
+    EtcdClient last = connectToOtherThan(second);
     try (Watches demanding = last.with("hasleader", "true").watches()) {
       var _ = demanding.create(watchOf("loss"));
 
-      stopNode(find(true));
+      stopNode(second);
 
       assertThat(demanding.end()).startsWith("UNAVAILABLE");
     }
@@ -291,6 +293,10 @@ final class EtcdClusterIT {
       patient.requestProgress();
       var _ = patient.create(watchOf("loss"));
     }
+  }
+
+  private EtcdClient connectToOtherThan(EtcdNode node) {
+    return connect(nodes.get((nodes.indexOf(node) + 1) % nodes.size()), true);
   }
 
   private void stopNode(EtcdNode node) {
