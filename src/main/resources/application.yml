@@ -229,5 +229,5 @@ spring:
 
 varve:
   etcd:
-    # Serves the clients of etcd: see docs/use/etcd.md.
+    # Serves the clients of etcd: see docs/etcd.md.
     enabled: true
