@@ -53,6 +53,8 @@
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <!-- Springdoc is built on Jackson 2 and needs a newer one than Spring Boot names; Varve itself uses Jackson 3. -->
     <jackson-2-bom.version>2.22.4</jackson-2-bom.version>
+    <!-- grpc-core needs a newer one than Spring Boot manages. -->
+    <gson.version>2.14.0</gson.version>
 
     <!-- RocksDB and the JDK's own memory access need native access. -->
     <varve.jvm-args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.jvm-args>
