@@ -110,10 +110,9 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   public void onMessage(ByteString message) {
     int maxBytes = service.settings().maxMessageBytes();
     if (message.size() > maxBytes) {
-      String text = "grpc: received message larger than max (%s vs. %s)";
-      close(
-          new EtcdException(
-              Status.Code.RESOURCE_EXHAUSTED, text.formatted(message.size(), maxBytes)));
+      String text =
+          "grpc: received message larger than max (%s vs. %s)".formatted(message.size(), maxBytes);
+      close(new EtcdException(Status.Code.RESOURCE_EXHAUSTED, text));
       onCancel();
     } else if (method.hasOneRequest() && !requests.isEmpty()) {
       close(EtcdException.malformed("This call takes exactly one request."));

@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -69,13 +70,19 @@ final class EtcdDifferentialIT {
   @AutoClose private static Server etcd;
   @AutoClose private static Server varve;
 
-  private final Session expected = new Session(etcd);
-  private final Session actual = new Session(varve);
+  private Session expected;
+  private Session actual;
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
     etcd = Server.reference(directory);
     varve = Server.varve(directory);
+  }
+
+  @BeforeEach
+  void connect() {
+    expected = new Session(etcd);
+    actual = new Session(varve);
   }
 
   @AfterEach
@@ -128,7 +135,11 @@ final class EtcdDifferentialIT {
             var large = bytes("x".repeat(size));
             var put = PutRequest.newBuilder().setKey(bytes("a")).setValue(large);
             var write = RequestOp.newBuilder().setRequestPut(put);
-            var compare = Compare.newBuilder().setKey(bytes("a")).setTargetValue(3).setValue(large);
+            var compare =
+                Compare.newBuilder()
+                    .setKey(bytes("a"))
+                    .setTarget(Compare.CompareTarget.VALUE)
+                    .setValue(large);
             s.call(PUT, put.build());
             s.call(PUT, put.clearKey().build());
             s.call(TXN, TxnRequest.newBuilder().addFailure(write).build());
