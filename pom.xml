@@ -74,6 +74,22 @@
     <varve.test.processes>1</varve.test.processes>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- gRPC names the variant for Android, and the libraries of the tests name other versions. -->
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>33.8.0-jre</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${error-prone.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -83,7 +99,6 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
-      <version>${error-prone.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

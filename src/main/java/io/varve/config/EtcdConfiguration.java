@@ -70,7 +70,8 @@ final class EtcdConfiguration {
       StoreManager stores,
       ObjectProvider<ClusterNode> member,
       ObjectProvider<ClusterProperties> cluster) {
-    return member.getIfAvailable() instanceof ClusterNode node
+    ClusterNode node = member.getIfAvailable();
+    return node != null
         ? new ClusterMember(node, cluster.getObject().name(), cluster.getObject().electionTimeout())
         : new StandaloneNode(stores.latest().store().lineageId());
   }

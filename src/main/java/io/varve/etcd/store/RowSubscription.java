@@ -85,7 +85,7 @@ record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLa
       AtomicReferenceArray<@Nullable Event> shared =
           commit.shared(
               withPrevious ? Form.WITH_PREVIOUS : Form.PLAIN,
-              () -> new AtomicReferenceArray<>(commit.size()));
+              () -> new AtomicReferenceArray<@Nullable Event>(commit.size()));
       for (int i = 0; i < commit.size(); i++) {
         if (owner.rows.contains(commit.key(i))) {
           Event event = shared.get(i);
@@ -117,9 +117,9 @@ record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLa
       } else {
         event.setKv(owner.layout.decode(row, value, revision()));
       }
-      if (withPrevious
-          && event.getKv().getCreateRevision() != revision()
-          && previous(event.getKv().getKey()) instanceof KeyValue previous) {
+      boolean needsPrevious = withPrevious && event.getKv().getCreateRevision() != revision();
+      KeyValue previous = needsPrevious ? previous(event.getKv().getKey()) : null;
+      if (previous != null) {
         event.setPrevKv(previous);
       }
       return event.build();

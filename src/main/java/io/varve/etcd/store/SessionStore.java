@@ -98,8 +98,8 @@ public final class SessionStore implements Store {
   public boolean isInitialized() {
     if (!isInitialized) {
       try (RowSnapshot newest = newest()) {
-        if (newest.state() instanceof StateRow state
-            && state.storeId().equals(store.storeId().text())) {
+        StateRow state = newest.state();
+        if (state != null && state.storeId().equals(store.storeId().text())) {
           isInitialized = true;
         }
       }

@@ -56,11 +56,13 @@ public final class EtcdAccess {
   }
 
   private @Nullable Principal ownerOf(Credentials credentials) {
-    if (credentials.token() instanceof String token) {
+    String token = credentials.token();
+    if (token != null) {
       return token.isBlank() ? null : authentication.ownerOf(token);
     }
     CertificateAuthenticator certificates = authentication.certificates();
-    return certificates != null && credentials.certificate() instanceof Credentials.Certificate own
+    Credentials.Certificate own = credentials.certificate();
+    return certificates != null && own != null
         ? certificates.owner(new ClientCertificate(own.subject(), own.expiresAt()))
         : null;
   }

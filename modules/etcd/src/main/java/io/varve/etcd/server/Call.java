@@ -98,6 +98,7 @@ final class Call implements RequestContext {
    * Waits for a signal, at most so long. With 0, it only lets other threads run. Gives back the
    * heap of the responses that the client has read. Throws as {@link #requireLive} does.
    */
+  @SuppressWarnings("ThreadPriorityCheck") // a virtual thread keeps its carrier unless it yields
   void await(long nanos) {
     if (nanos > 0) {
       exchange.signal().await(Math.min(nanos, CHECK_NANOS));

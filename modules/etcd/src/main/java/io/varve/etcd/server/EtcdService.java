@@ -203,7 +203,8 @@ public final class EtcdService {
   private void keepAlive(Call call) {
     Exchange exchange = call.exchange();
     while (!exchange.isExhausted()) {
-      if (exchange.poll() instanceof Message request) {
+      Message request = exchange.poll();
+      if (request != null) {
         call.send(respond(call, request));
         call.requireLive();
       } else {
@@ -251,8 +252,8 @@ public final class EtcdService {
       router.leading().writeStateIf(() -> true);
       return ByteString.EMPTY;
     }
-    if (request.getMethod().equals(Peers.CLIENT_URL)
-        && nodeCalls.clientUrl() instanceof String url) {
+    String url = request.getMethod().equals(Peers.CLIENT_URL) ? nodeCalls.clientUrl() : null;
+    if (url != null) {
       return ByteString.copyFromUtf8(url);
     }
     Method method = Method.named(request.getMethod());

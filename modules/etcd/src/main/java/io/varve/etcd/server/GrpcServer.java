@@ -177,9 +177,9 @@ public final class GrpcServer implements AutoCloseable {
 
   private static SslContext sslContext(Tls tls) throws IOException {
     var builder = GrpcSslContexts.configure(SslContextBuilder.forServer(tls.own()));
-    if (tls.trusted() instanceof TrustManager trusted) {
+    if (tls.trusted() != null) {
       builder
-          .trustManager(trusted)
+          .trustManager(tls.trusted())
           .clientAuth(tls.needsClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
     }
     if (tls.protocols() != null) {

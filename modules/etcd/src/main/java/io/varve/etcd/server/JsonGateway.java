@@ -82,8 +82,9 @@ public final class JsonGateway {
     if (!http.method().equals("GET")) {
       refuseMethod(http);
     } else if (http.path().equals(VERSION)) {
-      String versions = "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\"}";
-      respond(http, HttpURLConnection.HTTP_OK, versions.formatted(NodeCalls.VERSION));
+      String versions =
+          "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\"}".formatted(NodeCalls.VERSION);
+      respond(http, HttpURLConnection.HTTP_OK, versions);
     } else {
       String reason = service.healthProblem();
       respond(

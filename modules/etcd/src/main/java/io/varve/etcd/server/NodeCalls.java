@@ -81,7 +81,8 @@ final class NodeCalls {
 
   /** Returns where clients reach this member of a cluster; null if that is not known yet. */
   @Nullable String clientUrl() {
-    if (settings.advertiseUrl() instanceof URI advertised) {
+    URI advertised = settings.advertiseUrl();
+    if (advertised != null) {
       return advertised.toString();
     }
     return node.peers().stream()

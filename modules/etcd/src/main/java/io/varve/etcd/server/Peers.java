@@ -112,10 +112,11 @@ final class Peers {
             .setMethod(method.fullName())
             .setMessage(request.toByteString())
             .setClientAddress(credentials.address());
-    if (credentials.token() instanceof String token) {
-      encoded.setToken(token);
+    if (credentials.token() != null) {
+      encoded.setToken(credentials.token());
     }
-    if (credentials.certificate() instanceof Credentials.Certificate certificate) {
+    Credentials.Certificate certificate = credentials.certificate();
+    if (certificate != null) {
       encoded
           .setCertificateSubject(certificate.subject())
           .setCertificateExpirySeconds(certificate.expiresAt().getEpochSecond());

@@ -101,10 +101,11 @@ public final class WatchStream implements AutoCloseable {
   /** Handles the requests that have arrived, and returns whether there were any. */
   private boolean handleRequests() {
     List<WatchRequest> requests = new ArrayList<>(0);
-    while (requests.size() < STEPS_PER_TURN && channel.poll() instanceof WatchRequest request) {
+    for (WatchRequest request = channel.poll(); request != null; request = channel.poll()) {
       requests.add(request);
-      if (request.getSerializedSize() > Short.MAX_VALUE) {
-        break; // it no longer counts against the heap of the call
+      // A request that was polled no longer counts against the heap of the call.
+      if (requests.size() == STEPS_PER_TURN || request.getSerializedSize() > Short.MAX_VALUE) {
+        break;
       }
     }
     boolean isCurrent =
@@ -228,7 +229,8 @@ public final class WatchStream implements AutoCloseable {
 
   /** Gives each watch that is ready one turn. */
   private void sendEvents() {
-    for (int i = watches.size(); i >= 0 && ready.poll() instanceof Watch watch; i--) {
+    for (int i = watches.size(); i >= 0 && !ready.isEmpty(); i--) {
+      Watch watch = ready.remove();
       watch.dequeue();
       serve(watch);
     }
