@@ -4,10 +4,12 @@ import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.peer.NodeCertificates;
 import io.varve.config.properties.ClusterProperties;
 import io.varve.config.properties.EtcdProperties;
+import io.varve.config.properties.MirrorProperties;
 import io.varve.etcd.server.EtcdService;
 import io.varve.etcd.server.GrpcServer;
 import io.varve.etcd.store.RowLayout;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.OwnedRange;
 import io.varve.model.StoreException;
 import io.varve.mvcc.MvccSettings;
@@ -15,7 +17,9 @@ import io.varve.session.StoreManager;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +47,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
   private final MvccSettings settings;
   private final StoreManager stores;
   private final RowLayout layout;
+  private final MirrorProperties mirrors;
   private volatile @Nullable GrpcServer server;
 
   EtcdLifecycle(
@@ -52,7 +57,9 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
       SslBundles bundles,
       MvccSettings settings,
       StoreManager stores,
-      RowLayout layout) {
+      RowLayout layout,
+      MirrorProperties mirrors) {
+    this.mirrors = mirrors;
     this.service = service;
     this.etcd = etcd;
     this.http = http;
@@ -79,6 +86,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
         OwnedRange.ofEtcd(Key.of(etcd.prefix())),
         settings.retention().over(stores.latest().store().retentionPolicy()));
     requireUnusedOrOwn();
+    requireNoMirror();
     service.start();
     try {
       server =
@@ -95,6 +103,26 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
         "etcd's v3 API is on port {}; its keys are below {}k/",
         Objects.requireNonNull(server).port(),
         etcd.prefix());
+  }
+
+  /** Neither could write. The store remembers a mirror, also once its settings are gone. */
+  private void requireNoMirror() {
+    Map<String, Key> targets = new TreeMap<>();
+    stores
+        .latest()
+        .store()
+        .mirroredRanges()
+        .forEach(range -> targets.put(range.mirror(), range.prefix()));
+    mirrors.mirrors().forEach((name, mirror) -> targets.put(name, mirror.toSettings(name).into()));
+    targets.forEach(
+        (name, prefix) -> {
+          if (KeyRange.prefix(prefix).overlaps(KeyRange.prefix(Key.of(etcd.prefix())))) {
+            throw new FailureAnalyzedException(
+                "The mirror %s writes below %s, and the etcd API below %s."
+                    .formatted(name, prefix, etcd.prefix()),
+                "Set varve.etcd.prefix to another prefix, or remove that mirror first.");
+          }
+        });
   }
 
   /** The keys of an application would become read-only, or be taken for leases. */

@@ -6,6 +6,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.LogPins;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +28,9 @@ public final class ChangeFeed {
    * the feed costs a busy store next to nothing, and a store without watchers nothing.
    */
   private static final long STEP_BYTES = 1 << 20;
+
+  /** The heap that a mailbox takes for an event, with the spare room of its list. */
+  private static final int REFERENCE_BYTES = 16;
 
   /** A watcher joins the index once it is within this distance of the newest routed revision. */
   private static final long NEAR_REVISIONS = 10_000;
@@ -203,19 +207,26 @@ public final class ChangeFeed {
   }
 
   /** Reserves capacity for an event in the mailbox of a watcher; returns false if there is none. */
-  boolean tryReserve(int events, long watcherBytes, long more) {
+  boolean tryReserve(int events, long watcherBytes, FeedEvent event) {
     if (events >= limits.watcherEvents()
-        || (events > 0 && watcherBytes + more > limits.watcherBytes())) {
+        || (events > 0 && watcherBytes + event.bytes() > limits.watcherBytes())) {
       return false;
     }
+    long more = REFERENCE_BYTES + (event.retain() ? event.bytes() : 0);
     if (waitingBytes.addAndGet(more) > limits.allBytes()) {
-      waitingBytes.addAndGet(-more);
+      release(List.of(event));
       return false;
     }
     return true;
   }
 
-  void release(long bytes) {
+  /** Gives back what {@link #tryReserve} has reserved for these events of one watcher. */
+  void release(List<FeedEvent> events) {
+    long bytes = 0;
+    for (int i = 0; i < events.size(); i++) {
+      FeedEvent event = events.get(i);
+      bytes += REFERENCE_BYTES + (event.release() ? event.bytes() : 0);
+    }
     waitingBytes.addAndGet(-bytes);
   }
 

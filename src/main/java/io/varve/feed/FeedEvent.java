@@ -9,9 +9,10 @@ import io.varve.model.MirrorPosition;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,11 @@ public final class FeedEvent {
   private final Commit commit;
   private final long bytes;
 
-  /** Encoded events by form. Guarded by itself. */
-  private final Map<Object, Object> encoded = HashMap.newHashMap(1);
+  /** The watchers that have it in their mailboxes, or have not sent it yet. */
+  private final AtomicInteger holders = new AtomicInteger();
+
+  /** Encoded events by form. */
+  private final Map<Object, Object> encoded = new ConcurrentHashMap<>(1);
 
   FeedEvent(Commit commit) {
     this.commit = commit;
@@ -101,6 +105,16 @@ public final class FeedEvent {
     return commit.deletedRanges().stream().anyMatch(range::overlaps);
   }
 
+  /** Adds a holder, and returns whether it is the only one. */
+  boolean retain() {
+    return holders.getAndIncrement() == 0;
+  }
+
+  /** Removes a holder, and returns whether it was the last one. */
+  boolean release() {
+    return holders.decrementAndGet() == 0;
+  }
+
   /** Estimated heap bytes of the event. */
   public long bytes() {
     return bytes;
@@ -112,8 +126,7 @@ public final class FeedEvent {
    */
   @SuppressWarnings("unchecked") // a form has one type
   public <T> T shared(Object form, Supplier<T> encoder) {
-    synchronized (encoded) {
-      return (T) encoded.computeIfAbsent(form, _ -> encoder.get());
-    }
+    Object known = encoded.get(form);
+    return (T) (known != null ? known : encoded.computeIfAbsent(form, _ -> encoder.get()));
   }
 }

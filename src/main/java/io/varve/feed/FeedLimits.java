@@ -6,7 +6,7 @@ package io.varve.feed;
  *
  * @param watcherEvents most events that wait for one watcher
  * @param watcherBytes most bytes of keys and values that wait for one watcher
- * @param allBytes most bytes that wait for all watchers; a shared event counts once for each
+ * @param allBytes most bytes that wait for all watchers; a shared event counts once
  */
 public record FeedLimits(int watcherEvents, long watcherBytes, long allBytes) {
   /** Returns limits for a service with a heap of {@code heapBytes}. */

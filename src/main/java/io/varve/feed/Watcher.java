@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class Watcher implements AutoCloseable {
   private static final long NOT_JOINED = -1;
 
+  /** A watcher that waits for its turn on a shared thread has a mailbox so many times as large. */
+  private static final int SHARED_THREAD_FACTOR = 4;
+
   /**
    * Bytes read from the log in one step, and held in the heap while they are sent to the client.
    */
@@ -44,9 +47,9 @@ public final class Watcher implements AutoCloseable {
   @GuardedBy("this")
   private long mailboxBytes;
 
-  /** The bytes of the events last taken from the mailbox, which count until they are sent. */
+  /** The events last taken from the mailbox, which count until they are sent. */
   @GuardedBy("this")
-  private long takenBytes;
+  private List<FeedEvent> taken = List.of();
 
   /** Whether the mailbox overflowed: then it is empty and accepts no more events. */
   @GuardedBy("this")
@@ -214,20 +217,20 @@ public final class Watcher implements AutoCloseable {
     }
     List<FeedEvent> events = mailbox;
     mailbox = new ArrayList<>(0);
-    takenBytes = mailboxBytes;
+
     mailboxBytes = 0;
     while (!events.isEmpty() && events.getLast().revision() > maxRevision) {
       FeedEvent left = events.removeLast();
       mailbox.addFirst(left);
       mailboxBytes += left.bytes();
-      takenBytes -= left.bytes();
     }
+    taken = List.copyOf(events);
     return events;
   }
 
   private synchronized void releaseTaken() {
-    feed.release(takenBytes);
-    takenBytes = 0;
+    feed.release(taken);
+    taken = List.of();
   }
 
   /**
@@ -241,13 +244,13 @@ public final class Watcher implements AutoCloseable {
     if (!mailbox.isEmpty() && mailbox.getLast() == event) {
       return true; // it changes several keys of the range
     }
-    long bytes = event.bytes();
-    if (!feed.tryReserve(mailbox.size(), mailboxBytes, bytes)) {
+    int factor = listener == null ? 1 : SHARED_THREAD_FACTOR;
+    if (!feed.tryReserve(mailbox.size() / factor, mailboxBytes / factor, event)) {
       oldestMs = (mailbox.isEmpty() ? event : mailbox.getFirst()).timeMs();
       overflow();
       return false;
     }
-    mailboxBytes += bytes;
+    mailboxBytes += event.bytes();
     mailbox.add(event);
     wake();
     return true;
@@ -255,7 +258,7 @@ public final class Watcher implements AutoCloseable {
 
   synchronized void overflow() {
     isOverflowed = true;
-    feed.release(mailboxBytes);
+    feed.release(mailbox);
     mailboxBytes = 0;
     mailbox = new ArrayList<>(0);
     wake();

@@ -117,7 +117,11 @@ class RowSnapshot implements Snapshot {
   public final void forEachKeyOfLease(long id, Predicate<ByteString> action) {
     forEachRow(
         KeyRange.prefix(layout.attachmentsOf(id)),
-        row -> action.test(layout.keyOfAttachment(row.key())));
+        row -> {
+          ByteString key = layout.keyOfAttachment(row.key());
+          KeyValue entry = get(key); // it may have been written while the API was off
+          return entry == null || entry.getLease() != id || action.test(key);
+        });
   }
 
   private void forEachRow(KeyRange all, Predicate<Entry> action) {

@@ -163,6 +163,35 @@ final class EtcdRestartIT {
   }
 
   @Test
+  void keyThatWasDeletedWithTheApiOff_isNoLongerOnItsLease() {
+    long lease;
+    try (EtcdNode node = new EtcdNode(directory)) {
+      lease = node.client().grant(600);
+      var _ = node.client().put("a/key", "", lease);
+    }
+    try (EtcdNode node = new EtcdNode(directory, "--varve.etcd.prefix=elsewhere/")) {
+      assertThat(node.api().delete("/v1/kv/etcd/k/a/key").status()).isEqualTo(200);
+      assertThat(node.api().put("/v1/kv/etcd/l/junk", "").status()).isEqualTo(201);
+    }
+
+    try (EtcdNode node = new EtcdNode(directory)) {
+      var _ = node.client().put("a/key", "without a lease");
+      var _ = node.client().revoke(lease);
+
+      assertThat(node.client().get("a/key").getCount()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void start_isRefusedWithAMirrorIntoThePrefix() {
+    String mirror = "--varve.mirrors.m.";
+    String[] settings = {mirror + "url=http://127.0.0.1:1", mirror + "prefix=etcd/k/"};
+
+    assertThatThrownBy(() -> new EtcdNode(directory, settings).close())
+        .hasStackTraceContaining("The mirror m writes below etcd/k/");
+  }
+
+  @Test
   void start_isRefusedIfThePrefixHasOtherKeys() {
     try (EtcdNode node = new EtcdNode(directory, "--varve.etcd.prefix=elsewhere/")) {
       assertThat(node.api().put("/v1/kv/etcd/l/mine", "").status()).isEqualTo(201);

@@ -256,10 +256,11 @@ final class EtcdWatchIT {
   @Test
   void gatewayWatch_sendsChunksAndEndsWithItsConnection() throws Exception {
     long revision = etcd.put("json", "");
-    String create = "{\"create_request\":{\"key\":\"anNvbg==\",\"start_revision\":\"%s\"}}";
+    String create =
+        "{\"create_request\":{\"key\":\"anNvbg==\",\"start_revision\":\"%s\"}}".formatted(revision);
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/v3/watch"))
-            .POST(HttpRequest.BodyPublishers.ofString(create.formatted(revision)))
+            .POST(HttpRequest.BodyPublishers.ofString(create))
             .build();
 
     try (HttpClient http = HttpClient.newHttpClient();

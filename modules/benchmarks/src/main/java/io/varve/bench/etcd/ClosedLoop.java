@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -23,8 +22,14 @@ final class ClosedLoop {
 
   /** The calls of a workload. */
   interface Calls {
-    /** Starts call {@code number}; {@code done} gets null, or why the call has failed. */
-    void start(int slot, long number, Consumer<@Nullable Throwable> done);
+    /** Starts call {@code number}. */
+    void start(int slot, long number, Done done);
+  }
+
+  /** Ends a call. */
+  interface Done {
+    /** Gets null, or why the call has failed. */
+    void accept(@Nullable Throwable failure);
   }
 
   /** What a run has done. */
@@ -74,7 +79,7 @@ final class ClosedLoop {
   }
 
   /** Returns an observer that ends a call, and fails it unless the response passes a check. */
-  static <T> StreamObserver<T> checking(Predicate<T> check, Consumer<@Nullable Throwable> done) {
+  static <T> StreamObserver<T> checking(Predicate<T> check, Done done) {
     return new StreamObserver<>() {
       private boolean isRight;
 

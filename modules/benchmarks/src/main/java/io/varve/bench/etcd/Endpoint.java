@@ -16,6 +16,7 @@ final class Endpoint implements AutoCloseable {
   private static final long BYTES_PER_KB = 1024;
 
   private final String name;
+  private final String target;
   private final ProcessHandle process;
   private final ManagedChannel channel;
 
@@ -29,21 +30,22 @@ final class Endpoint implements AutoCloseable {
     this.process =
         ProcessHandle.of(Long.parseLong(parts.group(3)))
             .orElseThrow(() -> new IllegalArgumentException("No process has the id in " + text));
-    this.channel =
-        NettyChannelBuilder.forTarget(parts.group(2))
-            .usePlaintext()
-            .directExecutor()
-            .disableRetry()
-            .maxInboundMessageSize(Integer.MAX_VALUE)
-            .build();
+    this.target = parts.group(2);
+    this.channel = connect();
+  }
+
+  /** Opens another connection, which the caller shuts down. */
+  ManagedChannel connect() {
+    return NettyChannelBuilder.forTarget(target)
+        .usePlaintext()
+        .directExecutor()
+        .disableRetry()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build();
   }
 
   String name() {
     return name;
-  }
-
-  ManagedChannel channel() {
-    return channel;
   }
 
   KVGrpc.KVStub kv() {

@@ -1,7 +1,7 @@
 package io.varve.bench.etcd;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.grpc.Status;
+import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchGrpc;
@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Watches of the same keys, spread over some streams, which count their events. */
+/** Watches of the same keys, spread over some connections, which count their events. */
 final class Watchers implements StreamObserver<WatchResponse>, AutoCloseable {
   private static final long TIMEOUT_MS = 120_000;
 
+  private final List<ManagedChannel> connections = new ArrayList<>();
   private final List<StreamObserver<WatchRequest>> streams = new ArrayList<>();
 
   @GuardedBy("this")
@@ -30,7 +31,8 @@ final class Watchers implements StreamObserver<WatchResponse>, AutoCloseable {
   /** Returns once all watches are created. */
   Watchers(Endpoint server, Keys keys, int watches, int streamCount) throws InterruptedException {
     for (int i = 0; i < streamCount; i++) {
-      streams.add(WatchGrpc.newStub(server.channel()).watch(this));
+      connections.add(server.connect());
+      streams.add(WatchGrpc.newStub(connections.getLast()).watch(this));
     }
     var create = WatchCreateRequest.newBuilder().setKey(keys.start()).setRangeEnd(keys.end());
     for (int i = 0; i < watches; i++) {
@@ -77,6 +79,6 @@ final class Watchers implements StreamObserver<WatchResponse>, AutoCloseable {
 
   @Override
   public void close() {
-    streams.forEach(stream -> stream.onError(Status.CANCELLED.asException()));
+    connections.forEach(ManagedChannel::shutdownNow);
   }
 }

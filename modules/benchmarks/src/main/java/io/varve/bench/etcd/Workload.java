@@ -56,7 +56,7 @@ enum Workload {
   /** Each slot has keys of its own, so every compare succeeds. */
   private static ClosedLoop.Calls updates(Endpoint server) {
     int keysPerSlot = 100;
-    Keys keys = new Keys("TXN" + System.nanoTime(), IN_FLIGHT * keysPerSlot, VALUE_BYTES);
+    Keys keys = new Keys("TXN" + System.nanoTime(), (long) IN_FLIGHT * keysPerSlot, VALUE_BYTES);
     long[] revisions = new long[IN_FLIGHT * keysPerSlot];
     return (slot, number, done) -> {
       int index = slot * keysPerSlot + (int) (number % keysPerSlot);

@@ -22,6 +22,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.util.ResourceLeakDetector;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
@@ -94,6 +95,8 @@ public final class GrpcServer implements AutoCloseable {
   /** Listens at {@code address}. Throws {@link IOException} if it cannot. */
   public GrpcServer(EtcdService service, InetSocketAddress address, @Nullable Tls tls)
       throws IOException {
+    // It records a stack trace for one buffer in 128. Only this API uses this copy of Netty.
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
     threads =
         new MultiThreadIoEventLoopGroup(
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
