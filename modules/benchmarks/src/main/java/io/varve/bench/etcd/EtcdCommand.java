@@ -97,10 +97,11 @@ public final class EtcdCommand {
       @CommandLine.Option(names = "--gigabytes", required = true) double gigabytes,
       @CommandLine.Option(names = "--value-bytes", defaultValue = "16384") int valueBytes,
       @CommandLine.Option(names = "--in-flight", defaultValue = "8") int inFlight,
+      @CommandLine.Option(names = "--in-key-order") boolean isInOrder,
       @CommandLine.Parameters(paramLabel = "NAME=HOST:PORT/PID") String name)
       throws IOException {
     try (Endpoint server = new Endpoint(name)) {
-      Keys keys = new Keys("LARGE", (long) (gigabytes * 1e9 / valueBytes), valueBytes);
+      Keys keys = new Keys("LARGE", (long) (gigabytes * 1e9 / valueBytes), valueBytes, isInOrder);
       long part = keys.count() / 20;
       for (long first = 0; first < 2 * keys.count(); first += part) {
         long offset = first;
