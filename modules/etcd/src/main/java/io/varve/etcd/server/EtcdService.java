@@ -43,9 +43,9 @@ public final class EtcdService {
   private final Backend backend;
   private final EtcdSettings settings;
   private final Router router;
-  private final Recipes recipes;
-  private final NodeCalls nodeCalls;
-  private final LeaseExpiry expiry;
+  private final LocksAndElections locks;
+  private final StatusAndAuthCalls statusCalls;
+  private final PeriodicTasks tasks;
   private final WatchLimits watchLimits;
   private final EtcdMeters meters;
   private volatile boolean isStopping;
@@ -57,23 +57,23 @@ public final class EtcdService {
     Keyspaces keyspaces = new Keyspaces(backend, settings);
     Peers peers = new Peers(backend.node());
     this.router = new Router(backend, keyspaces, peers, settings);
-    this.recipes = new Recipes(router);
-    this.nodeCalls = new NodeCalls(backend, router, peers, settings);
-    this.expiry = new LeaseExpiry(backend.node(), keyspaces, router);
+    this.locks = new LocksAndElections(router);
+    this.statusCalls = new StatusAndAuthCalls(backend, router, peers, settings);
+    this.tasks = new PeriodicTasks(backend.node(), keyspaces, router);
     this.watchLimits = new WatchLimits(settings.progressInterval(), settings.maxWatchHeapBytes());
     this.meters = new EtcdMeters(registry, watchLimits, keyspaces);
   }
 
   /** Starts to end leases, and to execute what followers forward. */
   public void start() {
-    expiry.start();
+    tasks.start();
     backend.node().serve(this::servePeer);
   }
 
   /** Refuses new calls. Those that wait end within a second, and no lease ends any more. */
   public void stop() {
     isStopping = true;
-    expiry.close();
+    tasks.close();
   }
 
   EtcdSettings settings() {
@@ -98,7 +98,7 @@ public final class EtcdService {
   }
 
   void setPort(int port) {
-    nodeCalls.setPort(port);
+    statusCalls.setPort(port);
   }
 
   /** Returns, in etcd's words, why calls would fail now; empty if they would not. */
@@ -184,18 +184,18 @@ public final class EtcdService {
       case PutRequest put -> router.put(call, put);
       case TxnRequest txn -> router.txn(call, txn);
       case DeleteRangeRequest delete -> router.deleteRange(call, delete);
-      case LockRequest lock -> recipes.lock(call, lock);
-      case UnlockRequest unlock -> recipes.unlock(call, unlock);
-      case CampaignRequest campaign -> recipes.campaign(call, campaign);
-      case ProclaimRequest proclaim -> recipes.proclaim(call, proclaim);
-      case LeaderRequest leader -> recipes.leader(call, leader);
-      case ResignRequest resign -> recipes.resign(call, resign);
-      case MemberListRequest _ -> nodeCalls.members(call);
-      case StatusRequest _ -> nodeCalls.status(call);
-      case AlarmRequest alarm -> nodeCalls.alarm(call, alarm);
-      case DefragmentRequest _ -> nodeCalls.defragment(call);
-      case AuthStatusRequest _ -> nodeCalls.authStatus(call);
-      case AuthenticateRequest authenticate -> nodeCalls.authenticate(call, authenticate);
+      case LockRequest lock -> locks.lock(call, lock);
+      case UnlockRequest unlock -> locks.unlock(call, unlock);
+      case CampaignRequest campaign -> locks.campaign(call, campaign);
+      case ProclaimRequest proclaim -> locks.proclaim(call, proclaim);
+      case LeaderRequest leader -> locks.leader(call, leader);
+      case ResignRequest resign -> locks.resign(call, resign);
+      case MemberListRequest _ -> statusCalls.members(call);
+      case StatusRequest _ -> statusCalls.status(call);
+      case AlarmRequest alarm -> statusCalls.alarm(call, alarm);
+      case DefragmentRequest _ -> statusCalls.defragment(call);
+      case AuthStatusRequest _ -> statusCalls.authStatus(call);
+      case AuthenticateRequest authenticate -> statusCalls.authenticate(call, authenticate);
       default -> router.onLeader(call, call.method(), request);
     };
   }
@@ -220,7 +220,7 @@ public final class EtcdService {
             call,
             request,
             () -> {
-              recipes.observe(call, request);
+              locks.observe(call, request);
               return request;
             });
   }
@@ -252,7 +252,7 @@ public final class EtcdService {
       router.leading().writeStateIf(() -> true);
       return ByteString.EMPTY;
     }
-    String url = request.getMethod().equals(Peers.CLIENT_URL) ? nodeCalls.clientUrl() : null;
+    String url = request.getMethod().equals(Peers.CLIENT_URL) ? statusCalls.clientUrl() : null;
     if (url != null) {
       return ByteString.copyFromUtf8(url);
     }

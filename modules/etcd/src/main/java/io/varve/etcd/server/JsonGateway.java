@@ -83,7 +83,8 @@ public final class JsonGateway {
       refuseMethod(http);
     } else if (http.path().equals(VERSION)) {
       String versions =
-          "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\"}".formatted(NodeCalls.VERSION);
+          "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\"}"
+              .formatted(StatusAndAuthCalls.VERSION);
       respond(http, HttpURLConnection.HTTP_OK, versions);
     } else {
       String reason = service.healthProblem();

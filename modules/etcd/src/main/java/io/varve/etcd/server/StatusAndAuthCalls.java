@@ -23,7 +23,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The calls about the service itself: members, status, alarms and authentication. Thread-safe. */
-final class NodeCalls {
+final class StatusAndAuthCalls {
   /** Clients choose features by it; kube-apiserver needs 3.5.13 to list from its cache. */
   static final String VERSION = "3.6.0";
 
@@ -36,7 +36,7 @@ final class NodeCalls {
   /** The gRPC port; 0 until it listens. */
   private volatile int port;
 
-  NodeCalls(Backend backend, Router router, Peers peers, EtcdSettings settings) {
+  StatusAndAuthCalls(Backend backend, Router router, Peers peers, EtcdSettings settings) {
     this.backend = backend;
     this.node = backend.node();
     this.router = router;

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Ends overdue leases while this node leads, and does the other periodic work of the API. */
-final class LeaseExpiry implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(LeaseExpiry.class);
+final class PeriodicTasks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(PeriodicTasks.class);
   private static final long INTERVAL_MS = 100;
 
   private final Node node;
@@ -25,7 +25,7 @@ final class LeaseExpiry implements AutoCloseable {
   /** The last failure, which is logged once. */
   private volatile String lastFailure = "";
 
-  LeaseExpiry(Node node, Keyspaces keyspaces, Router router) {
+  PeriodicTasks(Node node, Keyspaces keyspaces, Router router) {
     this.node = node;
     this.keyspaces = keyspaces;
     this.router = router;

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * each other. Each contender has the key {@code <name>/<lease in hexadecimal>}; the one that was
  * created first holds, and each other one waits for the key before its own. Thread-safe.
  */
-final class Recipes {
+final class LocksAndElections {
   private static final ByteString SEPARATOR = ByteString.copyFromUtf8("/");
   private static final ByteString AFTER_SEPARATOR = ByteString.copyFromUtf8("0");
 
@@ -49,7 +49,7 @@ final class Recipes {
 
   private final Router router;
 
-  Recipes(Router router) {
+  LocksAndElections(Router router) {
     this.router = router;
   }
 
