@@ -42,6 +42,9 @@ public interface StorageIterator extends AutoCloseable {
    */
   byte[] value(int most);
 
+  /** The length of the value, which is not copied; only while {@link #valid()}. */
+  int valueBytes();
+
   @Override
   void close();
 }

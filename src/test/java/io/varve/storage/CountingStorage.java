@@ -86,6 +86,8 @@ public final class CountingStorage extends ForwardingStorageService {
       return rows.value(most);
     }
 
+@Override public int valueBytes() { return rows.valueBytes(); }
+
     @Override
     public void close() {
       rows.close();

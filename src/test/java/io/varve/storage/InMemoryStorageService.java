@@ -429,6 +429,8 @@ public final class InMemoryStorageService implements StorageService {
       return Arrays.copyOf(value, Math.min(most, value.length));
     }
 
+@Override public int valueBytes() { return row().getValue().length; }
+
     @Override
     public void close() {
       if (!closed) {

@@ -58,6 +58,7 @@ final class ReadOnlyStorageTest {
       assertThat(cursor.value()).containsExactly(10, 11);
       cursor.seekForPrev(new byte[] {2});
       assertThat(cursor.value(1)).containsExactly(10);
+      assertThat(cursor.valueBytes()).isEqualTo(cursor.value().length);
       cursor.seekToLast();
       cursor.next();
       assertThat(cursor.valid()).isFalse();

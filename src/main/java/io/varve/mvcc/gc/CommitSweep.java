@@ -1,5 +1,6 @@
 package io.varve.mvcc.gc;
 
+import io.varve.storage.MeteredIterator;
 import io.varve.model.KeyRange;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
@@ -119,9 +120,9 @@ final class CommitSweep {
 
     /** Marks the next versions. Returns the row to continue from, or null. */
     private byte @Nullable [] mark(byte[] from) {
-      try (StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
+      try (var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
         versions.seek(from);
-        for (int i = 0; i < MARKS_PER_STEP && versions.valid(); i++) {
+        for (int i = 0; i < MARKS_PER_STEP && !versions.isStepFull() && versions.valid(); i++) {
           marked.add(VersionedKeyCodec.revision(versions.key()));
           versions.next();
         }

@@ -1,5 +1,6 @@
 package io.varve.mvcc.gc;
 
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -19,22 +20,22 @@ final class ForwardCursor implements AutoCloseable {
   static final long MAX_BYTES = 1 << 20;
 
   private final StorageService storage;
-  private StorageIterator rows;
+  private MeteredIterator rows;
   private byte @Nullable [] row;
   private boolean isPastEnd;
-  private long readBytes;
+  /** Bytes of the values that the cursors before this one have visited. */
+private long earlierBytes;
 
   ForwardCursor(StorageService storage) {
     this.storage = storage;
-    this.rows = storage.iterate(ColumnFamily.VERSIONS);
+    this.rows = open();
   }
 
   /**
    * Returns the first row at or above {@code bound}, or null. Bounds must rise from call to call.
    */
   byte @Nullable [] firstAtOrAbove(byte[] bound) {
-    if (!isPastEnd && (row == null || Arrays.compareUnsigned(row, bound) < 0)) {
-      rows.seek(bound);
+    if (!isPastEnd && (row == null || Arrays.compareUnsigned(row, bound) < 0)) { reopenIfDue(); rows.seek(bound);
       load();
     }
     return row;
@@ -42,27 +43,33 @@ final class ForwardCursor implements AutoCloseable {
 
   byte @Nullable [] next() {
     byte[] at = row;
-    if (at != null && readBytes >= MAX_BYTES) {
-      rows.close();
-      rows = storage.iterate(ColumnFamily.VERSIONS);
-      rows.seek(at);
-      readBytes = 0;
-    }
+    if (at != null && reopenIfDue()) { rows.seek(at); }
     rows.next();
     load();
     return row;
   }
 
-  private void load() {
+  /** Returns whether the cursor has visited as many bytes as a step may. */
+ boolean isStepFull() { return earlierBytes + rows.visitedBytes() >= MeteredIterator.MAX_STEP_BYTES; }
+
+ private boolean reopenIfDue() {
+   if (rows.visitedBytes() < MAX_BYTES) { return false; }
+   earlierBytes += rows.visitedBytes();
+   rows.close();
+   rows = open();
+   return true;
+ }
+
+ private MeteredIterator open() { return new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS)); }
+
+ private void load() {
     isPastEnd = !rows.valid();
     row = isPastEnd ? null : rows.key();
   }
 
   /** Returns at most {@code maxBytes} of the value of the current row. */
   byte[] value(int maxBytes) {
-    byte[] value = maxBytes == Integer.MAX_VALUE ? rows.value() : rows.value(maxBytes);
-    readBytes += value.length;
-    return value;
+    return maxBytes == Integer.MAX_VALUE ? rows.value() : rows.value(maxBytes);
   }
 
   @Override

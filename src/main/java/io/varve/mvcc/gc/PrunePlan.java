@@ -75,7 +75,7 @@ final class PrunePlan {
     int end = Math.min(keys.size(), index + KEYS_PER_STEP);
     versionsLeft = VERSIONS_PER_STEP;
     try (ForwardCursor rows = new ForwardCursor(storage)) {
-      while (index < end && evaluate(keys.get(index), rows)) {
+      while (index < end && !rows.isStepFull() && evaluate(keys.get(index), rows)) {
         index++;
       }
     }
@@ -93,7 +93,7 @@ final class PrunePlan {
     while (row != null && VersionedKeyCodec.belongsTo(row, prefix)) {
       if (VersionedKeyCodec.revision(row) > lastOfInterest && filter.isPastKeepVersions()) {
         row = rows.firstAtOrAbove(VersionedKeyCodec.encode(key, lastOfInterest));
-      } else if (versionsLeft-- > 0) {
+      } else if (hasRoom(rows)) { versionsLeft--;
         boolean mayStayUnread = filter.successor() > lastOfInterest;
         take(
             key,
@@ -112,7 +112,12 @@ final class PrunePlan {
     return true;
   }
 
-  private RetentionFilter begin(Key key, byte[] prefix, ForwardCursor rows) {
+  /** A step takes at least one version, however large the rows on the way to it were. */
+private boolean hasRoom(ForwardCursor rows) {
+  return versionsLeft == VERSIONS_PER_STEP || (versionsLeft > 0 && !rows.isStepFull());
+}
+
+private RetentionFilter begin(Key key, byte[] prefix, ForwardCursor rows) {
     RetentionFilter filter = new RetentionFilter(task.rule(), snapshots);
     removalsBeforeKey = removals.count();
     byte[] newest = rows.firstAtOrAbove(prefix);

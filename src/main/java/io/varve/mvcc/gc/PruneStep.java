@@ -1,5 +1,6 @@
 package io.varve.mvcc.gc;
 
+import io.varve.storage.MeteredIterator;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -132,10 +133,10 @@ record PruneStep(
   KeyPage firstKeys(KeyRange range) {
     List<Key> keys = new ArrayList<>();
     ScanOptions keysOnly = new ScanOptions(1, Long.MAX_VALUE, false, true);
-    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
       FlushedCursor cursor = new FlushedCursor(rows, range, Revision.MAX_VALUE, keysOnly);
       for (Key key = cursor.key(); key != null; key = cursor.key()) {
-        if (keys.size() == PrunePlan.KEYS_PER_STEP) {
+        if (keys.size() == PrunePlan.KEYS_PER_STEP || (rows.isStepFull() && !keys.isEmpty())) {
           return new KeyPage(keys, new KeyRange(key, range.end()));
         }
         keys.add(key);

@@ -1,5 +1,6 @@
 package io.varve.mvcc.schema;
 
+import io.varve.storage.MeteredIterator;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
@@ -221,9 +222,7 @@ public final class ExpiryTable {
   /** Returns the first row that is left to be checked, or no bytes if there is none. */
   private byte[] sweepStep(byte[] from, long flushed, StorageBatch removals) {
     try (StorageIterator rows = storage.iterate(ColumnFamily.META);
-        StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
-      rows.seek(from);
-      for (int i = 0; i < STEP_ROWS && StoreMeta.hasPrefix(rows, PREFIX); i++) {
+        var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) { rows.seek(from); for (int i = 0; i < STEP_ROWS && !versions.isStepFull() && StoreMeta.hasPrefix(rows, PREFIX); i++) {
         Expiry expiry = expiry(rows.key());
         byte[] version = VersionedKeyCodec.encode(expiry.key(), expiry.revision().value());
         versions.seek(version);

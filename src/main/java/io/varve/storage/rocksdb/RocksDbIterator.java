@@ -10,6 +10,7 @@ import org.rocksdb.RocksIterator;
 
 /** A cursor over a column family. Stays inside the barrier from its creation until it is closed. */
 final class RocksDbIterator implements StorageIterator {
+  private static final byte[] NO_BYTES = {};
   private final CloseBarrier barrier;
   private final int entry;
   private final FirstCorruption damage;
@@ -108,6 +109,12 @@ final class RocksDbIterator implements StorageIterator {
   public byte[] value(int most) {
     checkOnKey();
     return RocksDbPointReads.value(cursor, most);
+  }
+
+  @Override
+  public int valueBytes() {
+    checkOnKey();
+    return cursor.value(NO_BYTES);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.varve.mvcc.gc;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import io.varve.storage.MeteredIterator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.codec.VersionValueCodec;
@@ -113,6 +115,36 @@ final class PruneStepTest {
     assertThat(revisions()).hasSize(KEYS).startsWith(4L, 2L);
   }
 
+  /** Writers wait for a flush, and the flush for the step: 20,000 values of 100 KB are 2 GB. */
+  @ParameterizedTest
+  @CsvSource({"50, 2", "1, 100"})
+  void largeValues_endAStepByTheirBytes(int keys, int versions) {
+    write(keys(keys), 1, versions, Value.of("v".repeat(1 << 20)));
+    AtomicInteger steps = new AtomicInteger();
+
+    PruneRun run = prune(keys(keys), NEWEST, Long.MAX_VALUE, steps::incrementAndGet);
+
+    assertThat(run.versions()).isEqualTo(100 - keys);
+    assertThat(steps).hasValueBetween(4, 8);
+  }
+
+  @Test
+  void valuesLargerThanAStep_areStillRemoved() {
+    write(keys(1), 1, 2, Value.of("v".repeat((int) MeteredIterator.MAX_STEP_BYTES)));
+
+    assertThat(prune(keys(1), NEWEST, Long.MAX_VALUE, () -> {}).versions()).isEqualTo(1);
+  }
+
+  @Test
+  void largeValues_endAPageOfKeysByTheirBytes() {
+    write(keys(100), 1, 1, Value.of("v".repeat(1 << 20)));
+
+    PruneStep.KeyPage page = step(Long.MAX_VALUE).firstKeys(KeyRange.ALL);
+
+    assertThat(page.keys()).isEqualTo(keys(30));
+    assertThat(page.rest()).isEqualTo(new KeyRange(keys(31).getLast(), null));
+  }
+
   private static Runnable once(Runnable action) {
     AtomicBoolean isDone = new AtomicBoolean();
     return () -> {
@@ -122,9 +154,7 @@ final class PruneStepTest {
     };
   }
 
-  private PruneRun prune(List<Key> keys, long cutoff, long maxHeapBytes, Runnable yieldPoint) {
-    StoreMeta meta = new StoreMeta(storage);
-    PruneStep step =
+  private PruneStep step(long maxHeapBytes) { StoreMeta meta = new StoreMeta(storage); return
         new PruneStep(
             storage,
             new GcSafePoint(meta, new StoreFormat(meta, null), snapshots),
@@ -132,12 +162,12 @@ final class PruneStepTest {
             new GarbageCompactor(storage, () -> 0),
             () -> NEWEST,
             maxHeapBytes,
-            _ -> false);
-    PruneRun run = new PruneRun(Duration.ofHours(1), yieldPoint, () -> 0);
+            _ -> false); }
+
+private PruneRun prune(List<Key> keys, long cutoff, long maxHeapBytes, Runnable yieldPoint) { PruneRun run = new PruneRun(Duration.ofHours(1), yieldPoint, () -> 0);
     PruneRule rule = new PruneRule(1, new Cutoff(cutoff, 0));
     ingestions = 0;
-    var _ =
-        step.run(
+    var _ = step(maxHeapBytes).run(
             keys, new PruneStep.Task(KeyRange.ALL, rule, NEWEST, PruneStep.Count.NONE, false), run);
     return run;
   }

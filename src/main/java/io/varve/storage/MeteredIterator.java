@@ -1,0 +1,99 @@
+package io.varve.storage;
+
+/**
+ * An iterator that adds up the sizes of the values that it moves to. The engine reads a value from
+ * the disk with its key, whether or not anybody asks for it; so this sum, not the number of rows,
+ * tells how long a pass takes. Closes the iterator that it wraps. Used by one thread.
+ */
+public final class MeteredIterator implements StorageIterator {
+  /** Bytes of values after which maintenance ends a step, so that a flush may go first. */
+  public static final long MAX_STEP_BYTES = 32 << 20;
+
+  private final StorageIterator rows;
+  private long visitedBytes;
+
+  /** Wraps an iterator that was not moved yet. */
+  public MeteredIterator(StorageIterator rows) {
+    this.rows = rows;
+  }
+
+  /** Returns the bytes of the values of all rows that the iterator has been on. */
+  public long visitedBytes() {
+    return visitedBytes;
+  }
+
+  /** Returns whether {@link #MAX_STEP_BYTES} were visited. */
+  public boolean isStepFull() {
+    return visitedBytes >= MAX_STEP_BYTES;
+  }
+
+  private void count() {
+    visitedBytes += rows.valid() ? rows.valueBytes() : 0;
+  }
+
+  @Override
+  public void seek(byte[] key) {
+    rows.seek(key);
+    count();
+  }
+
+  @Override
+  public void seekForPrev(byte[] key) {
+    rows.seekForPrev(key);
+    count();
+  }
+
+  @Override
+  public void seekToFirst() {
+    rows.seekToFirst();
+    count();
+  }
+
+  @Override
+  public void seekToLast() {
+    rows.seekToLast();
+    count();
+  }
+
+  @Override
+  public void next() {
+    rows.next();
+    count();
+  }
+
+  @Override
+  public void prev() {
+    rows.prev();
+    count();
+  }
+
+  @Override
+  public boolean valid() {
+    return rows.valid();
+  }
+
+  @Override
+  public byte[] key() {
+    return rows.key();
+  }
+
+  @Override
+  public byte[] value() {
+    return rows.value();
+  }
+
+  @Override
+  public byte[] value(int most) {
+    return rows.value(most);
+  }
+
+  @Override
+  public int valueBytes() {
+    return rows.valueBytes();
+  }
+
+  @Override
+  public void close() {
+    rows.close();
+  }
+}
