@@ -214,8 +214,10 @@ varve:
     chain: dev
     # The id that Ethereum's tools expect of a local chain.
     chain-id: 31337
-    # Twenty funded accounts whose keys are public, and the evm_* methods.
+    # Twenty funded accounts whose keys are public, the controls of Hardhat and anvil, and access for pages on localhost.
     dev: true
+    # Hardhat's test helpers refuse a node whose web3_clientVersion does not begin with a name that they know.
+    client-name: anvil-compatible-Varve
   prune:
     # The state of each block stays readable for so long.
     keep-age: 30d

@@ -474,6 +474,11 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
+  /** Returns whether this node leads, both before and after {@link #awaitCurrent} has succeeded. */
+  public boolean awaitCurrentAsLeader() throws InterruptedException {
+    return isLeader() && awaitCurrent() && isLeader();
+  }
+
   /**
    * Sends the request of a client to the member {@code id}. The result fails with {@link
    * java.net.ConnectException} if the member has certainly not executed it.

@@ -1,12 +1,16 @@
 package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
+import io.varve.cluster.ClusterNode;
 import io.varve.config.properties.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
+import io.varve.evm.methods.EthereumMethods;
 import io.varve.evm.rpc.JsonRpc;
+import io.varve.evm.rpc.RpcLimits;
 import io.varve.evm.rpc.RpcListener;
+import io.varve.evm.rpc.RpcMethod;
 import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.RpcMeters;
@@ -15,12 +19,15 @@ import io.varve.process.MemoryBudget;
 import io.varve.session.StoreManager;
 import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;
+import io.varve.web.evm.LeaderCheck;
+import io.varve.web.filter.LocalPagesPath;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -89,8 +96,24 @@ final class EvmConfiguration {
         Optional.ofNullable(build.getIfAvailable())
             .map(BuildProperties::getVersion)
             .orElse("unknown");
-    return JsonRpc.of(
-        chain, evm.rpc().toLimits(), version, System::nanoTime, new SecureRandom(), listener);
+    RpcLimits limits = evm.rpc().toLimits();
+    List<RpcMethod> methods =
+        EthereumMethods.of(
+            chain, limits, evm.clientName() + "/" + version, System::nanoTime, new SecureRandom());
+    return new JsonRpc(methods, limits, System::nanoTime, listener);
+  }
+
+  @Bean
+  LeaderCheck chainLeaderCheck(ObjectProvider<ClusterNode> cluster) {
+    ClusterNode node = cluster.getIfAvailable();
+    return node == null ? LeaderCheck.STANDALONE : node::awaitCurrentAsLeader;
+  }
+
+  /** Lets dapps that are served from this machine use a dev chain. */
+  @Bean
+  @ConditionalOnBooleanProperty("varve.evm.dev")
+  LocalPagesPath devChainPath(EvmProperties evm) {
+    return new LocalPagesPath("/v1/evm/" + evm.chain());
   }
 
   @Bean

@@ -1,5 +1,6 @@
 package io.varve.evm;
 
+import io.varve.evm.block.Receipt;
 import io.varve.evm.model.BlockHeader;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Rlp;
@@ -12,10 +13,11 @@ import java.util.List;
 /**
  * A block of a chain.
  *
- * @param revision the revision of its commit
+ * @param revision the revision of its commit; 0 if it is not stored
  * @param baseRevision the revision whose state its transactions began with
  * @param sizeBytes the length of its encoding in Ethereum
  * @param transactions their hashes, in order
+ * @param hasSystemCalls whether it began with those of its fork; blocks of Varve 0.2.0 did not
  */
 public record Block(
     BlockHeader header,
@@ -23,25 +25,39 @@ public record Block(
     long revision,
     long baseRevision,
     int sizeBytes,
-    List<Word> transactions) {
+    List<Word> transactions,
+    boolean hasSystemCalls) {
+
+  /** Returns a block that is pending or simulated. */
+  public static Block unstored(BlockHeader header, List<Receipt> receipts) {
+    byte[] encoded = header.encoded();
+    List<Word> hashes = receipts.stream().map(receipt -> receipt.transaction().hash()).toList();
+    return new Block(
+        header, Word.keccak(encoded), 0, 0, rlp(encoded, receipts).length, hashes, true);
+  }
+
   public long number() {
     return header.number();
   }
 
+  /** Returns the encoding of a block in Ethereum, given that of its header. */
+  public static byte[] rlp(byte[] header, List<Receipt> receipts) {
+    return Rlp.list(header, Rlp.list(receipts, Block::asInBody), Rlp.list(), Rlp.list());
+  }
+
   /** Returns the row of a block. It lacks the revision, which the commit gives it. */
-  static byte[] encode(
-      Fork fork, byte[] header, long baseRevision, List<SignedTransaction> transactions) {
-    byte[] body = Rlp.list(transactions, Block::asInBody);
-    int sizeBytes = Rlp.list(header, body, Rlp.list(), Rlp.list()).length;
+  static byte[] encode(Fork fork, byte[] header, long baseRevision, List<Receipt> receipts) {
     return Rlp.list(
         fork.encoded(),
         header,
         Rlp.number(baseRevision),
-        Rlp.number(sizeBytes),
-        Rlp.list(transactions, signed -> Rlp.word(signed.hash())));
+        Rlp.number(rlp(header, receipts).length),
+        Rlp.list(receipts, receipt -> Rlp.word(receipt.transaction().hash())),
+        Rlp.number(1));
   }
 
-  private static byte[] asInBody(SignedTransaction signed) {
+  private static byte[] asInBody(Receipt receipt) {
+    SignedTransaction signed = receipt.transaction();
     byte[] encoded = signed.encoded().array();
     return signed.transaction().type() == Transaction.Type.LEGACY ? encoded : Rlp.bytes(encoded);
   }
@@ -55,6 +71,7 @@ public record Block(
         row.revision().value(),
         fields.get(2).asLong(),
         (int) fields.get(3).asLong(),
-        fields.get(4).asList(Rlp::asWord));
+        fields.get(4).asList(Rlp::asWord),
+        fields.size() > 5 && fields.get(5).asLong() == 1);
   }
 }

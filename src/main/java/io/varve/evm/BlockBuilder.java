@@ -3,6 +3,10 @@ package io.varve.evm;
 import static io.varve.evm.ChainException.Kind.REFUSED;
 import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
 
+import io.varve.evm.block.ParallelExecutor;
+import io.varve.evm.block.StateOverlay;
+import io.varve.evm.block.StateOverride;
+import io.varve.evm.block.SystemContract;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Evm;
 import io.varve.evm.machine.ExecutionResult;
@@ -10,14 +14,13 @@ import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.BlockHeader;
 import io.varve.evm.model.SignedTransaction;
+import io.varve.evm.model.StateChanges;
 import io.varve.txn.OwnedRangeTransaction;
-import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +44,20 @@ final class BlockBuilder {
   private final List<Consumer<ChainListener>> events = new ArrayList<>();
 
   private long timestamp;
-  private long offsetSeconds;
+
+  /** Whether the timestamp was chosen, so that the time of the chain runs on from it. */
+  private boolean isTimestampChosen;
+
   private List<SignedTransaction> chosen = List.of();
+
+  /** What follows once a transaction is accepted. */
+  enum Next {
+    NOTHING,
+    /** Its sender has a transaction in the mempool that is to be mined now. */
+    MINE,
+    /** Its sender has a transaction in the mempool that the next interval can mine. */
+    AWAIT_INTERVAL
+  }
 
   BlockBuilder(
       OwnedRangeTransaction update,
@@ -57,8 +72,9 @@ final class BlockBuilder {
     this.layout = layout;
     this.executor = executor;
     this.nowMs = nowMs;
-    this.timestamp = chain.now();
-    this.offsetSeconds = chain.chainHead().offsetSeconds();
+    this.timestamp = chain.nextTimestamp();
+    this.isTimestampChosen =
+        chain.headerOverrides().get(HeaderOverrides.Field.TIMESTAMP).isPresent();
   }
 
   ChainView chain() {
@@ -89,24 +105,20 @@ final class BlockBuilder {
               + " name.",
           settings.prefix());
     }
-    Map<Address, BigInteger> balances = new HashMap<>(settings.balances());
-    if (settings.dev()) {
-      DevAccounts.keys()
-          .keySet()
-          .forEach(address -> balances.putIfAbsent(address, DevAccounts.BALANCE));
-    }
     StateOverlay state = new StateOverlay(chain.accounts());
-    balances.forEach(state::credit);
+    if (settings.dev()) {
+      DevAccounts.genesis().forEach((address, account) -> account.applyTo(state, address));
+    }
+    settings.genesis().forEach((address, account) -> account.applyTo(state, address));
+    SystemContract.deployMissing(state, settings.fork());
     new BlockWriter(chain, chain.nextContext(timestamp), writes).seal(layout, state.changes(), 0);
   }
 
   /**
    * Puts a transaction into a block or the mempool, unless it is in one of them. Throws REFUSED and
-   * LIMIT.
-   *
-   * @return whether the mempool then has a transaction of its sender that can run
+   * MEMPOOL_FULL.
    */
-  boolean accept(SignedTransaction signed) {
+  Next accept(SignedTransaction signed) {
     Account account = chain.account(signed.sender());
     long nonce = signed.transaction().nonce();
     if (Long.compareUnsigned(nonce, account.nonce()) < 0) {
@@ -114,20 +126,22 @@ final class BlockBuilder {
         throw REFUSED.because(
             "nonce too low: the next nonce of the account is %d, not %d.", account.nonce(), nonce);
       }
-      return false;
+      return Next.NOTHING;
     }
+    MiningMode mode = chain.miningMode();
     Mempool.PendingTransaction sameNonce = mempool.find(signed.sender(), nonce);
-    if (sameNonce == null
-        && nonce == account.nonce()
-        && chain.settings().blocks().interval().isZero()) {
+    if (sameNonce == null && nonce == account.nonce() && mode.automine()) {
       mine(List.of(signed), false, (_, execution) -> requireValid(execution));
-      return mempool.find(signed.sender(), nonce + 1) != null;
+      return mempool.find(signed.sender(), nonce + 1) == null ? Next.NOTHING : Next.MINE;
     }
     if (sameNonce == null || !sameNonce.signed().hash().equals(signed.hash())) {
       requireValid(Evm.check(chain.nextContext(timestamp), signed.transaction()));
       mempool.add(signed, account, nowMs, writes);
     }
-    return mempool.find(signed.sender(), account.nonce()) != null;
+    if (mempool.find(signed.sender(), account.nonce()) == null) {
+      return Next.NOTHING;
+    }
+    return mode.automine() ? Next.MINE : Next.AWAIT_INTERVAL;
   }
 
   private static void requireValid(@Nullable ExecutionResult execution) {
@@ -136,17 +150,14 @@ final class BlockBuilder {
     }
   }
 
-  /**
-   * Builds a block of the next transaction of {@code sender}, if it waits; returns whether another
-   * one follows.
-   */
-  boolean mineNextOf(Address sender) {
+  /** Builds a block of the next transaction of {@code sender}, if it waits and automine is on. */
+  Next mineNextOf(Address sender) {
     Mempool.PendingTransaction next = mempool.find(sender, chain.account(sender).nonce());
-    if (next == null) {
-      return false;
+    if (next == null || !chain.miningMode().automine()) {
+      return Next.NOTHING;
     }
     mine(List.of(next.signed()), false, this::leaveMempool);
-    return mempool.find(sender, next.nonce() + 1) != null;
+    return mempool.find(sender, next.nonce() + 1) == null ? Next.NOTHING : Next.MINE;
   }
 
   /** Builds a block of up to {@code limit} waiting transactions; returns whether it is full. */
@@ -185,6 +196,13 @@ final class BlockBuilder {
     return expired.size();
   }
 
+  /** Removes transactions on request, and returns whether there were any. */
+  boolean drop(Predicate<SignedTransaction> which) {
+    List<SignedTransaction> dropped = mempool.all().stream().filter(which).toList();
+    dropped.forEach(signed -> mempool.remove(signed, writes));
+    return !dropped.isEmpty();
+  }
+
   private void drop(SignedTransaction signed, String reason) {
     mempool.remove(signed, writes);
     events.add(
@@ -203,9 +221,14 @@ final class BlockBuilder {
       List<SignedTransaction> transactions,
       boolean evenIfEmpty,
       BiConsumer<SignedTransaction, ExecutionResult> executed) {
+    if (transactions.isEmpty() && !evenIfEmpty) {
+      return 0;
+    }
     BlockContext context = chain.nextContext(timestamp);
     long startNanos = System.nanoTime();
-    ParallelExecutor.Result result = executor.execute(chain.accounts(), context, transactions);
+    StateOverlay state = SystemContract.beginBlock(chain.accounts(), context);
+    ParallelExecutor.Result result = executor.execute(state, context, transactions);
+    state.apply(result.changes());
     long nanos = System.nanoTime() - startNanos;
     BlockWriter block = new BlockWriter(chain, context, writes);
     for (int i = 0; i < result.executions().size(); i++) {
@@ -216,7 +239,7 @@ final class BlockBuilder {
       }
     }
     if (evenIfEmpty || block.transactions() > 0) {
-      BlockHeader header = block.seal(layout, result.changes(), offsetSeconds);
+      BlockHeader header = seal(block, state.changes());
       events.add(
           listener ->
               listener.blockCommitted(
@@ -225,14 +248,43 @@ final class BlockBuilder {
     return result.executions().size();
   }
 
-  /** Sets the time of the chain, which runs on from there. */
-  void setTime(long newTimestamp, long newOffsetSeconds) {
-    timestamp = newTimestamp;
-    offsetSeconds = newOffsetSeconds;
-    ChainHead head = chain.chainHead();
-    writes.set(
-        layout.keys().head(),
-        new ChainHead(head.number(), head.hash(), head.timestamp(), offsetSeconds)
-            .encoded(chain.settings()));
+  private BlockHeader seal(BlockWriter block, StateChanges changes) {
+    if (chain.headerOverrides().endWithABlock()) {
+      setHeaderOverrides(chain.headerOverrides().afterBlock());
+    }
+    long offsetSeconds =
+        isTimestampChosen ? timestamp - chain.clockSeconds() : chain.chainHead().offsetSeconds();
+    return block.seal(layout, changes, offsetSeconds);
+  }
+
+  /** Returns the time of the block of this commit, in seconds. */
+  long timestamp() {
+    return timestamp;
+  }
+
+  /** Chooses the time of the block of this commit. The time of the chain runs on from there. */
+  void setTimestamp(long seconds) {
+    timestamp = seconds;
+    isTimestampChosen = true;
+  }
+
+  /** Makes {@code head} the head without a block, and lets the time run on from {@code seconds}. */
+  void setClock(ChainHead head, long seconds) {
+    var changed =
+        new ChainHead(head.number(), head.hash(), head.timestamp(), seconds - chain.clockSeconds());
+    writes.set(layout.keys().head(), changed.encoded(chain.settings()));
+  }
+
+  void setHeaderOverrides(HeaderOverrides overrides) {
+    writes.set(layout.keys().headerOverrides(), overrides.encoded());
+  }
+
+  /** Changes an account without a block. */
+  void changeAccount(Address address, StateOverride change) {
+    StateOverlay state = new StateOverlay(chain.accounts());
+    change.applyTo(state, address);
+    var _ =
+        new BlockWriter(chain, chain.nextContext(timestamp), writes)
+            .writeState(layout, state.changes());
   }
 }

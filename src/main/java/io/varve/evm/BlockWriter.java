@@ -1,76 +1,51 @@
 package io.varve.evm;
 
+import io.varve.evm.block.BlockBody;
+import io.varve.evm.block.Receipt;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.ExecutionResult;
+import io.varve.evm.model.Account;
 import io.varve.evm.model.BlockHeader;
 import io.varve.evm.model.Data;
-import io.varve.evm.model.Log;
 import io.varve.evm.model.Rlp;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.StateChanges;
 import io.varve.evm.model.Word;
 import io.varve.evm.trie.NodeStore;
 import io.varve.evm.trie.StateTrie;
-import io.varve.evm.trie.Trie;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Turns executed transactions into the rows of one block. Not thread-safe. */
 final class BlockWriter {
   private final ChainView chain;
-  private final BlockContext context;
   private final ChainWriteBatch writes;
   private final ChainKeys keys;
-  private final List<SignedTransaction> transactions = new ArrayList<>();
-  private final List<byte[]> receipts = new ArrayList<>();
-  private final byte[] bloom = Log.bloom(List.of()).array();
-  private long gasUsed;
-  private long blobGasUsed;
-  private int logs;
+  private final BlockBody body;
   private int failed;
 
   BlockWriter(ChainView chain, BlockContext context, ChainWriteBatch writes) {
     this.chain = chain;
-    this.context = context;
     this.writes = writes;
     this.keys = chain.storage().keys();
+    this.body = new BlockBody(context);
   }
 
   /** Adds the next transaction. */
   void add(SignedTransaction signed, ExecutionResult.Done done) {
-    gasUsed += done.gasUsed();
-    blobGasUsed += signed.transaction().blobGas();
-    Receipt receipt =
-        new Receipt(
-            signed,
-            context.number(),
-            transactions.size(),
-            done.succeeded(),
-            done.gasUsed(),
-            gasUsed,
-            logs,
-            done.logs());
-    logs += done.logs().size();
+    Receipt receipt = body.add(signed, done);
     failed += done.succeeded() ? 0 : 1;
-    Data ownBloom = Log.bloom(done.logs());
-    for (int i = 0; i < bloom.length; i++) {
-      bloom[i] |= ownBloom.array()[i];
-    }
-    transactions.add(signed);
-    receipts.add(receipt.consensusEncoding(ownBloom));
-    Key key = keys.receipt(receipt.position());
+    Key key = keys.receipt(ChainKeys.position(receipt));
     writes.set(key, receipt.encoded());
     writes.set(keys.location(signed.hash()), keys.relative(key));
     new LogIndex(keys).write(receipt, writes);
   }
 
   int transactions() {
-    return transactions.size();
+    return body.receipts().size();
   }
 
   int failed() {
@@ -82,42 +57,28 @@ final class BlockWriter {
    * ChainHead#offsetSeconds}.
    */
   BlockHeader seal(FlatStateLayout layout, StateChanges changes, long offsetSeconds) {
-    Invariant.check(gasUsed <= context.gasLimit(), "the gas of a block is within its limit");
-    Map<Word, Data> newCodes = new HashMap<>(changes.codes());
-    newCodes.keySet().removeIf(hash -> chain.storage().get(keys.code(hash)) != null);
-    layout.write(chain.accounts(), new StateChanges(changes.accounts(), newCodes), writes);
-    BlockHeader header =
-        header(
-            chain.settings().stateRoot() ? StateTrie.update(new TrieNodes(), changes) : Word.ZERO);
+    Invariant.check(body.gasLeft() >= 0, "the gas of a block is within its limit");
+    BlockHeader header = body.header(chain.chainHead().hash(), writeState(layout, changes));
     byte[] encoded = header.encoded();
     ChainHead head =
         new ChainHead(header.number(), Word.keccak(encoded), header.timestamp(), offsetSeconds);
-    long baseRevision = chain.storage().view().readRevision().value();
     writes.set(
         keys.block(head.number()),
-        Block.encode(header.fork(), encoded, baseRevision, transactions));
+        Block.encode(header.fork(), encoded, chain.revision(), body.receipts()));
     writes.set(keys.blockNumber(head.hash()), Rlp.number(head.number()));
     writes.set(keys.head(), head.encoded(chain.settings()));
     return header;
   }
 
-  private BlockHeader header(Word stateRoot) {
-    return new BlockHeader(
-        context.fork(),
-        context.number(),
-        chain.chainHead().hash(),
-        context.timestamp(),
-        context.coinbase(),
-        context.gasLimit(),
-        gasUsed,
-        context.baseFee(),
-        context.prevRandao(),
-        blobGasUsed,
-        context.excessBlobGas(),
-        stateRoot,
-        Trie.orderedRoot(transactions.stream().map(signed -> signed.encoded().array()).toList()),
-        Trie.orderedRoot(receipts),
-        Data.wrap(bloom));
+  /** Writes changes of the state, and returns its new root; zero on a chain without roots. */
+  Word writeState(FlatStateLayout layout, StateChanges changes) {
+    Map<Word, Data> newCodes = new HashMap<>(changes.codes());
+    newCodes
+        .keySet()
+        .removeIf(
+            hash -> hash.equals(Account.NO_CODE) || chain.storage().get(keys.code(hash)) != null);
+    layout.write(chain.accounts(), new StateChanges(changes.accounts(), newCodes), writes);
+    return chain.settings().stateRoot() ? StateTrie.update(new TrieNodes(), changes) : Word.ZERO;
   }
 
   private final class TrieNodes implements NodeStore {

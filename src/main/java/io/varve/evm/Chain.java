@@ -1,23 +1,18 @@
 package io.varve.evm;
 
-import static io.varve.evm.ChainException.Kind.LIMIT;
 import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
 
 import io.varve.evm.crypto.Bls12381;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.SignedTransaction;
+import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.txn.StoreTransactionManager;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,26 +26,15 @@ import org.slf4j.LoggerFactory;
 public final class Chain implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Chain.class);
 
-  /** The time between checks of the mempool, if there is no block interval. */
-  private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
-
   private final ChainSettings settings;
   private final Supplier<StoreTransactionManager> store;
   private final ChainListener listener;
   private final Sequencer sequencer;
   private final DevControls dev;
-  private final ScheduledExecutorService miner =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("varve-evm-miner").daemon().factory());
-
-  /** Transactions accepted since the miner last began. */
-  private final AtomicInteger arrivals = new AtomicInteger();
+  private final Miner miner;
 
   /** The stats that were last read, for times when the store is closed. */
   private volatile Stats stats = new Stats(0, Mempool.Size.EMPTY);
-
-  /** Whether the last round of the miner failed. Used by its thread alone. */
-  private boolean isFailing;
 
   private record Stats(long head, Mempool.Size mempool) {}
 
@@ -67,7 +51,8 @@ public final class Chain implements AutoCloseable {
     this.store = store;
     this.listener = listener;
     this.sequencer = new Sequencer(settings, store, clock, listener);
-    this.dev = new DevControls(sequencer, settings.blocks().maxTransactions(), clock.millis());
+    this.miner = new Miner(settings, sequencer, store);
+    this.dev = new DevControls(sequencer, miner, settings.blocks().maxTransactions());
   }
 
   /**
@@ -87,11 +72,7 @@ public final class Chain implements AutoCloseable {
           "Cannot write the genesis block yet ({}); retrying once the store accepts writes",
           e.code());
     }
-    long periodNanos =
-        (minesAtOnce() ? MAINTENANCE_INTERVAL : settings.blocks().interval()).toNanos();
-    var _ =
-        miner.scheduleWithFixedDelay(
-            this::runMiner, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+    miner.start();
   }
 
   public ChainSettings settings() {
@@ -100,31 +81,24 @@ public final class Chain implements AutoCloseable {
 
   /**
    * Executes a transaction in a block of its own, or puts it into the mempool. One that is known
-   * already is accepted again, and runs once. Throws REFUSED and LIMIT.
+   * already is accepted again, and runs once. Throws REFUSED and MEMPOOL_FULL.
    *
    * @return a wait that ends when the transaction is as durable as any commit; it must end before
    *     the response is sent
    */
   public Runnable submit(SignedTransaction signed) {
-    Sequencer.Ordered<Boolean> accepted = accept(signed);
-    if (minesAtOnce()) {
-      return mineSuccessors(signed.sender(), accepted);
+    Sequencer.Ordered<BlockBuilder.Next> accepted = accept(signed);
+    if (accepted.result() == BlockBuilder.Next.AWAIT_INTERVAL) {
+      miner.onWaitingTransaction();
     }
-    if (accepted.result() && arrivals.incrementAndGet() == settings.blocks().maxTransactions()) {
-      try {
-        miner.execute(this::runMiner);
-      } catch (RejectedExecutionException closed) {
-        log.debug("The miner has stopped; the pending transactions are mined after the next start");
-      }
-    }
-    return accepted.durable();
+    return mineSuccessors(signed.sender(), accepted);
   }
 
-  private Sequencer.Ordered<Boolean> accept(SignedTransaction signed) {
+  private Sequencer.Ordered<BlockBuilder.Next> accept(SignedTransaction signed) {
     try {
       int maxBytes = settings.mempool().maxTransactionBytes();
       if (signed.encoded().length() > maxBytes) {
-        throw LIMIT.because(
+        throw ChainException.Kind.REFUSED.because(
             "oversized data: the transaction has %d bytes; the limit is %d.",
             signed.encoded().length(), maxBytes);
       }
@@ -136,11 +110,12 @@ public final class Chain implements AutoCloseable {
   }
 
   /** Runs the transactions that waited for the accepted one, and returns the wait for all. */
-  private Runnable mineSuccessors(Address sender, Sequencer.Ordered<Boolean> accepted) {
+  private Runnable mineSuccessors(Address sender, Sequencer.Ordered<BlockBuilder.Next> accepted) {
     List<Runnable> waits = new ArrayList<>(List.of(accepted.durable()));
     try {
       for (var last = accepted;
-          last.result() && waits.size() <= settings.mempool().maxPerAccount(); ) {
+          last.result() == BlockBuilder.Next.MINE
+              && waits.size() <= settings.mempool().maxPerAccount(); ) {
         last = sequencer.write(builder -> builder.mineNextOf(sender));
         waits.add(last.durable());
       }
@@ -162,12 +137,25 @@ public final class Chain implements AutoCloseable {
     return read(work);
   }
 
+  /**
+   * Waits until the store has a commit after {@link ChainView#revision}, of this chain or of other
+   * keys, but at most for {@code limit}. Returns whether it has one.
+   */
+  public boolean awaitCommitAfter(long revision, Duration limit) {
+    return store.get().awaitCommitAfter(new Revision(revision), limit);
+  }
+
   /** Returns the controls of a dev chain. Throws UNSUPPORTED on any other. */
   public DevControls dev() {
+    requireDev();
+    return dev;
+  }
+
+  /** Throws UNSUPPORTED unless this is a dev chain. */
+  public void requireDev() {
     if (!settings.dev()) {
       throw UNSUPPORTED.because("Only a dev chain allows this (varve.evm.dev).");
     }
-    return dev;
   }
 
   /** Returns the number of the newest block. Never throws. */
@@ -200,38 +188,9 @@ public final class Chain implements AutoCloseable {
     return stats;
   }
 
-  private void runMiner() {
-    arrivals.set(0);
-    try {
-      store.get().requireWritable();
-    } catch (StoreException notNow) {
-      return; // another node leads, or the health of the store tells the reason
-    }
-    try {
-      mine();
-      isFailing = false;
-    } catch (RuntimeException | Error e) {
-      if (!isFailing) {
-        log.warn(
-            "Cannot build a block of chain {}; the miner keeps retrying, and pending transactions"
-                + " stay in the mempool",
-            settings.name(),
-            e);
-      }
-      isFailing = true;
-    }
-  }
-
-  /** Drops expired transactions, and builds blocks of the others until one is not full. */
+  /** Runs a round of the miner on the calling thread. */
   void mine() {
-    sequencer.write(BlockBuilder::expire).await();
-    int limit = minesAtOnce() ? 1 : settings.blocks().maxTransactions();
-    var request = new MiningRequest(limit, false, _ -> {});
-    while (!miner.isShutdown() && request.mine(sequencer)) {}
-  }
-
-  private boolean minesAtOnce() {
-    return settings.blocks().interval().isZero();
+    miner.mine(read(ChainView::miningMode));
   }
 
   /** Finishes the block under way. Waiting transactions stay in the store. */

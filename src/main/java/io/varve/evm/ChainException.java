@@ -17,6 +17,8 @@ public final class ChainException extends RuntimeException {
     MISSING_STATE,
     /** The request exceeds a bound of time or size. */
     LIMIT,
+    /** The mempool has no room now, but may have later. */
+    MEMPOOL_FULL,
     /** The settings of the chain do not allow the request. */
     UNSUPPORTED;
 

@@ -1,10 +1,12 @@
 package io.varve.evm;
 
+import io.varve.evm.block.Receipt;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Word;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a chain. Each is the prefix of the chain, a letter, and the fields below.
@@ -16,6 +18,8 @@ import java.util.Arrays;
  * m path             node of a trie      r position        transaction with its receipt
  * p address nonce    waiting transaction t hash            key r or p of a transaction
  * q                  size of the mempool l term position   entry of the log index
+ * o                  header overrides    d m               mining mode
+ * d i [address]      impersonation       d s id            snapshot
  * </pre>
  *
  * <p>Slots and numbers are a length byte and their bytes without leading zeros. That sorts by
@@ -30,6 +34,10 @@ record ChainKeys(Key prefix) {
   /** Returns the position of a transaction: a number that sorts in the order of the chain. */
   static long position(long block, int index) {
     return (block << INDEX_BITS) | index;
+  }
+
+  static long position(Receipt receipt) {
+    return position(receipt.blockNumber(), receipt.index());
   }
 
   KeyRange all() {
@@ -90,6 +98,32 @@ record ChainKeys(Key prefix) {
 
   Key mempoolSize() {
     return key('q');
+  }
+
+  Key headerOverrides() {
+    return key('o');
+  }
+
+  /** The prefix of the keys of a dev chain that do not go back with a snapshot. */
+  Key controls() {
+    return key('d');
+  }
+
+  Key miningMode() {
+    return key('d', (byte) 'm');
+  }
+
+  /** Null stands for all accounts. */
+  Key impersonated(@Nullable Address account) {
+    return join(controls(), 'i', account == null ? new byte[0] : account.toBytes());
+  }
+
+  Key snapshots() {
+    return key('d', (byte) 's');
+  }
+
+  Key snapshot(long id) {
+    return numbered(snapshots(), Word.of(id));
   }
 
   Key logTerm(byte[] term) {

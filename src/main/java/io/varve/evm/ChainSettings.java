@@ -1,5 +1,6 @@
 package io.varve.evm;
 
+import io.varve.evm.block.StateOverride;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.model.Key;
@@ -14,7 +15,7 @@ import java.util.Map;
  * @param prefix the prefix of all its keys
  * @param dev whether it has the {@link DevAccounts} and the {@link DevControls}
  * @param stateRoot whether it keeps a trie, for state roots and proofs
- * @param balances wei in the first block
+ * @param genesis the accounts of the first block
  */
 public record ChainSettings(
     String name,
@@ -23,10 +24,16 @@ public record ChainSettings(
     Fork fork,
     boolean dev,
     boolean stateRoot,
-    Map<Address, BigInteger> balances,
+    Map<Address, StateOverride> genesis,
     Blocks blocks,
     Pool mempool,
     Calls calls) {
+  /** The most gas of a block or a call. Gas bounds the memory of a contract. */
+  public static final long MAX_GAS = 1_000_000_000;
+
+  /** The longest code that an account can be given without a transaction. */
+  public static final int MAX_GIVEN_CODE_BYTES = 256 << 10;
+
   /** Returns the default settings of a dev chain. */
   public static ChainSettings dev(String name) {
     return new ChainSettings(

@@ -3,10 +3,14 @@ package io.varve.evm;
 import static io.varve.evm.ChainException.Kind.LIMIT;
 import static io.varve.evm.ChainException.Kind.MISSING_STATE;
 
+import io.varve.evm.block.Execution;
+import io.varve.evm.block.LogEntry;
+import io.varve.evm.block.LogFilter;
+import io.varve.evm.block.Receipt;
+import io.varve.evm.block.StateOverlay;
+import io.varve.evm.block.SystemContract;
 import io.varve.evm.machine.BlockContext;
-import io.varve.evm.machine.Evm;
 import io.varve.evm.machine.ExecutionResult;
-import io.varve.evm.machine.Tracer;
 import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
@@ -23,14 +27,19 @@ import io.varve.model.StoreException;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.StoreTransactionManager;
+import java.math.BigInteger;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,25 +51,35 @@ public final class ChainView {
   /** What a log counts toward the bound of a search, beside its data. */
   private static final int LOG_OVERHEAD_BYTES = 256;
 
+  private final Shared shared;
   private final ChainSettings settings;
-  private final FlatStateLayout layout;
-  private final InstantSource clock;
   private final StoreTransactionManager transactions;
   private final ChainKeys keys;
   private final ChainStorage storage;
   private final ChainHead head;
 
-  ChainView(
+  /** Read once, so that all times of a view agree. */
+  private final long clockSeconds;
+
+  /** Read on first use. */
+  private @Nullable HeaderOverrides headerOverrides;
+
+  /** What all views of a chain have in common. */
+  record Shared(
       ChainSettings settings,
       FlatStateLayout layout,
       InstantSource clock,
-      StoreTransactionManager transactions,
-      ReadView view) {
-    this.settings = settings;
-    this.layout = layout;
-    this.clock = clock;
+      PendingBlockCache pendingBlocks) {}
+
+  /** A block with its transactions. */
+  public record BlockWithReceipts(Block block, List<Receipt> receipts) {}
+
+  ChainView(Shared shared, StoreTransactionManager transactions, ReadView view) {
+    this.shared = shared;
+    this.settings = shared.settings();
     this.transactions = transactions;
-    this.keys = layout.keys();
+    this.keys = shared.layout().keys();
+    this.clockSeconds = shared.clock().millis() / 1000;
     this.storage = new ChainStorage(keys, view);
     this.head =
         Objects.requireNonNullElse(
@@ -70,6 +89,29 @@ public final class ChainView {
   /** Returns the newest block. */
   public Block head() {
     return ChainStorage.required(block(head.number()));
+  }
+
+  /** Returns the number of the newest block. */
+  public long headNumber() {
+    return head.number();
+  }
+
+  /**
+   * Returns the first block that has a property, by binary search; the newest if none has it. All
+   * blocks after that one must have it too.
+   */
+  public Block firstBlock(Predicate<Block> property) {
+    long low = 0;
+    long high = head.number();
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (property.test(ChainStorage.required(block(middle)))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return ChainStorage.required(block(low));
   }
 
   /** Returns the block with this number, or null. */
@@ -110,6 +152,43 @@ public final class ChainView {
   /** Returns a transaction that waits in the mempool, or null. */
   public @Nullable SignedTransaction pending(Word hash) {
     return locate(hash, keys.mempool(), item -> Mempool.PendingTransaction.decode(item).signed());
+  }
+
+  /** Returns the transactions in the mempool, those of each sender together and by nonce. */
+  public List<SignedTransaction> pending() {
+    return mempool().all();
+  }
+
+  /**
+   * Returns the hashes of the transactions that were in the mempool at an earlier revision; none if
+   * that is pruned.
+   */
+  public Set<Word> pendingAt(long revision) {
+    try {
+      return transactions.read(
+          new ReadPoint.AtRevision(new Revision(revision)),
+          view ->
+              new ChainView(shared, transactions, view)
+                  .pending().stream().map(SignedTransaction::hash).collect(Collectors.toSet()));
+    } catch (StoreException e) {
+      if (!isMissingRevision(e)) {
+        throw e;
+      }
+      return Set.of();
+    }
+  }
+
+  /** Whether a transaction has entered or left the mempool after {@code revision}. */
+  public boolean hasMempoolChangedAfter(long revision) {
+    Entry size = storage.view().get(keys.mempoolSize());
+    return size != null && size.revision().value() > revision;
+  }
+
+  /** Reads the whole mempool. */
+  Mempool mempool() {
+    Mempool mempool = new Mempool(keys, settings.mempool());
+    mempool.refresh(storage);
+    return mempool;
   }
 
   private <T> @Nullable T locate(Word transaction, Key among, Function<Rlp, T> decoder) {
@@ -180,52 +259,67 @@ public final class ChainView {
 
   /** Runs {@code work} on the state after a block. Throws MISSING_STATE if that was pruned. */
   public <T extends @Nullable Object> T state(Block block, Function<HistoricalState, T> work) {
+    BlockHeader header = block.header();
     return after(
         block,
         past ->
             work.apply(
-                new HistoricalState(past, past.accounts(), context(block.header()), deadline())));
+                new HistoricalState(past, past.accounts(), header, context(header), deadline())));
   }
 
-  /** Runs {@code work} on the newest state, with the number and the time of the next block. */
+  /** Whether retention still covers the state after a block. A hold may keep older ones. */
+  public boolean retainsState(Block block) {
+    Block next = block(block.number() + 1);
+    try {
+      return next == null || at(next.baseRevision(), block.hash(), _ -> true);
+    } catch (ChainException _) {
+      return false;
+    }
+  }
+
+  /** Runs {@code work} on the state after the {@link #pendingBlock}. */
   public <T extends @Nullable Object> T pendingState(Function<HistoricalState, T> work) {
-    return work.apply(new HistoricalState(this, accounts(), nextContext(now()), deadline()));
+    BlockContext context = nextContext(nextTimestamp());
+    PendingBlockCache.PendingBlock pending = shared.pendingBlocks().get(this, context);
+    StateOverlay state = new StateOverlay(accounts());
+    state.apply(pending.changes());
+    return work.apply(new HistoricalState(this, state, pending.header(), context, deadline()));
   }
 
-  /** Executes a transaction again, for {@code tracer}. Throws MISSING_STATE and LIMIT. */
-  public ExecutionResult trace(Receipt receipt, Tracer tracer) {
-    Block block = ChainStorage.required(block(receipt.blockNumber()));
+  /** Returns the block that the waiting transactions would make now. Its state root is zero. */
+  public BlockWithReceipts pendingBlock() {
+    PendingBlockCache.PendingBlock pending =
+        shared.pendingBlocks().get(this, nextContext(nextTimestamp()));
+    return new BlockWithReceipts(
+        Block.unstored(pending.header(), pending.receipts()), pending.receipts());
+  }
+
+  /**
+   * Executes the transactions of a block above block 0 again, up to the index {@code last}. Throws
+   * MISSING_STATE and LIMIT.
+   *
+   * @param run runs each of them, with a tracer of its choice
+   */
+  public void replay(Block block, int last, BiFunction<Receipt, Execution, ExecutionResult> run) {
     BlockContext context = context(block.header());
     Runnable deadline = deadline();
-    return after(
-        ChainStorage.required(block(block.number() - 1)),
-        past -> {
-          StateOverlay state = new StateOverlay(past.accounts());
-          for (int index = 0; index < receipt.index(); index++) {
-            deadline.run();
-            SignedTransaction earlier =
-                receiptAt(ChainKeys.position(block.number(), index)).transaction();
-            if (replay(state, context, earlier, null, deadline)
-                instanceof ExecutionResult.Done done) {
-              state.apply(done, context.coinbase());
-            }
-          }
-          return replay(state, context, receipt.transaction(), tracer, deadline);
-        });
-  }
-
-  private static ExecutionResult replay(
-      WorldState state,
-      BlockContext context,
-      SignedTransaction signed,
-      @Nullable Tracer tracer,
-      Runnable deadline) {
-    return Evm.execute(
-        state,
-        context,
-        signed.transaction(),
-        signed.sender(),
-        new Evm.Options(false, tracer, deadline));
+    var _ =
+        after(
+            ChainStorage.required(block(block.number() - 1)),
+            past -> {
+              StateOverlay state =
+                  block.hasSystemCalls()
+                      ? SystemContract.beginBlock(past.accounts(), context)
+                      : new StateOverlay(past.accounts());
+              for (int index = 0; index <= last; index++) {
+                Receipt receipt = receiptAt(ChainKeys.position(block.number(), index));
+                Execution execution = Execution.of(state, context, receipt.transaction(), deadline);
+                if (run.apply(receipt, execution) instanceof ExecutionResult.Done done) {
+                  state.apply(done, context.coinbase());
+                }
+              }
+              return true;
+            });
   }
 
   /**
@@ -269,18 +363,22 @@ public final class ChainView {
           new ReadPoint.AtRevision(new Revision(revision)),
           view -> {
             var _ = view.count(KeyRange.prefix(settings.prefix()), 1); // throws if it is pruned
-            ChainView past = new ChainView(settings, layout, clock, transactions, view);
+            ChainView past = new ChainView(shared, transactions, view);
             if (!past.head.hash().equals(expectedHead)) {
               throw missingState(expectedHead);
             }
             return work.apply(past);
           });
     } catch (StoreException e) {
-      throw switch (e.code()) {
-        case REVISION_PRUNED, REVISION_LOST, REVISION_IN_FUTURE -> missingState(expectedHead);
-        default -> e;
-      };
+      throw isMissingRevision(e) ? missingState(expectedHead) : e;
     }
+  }
+
+  private static boolean isMissingRevision(StoreException e) {
+    return switch (e.code()) {
+      case REVISION_PRUNED, REVISION_LOST, REVISION_IN_FUTURE -> true;
+      default -> false;
+    };
   }
 
   private static ChainException missingState(Word block) {
@@ -293,6 +391,7 @@ public final class ChainView {
   /** Returns a check that throws LIMIT once the time of a call, from now, is over. */
   private Runnable deadline() {
     long timeoutMs = settings.calls().timeout().toMillis();
+    InstantSource clock = shared.clock();
     long endMs = clock.millis() + timeoutMs;
     return () -> {
       if (clock.millis() > endMs) {
@@ -318,25 +417,94 @@ public final class ChainView {
 
   BlockContext nextContext(long timestamp) {
     ChainSettings.Blocks blocks = settings.blocks();
+    HeaderOverrides chosen = headerOverrides();
     return new BlockContext(
         settings.fork(),
         settings.chainId(),
         head.number() + 1,
         timestamp,
-        blocks.coinbase(),
-        blocks.gasLimit(),
-        blocks.baseFee(),
-        head.hash(),
+        chosen.get(HeaderOverrides.Field.COINBASE).map(Address::of).orElse(blocks.coinbase()),
+        chosen.get(HeaderOverrides.Field.GAS_LIMIT).map(Word::u0).orElse(blocks.gasLimit()),
+        nextBaseFee(),
+        chosen.get(HeaderOverrides.Field.PREV_RANDAO).orElse(head.hash()),
         0,
         new BlockHashes());
   }
 
-  /** Reads each hash once: BLOCKHASH costs a contract far less than a read of a block. */
+  /** Returns the base fee of the next block, in wei. */
+  public BigInteger nextBaseFee() {
+    return headerOverrides()
+        .get(HeaderOverrides.Field.BASE_FEE)
+        .map(Word::toBigInteger)
+        .orElse(settings.blocks().baseFee());
+  }
+
+  /** Returns the account that gets the tips of the next block. */
+  public Address nextCoinbase() {
+    return nextContext(0).coinbase();
+  }
+
+  /** Returns the time of the next block, in seconds, if it were mined now. */
+  long nextTimestamp() {
+    HeaderOverrides chosen = headerOverrides();
+    long timestamp =
+        chosen
+            .get(HeaderOverrides.Field.TIMESTAMP)
+            .map(Word::u0)
+            .or(
+                () ->
+                    chosen
+                        .get(HeaderOverrides.Field.TIMESTAMP_INTERVAL)
+                        .map(seconds -> head.timestamp() + seconds.u0()))
+            .orElseGet(this::now);
+    return Math.max(head.timestamp(), timestamp);
+  }
+
+  /** Returns the time of the next block if {@code seconds} passed first, unless it was chosen. */
+  public long nextTimestampAfter(long seconds) {
+    return nextTimestamp()
+        + (headerOverrides().get(HeaderOverrides.Field.TIMESTAMP).isPresent() ? 0 : seconds);
+  }
+
+  HeaderOverrides headerOverrides() {
+    if (headerOverrides == null) {
+      HeaderOverrides stored =
+          settings.dev() ? storage.get(keys.headerOverrides(), HeaderOverrides::decode) : null;
+      headerOverrides = stored == null ? HeaderOverrides.NONE : stored;
+    }
+    return headerOverrides;
+  }
+
+  /** Returns when the chain makes blocks. */
+  public MiningMode miningMode() {
+    MiningMode stored = settings.dev() ? storage.get(keys.miningMode(), MiningMode::decode) : null;
+    return stored == null ? MiningMode.of(settings) : stored;
+  }
+
+  /** Whether a dev chain lets transactions of {@code account} be sent without its key. */
+  public boolean isImpersonated(Address account) {
+    return settings.dev()
+        && (storage.get(keys.impersonated(account)) != null
+            || storage.get(keys.impersonated(null)) != null);
+  }
+
+  /** Returns the revision of the store that this view shows. */
+  public long revision() {
+    return storage.view().readRevision().value();
+  }
+
+  /**
+   * Reads each hash once: BLOCKHASH costs a contract far less than a read of a block. A simulation
+   * may ask for blocks that do not exist; their hash is zero.
+   */
   private final class BlockHashes implements LongFunction<Word> {
     private final Map<Long, Word> known = new ConcurrentHashMap<>();
 
     @Override
     public Word apply(long number) {
+      if (number >= head.number()) {
+        return number == head.number() ? head.hash() : Word.ZERO;
+      }
       return known.computeIfAbsent(number, _ -> ChainStorage.required(block(number)).hash());
     }
   }
@@ -347,7 +515,7 @@ public final class ChainView {
   }
 
   long clockSeconds() {
-    return clock.millis() / 1000;
+    return clockSeconds;
   }
 
   boolean exists() {
@@ -367,10 +535,11 @@ public final class ChainView {
   }
 
   WorldState accounts() {
-    return layout.state(storage.view());
+    return shared.layout().state(storage.view());
   }
 
-  Account account(Address address) {
+  /** Returns an account in the newest state; {@link Account#EMPTY} if it does not exist. */
+  public Account account(Address address) {
     return Objects.requireNonNullElse(accounts().account(address), Account.EMPTY);
   }
 }

@@ -2,6 +2,7 @@ package io.varve.evm;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.varve.evm.block.StateOverride;
 import io.varve.evm.crypto.Secp256k1;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -11,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
@@ -26,6 +29,17 @@ public final class DevAccounts {
   /** The wei of each account in the first block: 10,000 ether. */
   static final BigInteger BALANCE = BigInteger.TEN.pow(22);
 
+  /**
+   * The deterministic deployment proxy, which tools expect at this address. It creates a contract
+   * by CREATE2 from its input: a salt of 32 bytes, and the init code.
+   */
+  private static final String CREATE2_DEPLOYER = "0x4e59b44847b379578588920ca78fbf26c0b4956c";
+
+  private static final String CREATE2_DEPLOYER_CODE =
+      "7f"
+          + "ff".repeat(31)
+          + "e03601600081602082378035828234f58015156039578182fd5b8082525050506014600cf3";
+
   private static final String MNEMONIC =
       "test test test test test test test test test test test junk";
   private static final int COUNT = 20;
@@ -37,6 +51,16 @@ public final class DevAccounts {
   /** Returns the private keys by address, in the order of their paths. */
   public static SequencedMap<Address, BigInteger> keys() {
     return KEYS;
+  }
+
+  /** Returns the accounts of the first block: these, and the CREATE2 deployer. */
+  static Map<Address, StateOverride> genesis() {
+    Map<Address, StateOverride> genesis = new HashMap<>();
+    KEYS.keySet().forEach(address -> genesis.put(address, StateOverride.ofBalance(BALANCE)));
+    genesis.put(
+        Address.parse(CREATE2_DEPLOYER),
+        StateOverride.ofContract(Data.parse(CREATE2_DEPLOYER_CODE)));
+    return genesis;
   }
 
   private static SequencedMap<Address, BigInteger> derive() {

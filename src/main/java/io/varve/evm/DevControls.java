@@ -1,68 +1,130 @@
 package io.varve.evm;
 
-import static io.varve.evm.ChainException.Kind.LIMIT;
-import static io.varve.evm.ChainException.Kind.MISSING_STATE;
-import static io.varve.evm.ChainException.Kind.REFUSED;
-
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.evm.block.StateOverride;
+import io.varve.evm.model.Account;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
-import io.varve.model.KeyRange;
-import io.varve.model.Revision;
-import io.varve.model.ScanOptions;
-import io.varve.model.history.Change;
-import io.varve.model.history.ChangePage;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import io.varve.model.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the time of a dev chain, and takes back its blocks. Each change is durable on return.
- * Thread-safe.
+ * The controls of a dev chain: its state, its blocks, its time, and whom it lets send. All that
+ * they set is in the store, and is durable on return. Thread-safe.
  */
 public final class DevControls {
+  /** The most blocks of one call of {@link #mine}; each is a commit. */
+  public static final int MAX_BLOCKS = 100_000;
+
   /** The last second of the year 9999. */
   private static final long MAX_TIMESTAMP = 253_402_300_799L;
 
-  private static final int MAX_SNAPSHOTS = 10_000;
-  private static final long MAX_REVERT_BYTES = 30 << 20;
+  /** Blocks that share a sync. */
+  private static final int BLOCKS_IN_FLIGHT = 128;
 
-  /** What a key counts toward {@link #MAX_REVERT_BYTES}, beside its bytes. */
-  private static final int KEY_OVERHEAD_BYTES = 64;
-
-  private static final ScanOptions PAGE = new ScanOptions(1000, 1 << 20, false, true);
+  private static final byte[] PRESENT = {};
 
   private final Sequencer sequencer;
+  private final Miner miner;
   private final int blockSize;
 
-  @GuardedBy("this")
-  private final NavigableMap<Long, Mark> snapshots = new TreeMap<>();
-
-  @GuardedBy("this")
-  private long lastId;
-
-  private record Mark(Revision revision, Word head) {}
-
-  /** Ids begin at the time of the start, so that an id from before a restart is unknown. */
-  DevControls(Sequencer sequencer, int blockSize, long startMs) {
+  DevControls(Sequencer sequencer, Miner miner, int blockSize) {
     this.sequencer = sequencer;
+    this.miner = miner;
     this.blockSize = blockSize;
-    this.lastId = startMs * 1000;
+  }
+
+  /** Builds a block, even an empty one, at {@code timestamp} in seconds or else now. */
+  public void mine(@Nullable Long timestamp) {
+    mine(1, timestamp, 0);
   }
 
   /**
-   * Builds a block, even an empty one, at {@code timestamp} in seconds or else now. Throws REFUSED
-   * for a time before the head.
+   * Builds blocks, even empty ones. Throws REFUSED for a time before the head, and if the store
+   * fails after some of the blocks; the message then has their number.
+   *
+   * @param timestamp the time of the first block in seconds; null for now
+   * @param intervalSeconds from each block to the next; 0 to follow the clock
    */
-  public void mine(@Nullable Long timestamp) {
-    new MiningRequest(blockSize, true, builder -> setTime(builder, timestamp)).mine(sequencer);
+  public void mine(long blocks, @Nullable Long timestamp, long intervalSeconds) {
+    requireBetween("number of blocks", blocks, 0, MAX_BLOCKS);
+    List<Sequencer.Ordered<Boolean>> inFlight = new ArrayList<>();
+    for (int i = 0; i < blocks; i++) {
+      long blocksLeft = blocks - i - 1;
+      boolean isFirst = i == 0;
+      Predicate<BlockBuilder> prepare =
+          builder -> {
+            long previous = builder.chain().chainHead().timestamp();
+            Long wanted = intervalSeconds == 0 ? null : Long.valueOf(previous + intervalSeconds);
+            setTimestamp(builder, isFirst ? timestamp : wanted, blocksLeft, intervalSeconds);
+            return true;
+          };
+      try {
+        inFlight.add(new MiningRequest(blockSize, true, prepare).mine(sequencer));
+      } catch (StoreException e) {
+        throw isFirst || e.context().containsKey("outcome") ? e : stoppedAfter(i, inFlight, e);
+      }
+      if (inFlight.size() == BLOCKS_IN_FLIGHT || blocksLeft == 0) {
+        inFlight.forEach(Sequencer.Ordered::await);
+        inFlight.clear();
+      }
+    }
   }
 
-  private static void setTime(BlockBuilder builder, @Nullable Long timestamp) {
+  private static void setTimestamp(
+      BlockBuilder builder, @Nullable Long timestamp, long blocksLeft, long intervalSeconds) {
     if (timestamp != null) {
-      requireBetween(
-          "timestamp", timestamp, builder.chain().chainHead().timestamp(), MAX_TIMESTAMP);
-      builder.setTime(timestamp, timestamp - builder.chain().clockSeconds());
+      requireNotPast(builder, timestamp);
+      builder.setTimestamp(timestamp);
     }
+    if (blocksLeft > 0) {
+      long most = Math.max(0, MAX_TIMESTAMP - builder.timestamp()) / blocksLeft;
+      requireBetween("interval", intervalSeconds, 0, most);
+    }
+  }
+
+  private static ChainException stoppedAfter(
+      int blocks, List<Sequencer.Ordered<Boolean>> inFlight, StoreException cause) {
+    inFlight.forEach(Sequencer.Ordered::await);
+    return ChainException.Kind.REFUSED.because(
+        "Only %d of the blocks were mined: %s", blocks, cause.detail());
+  }
+
+  /**
+   * Mines each transaction at once from now on, beginning with those that wait; or stops that. An
+   * interval ends when automine begins.
+   */
+  public void setAutomine(boolean automine) {
+    MiningMode manual = MiningMode.every(Duration.ZERO);
+    setMode(before -> automine ? MiningMode.AUTOMINE : before.automine() ? manual : before);
+    var waiting =
+        new MiningRequest(blockSize, false, builder -> builder.chain().miningMode().automine());
+    while (automine && waiting.mine(sequencer).await()) {}
+  }
+
+  /**
+   * Ends automine, and mines a block after each interval, even an empty one; none if it is zero.
+   */
+  public void setMiningInterval(Duration interval) {
+    setMode(_ -> MiningMode.every(interval));
+  }
+
+  private void setMode(UnaryOperator<MiningMode> change) {
+    write(
+        builder -> {
+          ChainView chain = builder.chain();
+          builder
+              .writes()
+              .set(chain.storage().keys().miningMode(), change.apply(chain.miningMode()).encoded());
+        });
+    miner.onModeChanged();
   }
 
   /**
@@ -73,86 +135,112 @@ public final class DevControls {
     return sequencer
         .write(
             builder -> {
-              long now = builder.chain().now();
-              requireBetween("number of seconds", seconds, 0, MAX_TIMESTAMP - now);
-              long offsetSeconds = builder.chain().chainHead().offsetSeconds() + seconds;
-              builder.setTime(now + seconds, offsetSeconds);
-              return offsetSeconds;
+              ChainView chain = builder.chain();
+              requireBetween("number of seconds", seconds, 0, MAX_TIMESTAMP - chain.now());
+              builder.setClock(chain.chainHead(), chain.now() + seconds);
+              return chain.now() + seconds - chain.clockSeconds();
             })
         .await();
   }
 
-  private static void requireBetween(String name, long value, long least, long most) {
-    if (value < least || value > most) {
-      throw REFUSED.because("The %s must be between %d and %d, not %d.", name, least, most, value);
-    }
-  }
-
-  /** Returns an id for {@link #revert}. The newest 10,000 ids are known, until a restart. */
-  public synchronized long snapshot() {
-    Mark mark =
-        sequencer
-            .write(
-                builder ->
-                    new Mark(
-                        builder.update().view().readRevision(), builder.chain().chainHead().hash()))
-            .await();
-    snapshots.put(++lastId, mark);
-    if (snapshots.size() > MAX_SNAPSHOTS) {
-      snapshots.pollFirstEntry();
-    }
-    return lastId;
+  /**
+   * Sets the time, which runs on from there, and returns by how many seconds it has moved. Throws
+   * REFUSED for a time before the head.
+   */
+  public long setTime(long timestamp) {
+    return sequencer
+        .write(
+            builder -> {
+              requireNotPast(builder, timestamp);
+              builder.setClock(builder.chain().chainHead(), timestamp);
+              return timestamp - builder.chain().now();
+            })
+        .await();
   }
 
   /**
-   * Gives all keys of the chain the values of a snapshot, in one new commit. Forgets this snapshot
-   * and the later ones. Returns false if the id is unknown. Throws MISSING_STATE, and LIMIT if too
-   * much has changed.
+   * Chooses a value for later blocks, or ends that choice if {@code value} is null. Returns whether
+   * there was one. Throws REFUSED for a time before the head.
    */
-  public synchronized boolean revert(long id) {
-    Mark mark = snapshots.get(id);
-    if (mark == null) {
-      return false;
-    }
-    sequencer.write(builder -> returnTo(mark, builder)).await();
-    snapshots.tailMap(id).clear();
-    return true;
+  public boolean override(HeaderOverrides.Field field, @Nullable Word value) {
+    return sequencer
+        .write(
+            builder -> {
+              if (value != null && field == HeaderOverrides.Field.TIMESTAMP) {
+                requireNotPast(builder, value.u0());
+              }
+              HeaderOverrides before = builder.chain().headerOverrides();
+              builder.setHeaderOverrides(before.with(field, value));
+              return before.get(field).isPresent();
+            })
+        .await();
   }
 
-  private static long returnTo(Mark mark, BlockBuilder builder) {
-    try {
-      return builder
-          .chain()
-          .at(mark.revision().value(), mark.head(), past -> restore(past.storage(), builder));
-    } catch (ChainException e) {
-      if (e.kind() != MISSING_STATE) {
-        throw e;
-      }
-      throw MISSING_STATE.because(
-          "missing state: the store no longer has the history since the snapshot. To keep snapshots"
-              + " longer, raise varve.prune.keep-age.");
+  private static void requireNotPast(BlockBuilder builder, long timestamp) {
+    requireBetween("timestamp", timestamp, builder.chain().chainHead().timestamp(), MAX_TIMESTAMP);
+  }
+
+  private static void requireBetween(String name, long value, long least, long most) {
+    if (value < least || value > most) {
+      throw ChainException.Kind.REFUSED.because(
+          "The %s must be between %d and %d, not %d.", name, least, most, value);
     }
   }
 
-  /** Writes the past value of each key that has changed since, and returns their bytes. */
-  private static long restore(ChainStorage past, BlockBuilder builder) {
-    long bytes = 0;
-    for (KeyRange rest = past.keys().all(); rest != null; ) {
-      ChangePage page = builder.update().changes(rest, past.view().readRevision(), PAGE);
-      for (Change change : page.changes()) {
-        byte[] value = past.get(change.key());
-        if (value != null || change.value() != null) {
-          builder.writes().set(change.key(), value);
-          bytes += KEY_OVERHEAD_BYTES + change.key().length() + (value == null ? 0 : value.length);
-        }
-        if (bytes > MAX_REVERT_BYTES) {
-          throw LIMIT.because(
-              "More than %d bytes have changed since the snapshot, too many for one commit.",
-              MAX_REVERT_BYTES);
-        }
-      }
-      rest = page.rest();
-    }
-    return bytes;
+  /**
+   * Changes an account without a block. The change belongs to the state after the newest block,
+   * whose state root stays as it is.
+   *
+   * @param change gets the account as it is
+   */
+  public void changeAccount(Address address, Function<Account, StateOverride> change) {
+    write(
+        builder -> builder.changeAccount(address, change.apply(builder.chain().account(address))));
+  }
+
+  /** Lets transactions of {@code account} be sent without its key, or ends that. Null means all. */
+  public void impersonate(@Nullable Address account, boolean isOn) {
+    write(
+        builder ->
+            builder
+                .writes()
+                .set(
+                    builder.chain().storage().keys().impersonated(account), isOn ? PRESENT : null));
+  }
+
+  /** Removes waiting transactions, and returns whether there were any. */
+  public boolean drop(Predicate<SignedTransaction> which) {
+    return sequencer.write(builder -> builder.drop(which)).await();
+  }
+
+  /** Returns an id for {@link #revert}. */
+  public long snapshot() {
+    return sequencer.write(DevSnapshot::take).await();
+  }
+
+  /**
+   * Returns to the blocks, the state, the mempool and the time of a snapshot, in one new commit.
+   * The mining mode and the impersonated accounts stay. Forgets this snapshot and the later ones.
+   * Returns false if the id is unknown. Throws MISSING_STATE, and LIMIT if too much has changed.
+   */
+  public boolean revert(long id) {
+    return sequencer.write(builder -> DevSnapshot.revert(builder, id)).await();
+  }
+
+  /** Deletes the chain with all that its controls have set, and writes a new block 0. */
+  public void reset() {
+    write(builder -> builder.writes().deleteAll(builder.chain().settings().prefix()));
+    write(_ -> {});
+    miner.onModeChanged();
+  }
+
+  private void write(Consumer<BlockBuilder> work) {
+    sequencer
+        .write(
+            builder -> {
+              work.accept(builder);
+              return true;
+            })
+        .await();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.evm;
 
+import io.varve.evm.machine.BlockContext;
 import io.varve.evm.model.Fork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,9 +20,6 @@ public record EvmMemoryBudget(
   /** The most heap that a unit of gas buys, which it does in a loop of TSTORE; measured. */
   private static final long BYTES_PER_GAS = 2;
 
-  /** The most gas of a transaction since Osaka (EIP-7825). */
-  private static final long OSAKA_TRANSACTION_GAS = 1 << 24;
-
   /** Returns how many of the {@code wanted} threads may run the transactions of a block. */
   public int blockThreads(int wanted) {
     return threads("varve.evm.block.gas-limit", BYTES_PER_GAS * transactionGas(), wanted);
@@ -35,7 +33,7 @@ public record EvmMemoryBudget(
 
   private long transactionGas() {
     return fork.isAtLeast(Fork.OSAKA)
-        ? Math.min(blockGasLimit, OSAKA_TRANSACTION_GAS)
+        ? Math.min(blockGasLimit, BlockContext.TRANSACTION_GAS_CAP)
         : blockGasLimit;
   }
 

@@ -113,7 +113,9 @@ public final class FlatStateLayout {
         if (codes.size() >= MAX_CACHED_CODES) {
           codes.clear();
         }
-        codes.put(hash, code);
+        if (code.bytes().length <= Code.MAX_BYTES) { // larger code was not deployed, but set
+          codes.put(hash, code);
+        }
       }
       return code;
     }

@@ -2,6 +2,10 @@ package io.varve.evm;
 
 import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
 
+import io.varve.evm.block.Execution;
+import io.varve.evm.block.Overrides;
+import io.varve.evm.block.Simulation;
+import io.varve.evm.block.StateOverlay;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Evm;
 import io.varve.evm.machine.ExecutionResult;
@@ -9,6 +13,7 @@ import io.varve.evm.machine.Tracer;
 import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
+import io.varve.evm.model.BlockHeader;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Transaction;
 import io.varve.evm.model.Word;
@@ -20,7 +25,6 @@ import io.varve.model.KeyRange;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.LongPredicate;
@@ -39,6 +43,7 @@ public final class HistoricalState {
 
   private final ChainView chain;
   private final WorldState state;
+  private final BlockHeader header;
   private final BlockContext context;
   private final Runnable checkDeadline;
 
@@ -49,7 +54,13 @@ public final class HistoricalState {
    */
   public record Estimate(long gas, ExecutionResult execution) {}
 
-  HistoricalState(ChainView chain, WorldState state, BlockContext context, Runnable checkDeadline) {
+  HistoricalState(
+      ChainView chain,
+      WorldState state,
+      BlockHeader header,
+      BlockContext context,
+      Runnable checkDeadline) {
+    this.header = header;
     this.chain = chain;
     this.state = state;
     this.context = context;
@@ -102,10 +113,16 @@ public final class HistoricalState {
   }
 
   /** Returns this state with overrides, which {@link #storage} and {@link #proof} do not show. */
-  public HistoricalState with(Map<Address, StateOverride> overrides) {
+  public HistoricalState with(Overrides overrides) {
     StateOverlay overridden = new StateOverlay(state);
-    overrides.forEach((address, override) -> override.applyTo(overridden, address));
-    return new HistoricalState(chain, overridden, context, checkDeadline);
+    overrides.applyTo(overridden);
+    return new HistoricalState(
+        chain, overridden, header, overrides.applyTo(context), checkDeadline);
+  }
+
+  /** Begins a simulation of the blocks after this one, which share the gas cap of one call. */
+  public Simulation simulate() {
+    return new Simulation(state, context, header, chain.settings().calls().gasCap(), checkDeadline);
   }
 
   /**
@@ -113,13 +130,13 @@ public final class HistoricalState {
    * allow.
    */
   public ExecutionResult call(Transaction transaction, Address from, @Nullable Tracer tracer) {
-    checkDeadline.run();
-    return Evm.execute(
-        state,
-        context,
-        transaction.withGasLimit(allowance(transaction, from)),
-        from,
-        new Evm.Options(true, tracer, checkDeadline));
+    return prepare(transaction, from).run(tracer);
+  }
+
+  /** Returns the execution that {@link #call} runs. */
+  public Execution prepare(Transaction transaction, Address from) {
+    Transaction limited = transaction.withGasLimit(allowance(transaction, from));
+    return new Execution(state, context, limited, from, Evm.Mode.SIMULATED, checkDeadline);
   }
 
   private long allowance(Transaction transaction, Address from) {
@@ -136,17 +153,25 @@ public final class HistoricalState {
     return affordable.signum() > 0 ? affordable.min(BigInteger.valueOf(cap)).longValue() : cap;
   }
 
-  /** Searches for the least gas with which a transaction succeeds, to within 1.6 %. */
+  /**
+   * Searches for the least gas with which a transaction succeeds, to within 1.6 %. Throws REFUSED
+   * if it needs more gas than it may have.
+   */
   public Estimate estimateGas(Transaction transaction, Address from) {
-    long enough = Math.min(allowance(transaction, from), context.maxTransactionGas());
+    long allowance = allowance(transaction, from);
+    long enough = Math.min(allowance, context.maxTransactionGas());
     ExecutionResult execution = call(transaction.withGasLimit(enough), from, null);
     if (!(execution instanceof ExecutionResult.Done done && done.succeeded())) {
+      // A caller passes on the failure of a callee that ran out of gas as a revert.
+      if (isOutOfGas(execution)
+          || (enough < allowance && succeeds(transaction.withGasLimit(allowance), from))) {
+        throw ChainException.Kind.REFUSED.because(
+            "gas required exceeds allowance (%d): out of gas at %s.",
+            enough, nameOfLimit(enough, transaction));
+      }
       return new Estimate(enough, execution);
     }
-    LongPredicate suffices =
-        gas ->
-            call(transaction.withGasLimit(gas), from, null) instanceof ExecutionResult.Done tried
-                && tried.succeeded();
+    LongPredicate suffices = gas -> succeeds(transaction.withGasLimit(gas), from);
     long tooLittle = Math.min(enough, done.gasUsed() + done.gasRefunded());
     if (suffices.test(tooLittle)) {
       return new Estimate(tooLittle, done);
@@ -162,5 +187,33 @@ public final class HistoricalState {
       guess = Math.min(2 * tooLittle, (tooLittle + enough) / 2);
     }
     return new Estimate(enough, done);
+  }
+
+  private boolean succeeds(Transaction transaction, Address from) {
+    return call(transaction, from, null) instanceof ExecutionResult.Done done && done.succeeded();
+  }
+
+  private static boolean isOutOfGas(ExecutionResult execution) {
+    return switch (execution) {
+      case ExecutionResult.Done done ->
+          done.status() == ExecutionResult.Status.OUT_OF_GAS
+              || done.status() == ExecutionResult.Status.CODE_STORE_OUT_OF_GAS;
+      case ExecutionResult.Invalid invalid ->
+          invalid.reason() == ExecutionResult.Reason.INTRINSIC_GAS_TOO_LOW;
+    };
+  }
+
+  private String nameOfLimit(long gas, Transaction transaction) {
+    if (gas == context.maxTransactionGas()) {
+      return gas == context.gasLimit()
+          ? "the gas limit of a block"
+          : "the gas cap of a transaction (EIP-7825)";
+    }
+    if (gas == transaction.gasLimit()) {
+      return "the gas of the request";
+    }
+    return gas == chain.settings().calls().gasCap()
+        ? "varve.evm.call.gas-cap"
+        : "the gas that the balance of the sender pays for";
   }
 }

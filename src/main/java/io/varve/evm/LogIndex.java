@@ -2,6 +2,8 @@ package io.varve.evm;
 
 import static io.varve.evm.ChainException.Kind.LIMIT;
 
+import io.varve.evm.block.LogFilter;
+import io.varve.evm.block.Receipt;
 import io.varve.evm.crypto.Keccak;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Log;
@@ -39,7 +41,7 @@ record LogIndex(ChainKeys keys) {
   private static final byte[] NOTHING = {};
 
   void write(Receipt receipt, ChainWriteBatch writes) {
-    Word position = Word.of(receipt.position());
+    Word position = Word.of(ChainKeys.position(receipt));
     for (Log log : receipt.logs()) {
       termsOf(log).forEach(term -> writes.set(ChainKeys.numbered(term, position), NOTHING));
     }

@@ -1,6 +1,5 @@
 package io.varve.evm;
 
-import static io.varve.evm.ChainException.Kind.LIMIT;
 import static io.varve.evm.ChainException.Kind.REFUSED;
 
 import io.varve.evm.model.Account;
@@ -128,13 +127,13 @@ final class Mempool {
 
   /**
    * Adds a transaction whose nonce is not below that of {@code account}, its sender. It replaces
-   * one with the same nonce and lower fees. Throws REFUSED and LIMIT.
+   * one with the same nonce and lower fees. Throws REFUSED and MEMPOOL_FULL.
    */
   void add(SignedTransaction signed, Account account, long nowMs, ChainWriteBatch writes) {
     long nonce = signed.transaction().nonce();
     long distance = nonce - account.nonce();
     if (Long.compareUnsigned(distance, bounds.maxPerAccount()) >= 0) {
-      throw LIMIT.because(
+      throw REFUSED.because(
           "nonce too high: the next nonce of the account is %d, and at most %d of its transactions"
               + " may wait.",
           account.nonce(), bounds.maxPerAccount());
@@ -177,7 +176,7 @@ final class Mempool {
         signed.encoded().length() - (replaced == null ? 0 : replaced.signed().encoded().length());
     if ((replaced == null && size.count() >= bounds.maxCount() / share)
         || (moreBytes > 0 && size.bytes() + moreBytes > bounds.maxBytes() / share)) {
-      throw LIMIT.because(
+      throw ChainException.Kind.MEMPOOL_FULL.because(
           "The mempool is full, with %d transactions of %d bytes. %s",
           size.count(),
           size.bytes(),
@@ -222,7 +221,7 @@ final class Mempool {
    * highest tip, then by arrival.
    */
   List<SignedTransaction> runnable(ChainView chain, int limit) {
-    BigInteger baseFee = chain.settings().blocks().baseFee();
+    BigInteger baseFee = chain.nextBaseFee();
     Comparator<PendingTransaction> byPrice =
         Comparator.comparing(waiting -> waiting.signed().transaction().gasPrice(baseFee));
     PriorityQueue<PendingTransaction> firsts =
@@ -260,6 +259,14 @@ final class Mempool {
           }
         });
     return expired;
+  }
+
+  /** Returns all transactions, those of each sender together and by nonce. */
+  List<SignedTransaction> all() {
+    return bySender.values().stream()
+        .flatMap(ofSender -> ofSender.values().stream())
+        .map(PendingTransaction::signed)
+        .toList();
   }
 
   @Nullable PendingTransaction find(Address sender, long nonce) {

@@ -5,19 +5,20 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A request for a block of waiting transactions, which shrinks until the store takes it.
  *
  * @param limit the most transactions
- * @param prepare runs at the start of each attempt
+ * @param prepare runs at the start of each attempt, and returns whether the block is still wanted
  */
-record MiningRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prepare) {
+record MiningRequest(int limit, boolean evenIfEmpty, Predicate<BlockBuilder> prepare) {
   /**
-   * Builds the block, waits until it is durable, and returns whether more transactions may wait.
+   * Builds the block, and returns whether more transactions may wait. A block with transactions is
+   * durable on return, so that its failure can lead to a smaller one.
    */
-  boolean mine(Sequencer sequencer) {
+  Sequencer.Ordered<Boolean> mine(Sequencer sequencer) {
     int size = limit;
     while (true) {
       List<SignedTransaction> tried = new ArrayList<>();
@@ -33,23 +34,23 @@ record MiningRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prep
         } else if (evenIfEmpty) {
           size = limit;
         } else {
-          return true;
+          return new Sequencer.Ordered<>(true, () -> {});
         }
       }
     }
   }
 
-  private boolean attempt(Sequencer sequencer, int size, List<SignedTransaction> tried) {
-    return sequencer
-        .write(
+  private Sequencer.Ordered<Boolean> attempt(
+      Sequencer sequencer, int size, List<SignedTransaction> tried) {
+    Sequencer.Ordered<Boolean> ordered =
+        sequencer.write(
             builder -> {
-              prepare.accept(builder);
-              boolean isFull = builder.minePending(size, evenIfEmpty);
+              boolean isFull = prepare.test(builder) && builder.minePending(size, evenIfEmpty);
               tried.clear();
               tried.addAll(builder.chosen());
               return isFull;
-            })
-        .await();
+            });
+    return tried.isEmpty() ? ordered : new Sequencer.Ordered<>(ordered.await(), () -> {});
   }
 
   /** Drops a transaction that would be the first of every later block too, and stop the chain. */

@@ -1,6 +1,7 @@
 package io.varve.evm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.evm.block.ParallelExecutor;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
 import io.varve.model.OwnedRange;
@@ -31,7 +32,7 @@ final class Sequencer implements AutoCloseable {
 
   private static final int MAX_ATTEMPTS = 4;
 
-  private final ChainSettings settings;
+  private final ChainView.Shared shared;
   private final Supplier<StoreTransactionManager> store;
   private final InstantSource clock;
   private final ChainListener listener;
@@ -55,11 +56,12 @@ final class Sequencer implements AutoCloseable {
       Supplier<StoreTransactionManager> store,
       InstantSource clock,
       ChainListener listener) {
-    this.settings = settings;
+
     this.store = store;
     this.clock = clock;
     this.listener = listener;
     this.layout = new FlatStateLayout(settings.prefix());
+    this.shared = new ChainView.Shared(settings, layout, clock, new PendingBlockCache());
     this.executor = new ParallelExecutor(settings.blocks().threads());
     this.mempool = new Mempool(layout.keys(), settings.mempool());
   }
@@ -68,8 +70,7 @@ final class Sequencer implements AutoCloseable {
   <T extends @Nullable Object> T read(Function<ChainView, T> work) {
     StoreTransactionManager transactions = store.get();
     return transactions.read(
-        ReadPoint.LATEST,
-        view -> work.apply(new ChainView(settings, layout, clock, transactions, view)));
+        ReadPoint.LATEST, view -> work.apply(new ChainView(shared, transactions, view)));
   }
 
   /**
@@ -101,7 +102,7 @@ final class Sequencer implements AutoCloseable {
     StoreTransactionManager transactions = store.get();
     try (OwnedRangeTransaction update =
         transactions.beginOwned(OwnedRange.CHAIN, layout.keys().all())) {
-      ChainView chain = new ChainView(settings, layout, clock, transactions, update.view());
+      ChainView chain = new ChainView(shared, transactions, update.view());
       BlockBuilder builder =
           new BlockBuilder(update, chain, mempool, layout, executor, clock.millis());
       if (!chain.exists()) {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Counts and times the calls of JSON-RPC. Methods of similar cost share a label: a histogram for
- * each of some fifty methods would add about a thousand series. Thread-safe.
+ * each of over a hundred methods would add thousands of series. Thread-safe.
  */
 public final class RpcMeters implements RpcListener {
   private enum Kind {
@@ -71,12 +71,23 @@ public final class RpcMeters implements RpcListener {
 
   private static Kind kind(String method) {
     return switch (method) {
-      case "eth_sendRawTransaction", "eth_sendTransaction" -> Kind.SEND;
-      case "eth_call", "eth_estimateGas", "eth_createAccessList" -> Kind.CALL;
+      case "eth_sendRawTransaction",
+          "eth_sendRawTransactionSync",
+          "eth_sendTransaction",
+          "eth_sendUnsignedTransaction" ->
+          Kind.SEND;
+      case "eth_call",
+          "eth_estimateGas",
+          "eth_createAccessList",
+          "eth_simulateV1",
+          "eth_fillTransaction" ->
+          Kind.CALL;
       case "eth_getBalance",
           "eth_getTransactionCount",
           "eth_getCode",
           "eth_getStorageAt",
+          "eth_getStorageValues",
+          "eth_getAccountInfo",
           "eth_getProof",
           "varve_getStorage" ->
           Kind.STATE;
@@ -85,18 +96,22 @@ public final class RpcMeters implements RpcListener {
       case "eth_getTransactionReceipt", "eth_getTransactionByHash", "eth_getBlockReceipts" ->
           Kind.RECEIPT;
       case "eth_getLogs", "eth_getFilterLogs", "eth_getFilterChanges" -> Kind.LOGS;
-      case "debug_traceTransaction", "debug_traceCall" -> Kind.TRACE;
+      case "debug_traceTransaction",
+          "debug_traceCall",
+          "debug_traceBlockByNumber",
+          "debug_traceBlockByHash" ->
+          Kind.TRACE;
       case "unknown" -> Kind.UNKNOWN;
       default -> Kind.OTHER;
     };
   }
 
-  /** The codes are those of JSON-RPC 2.0 and EIP-1474; -32050 is a write of unknown outcome. */
+  /** The codes are those of JSON-RPC 2.0 and of Ethereum; -32050 is a write of unknown outcome. */
   private static Outcome outcome(int errorCode) {
     return switch (errorCode) {
       case 0 -> Outcome.OK;
       case 3 -> Outcome.REVERTED;
-      case -32005 -> Outcome.LIMITED;
+      case -32005, -38026 -> Outcome.LIMITED;
       case -32002 -> Outcome.UNAVAILABLE;
       case -32603, -32050 -> Outcome.ERROR;
       default -> Outcome.REFUSED;

@@ -181,7 +181,10 @@ public final class ReadOnlyStorage implements StorageService {
       return rows().value(most);
     }
 
-@Override public synchronized int valueBytes() { return rows().valueBytes(); }
+    @Override
+    public synchronized int valueBytes() {
+      return rows().valueBytes();
+    }
 
     @Override
     public synchronized void close() {

@@ -26,6 +26,7 @@ import io.varve.txn.event.TransactionListener;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -267,6 +268,15 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       awaitVisible(transaction.readRevision());
       throw e;
     }
+  }
+
+  /**
+   * Waits until a commit above {@code revision} is visible, and returns whether one is. Throws
+   * {@code SHUTTING_DOWN} if the thread is interrupted.
+   */
+  public boolean awaitCommitAfter(Revision revision, Duration limit) {
+    return Committer.interruptibly(
+        () -> store.awaitVisible(new Revision(revision.value() + 1), limit));
   }
 
   void awaitVisible(Revision revision) {

@@ -9,6 +9,9 @@ import static java.math.BigInteger.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.evm.block.BlockOverride;
+import io.varve.evm.block.Overrides;
+import io.varve.evm.block.StateOverride;
 import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -440,7 +443,10 @@ final class ChainTest {
 
   private static HistoricalState running(HistoricalState state, String code) {
     return state.with(
-        Map.of(PAYEE, new StateOverride(null, null, Data.parse(code), false, Map.of())));
+        new Overrides(
+            Map.of(PAYEE, new StateOverride(null, null, Data.parse(code), false, Map.of())),
+            Map.of(),
+            BlockOverride.NONE));
   }
 
   private BigInteger balance(Block block, Address address) {

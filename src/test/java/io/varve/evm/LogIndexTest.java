@@ -4,6 +4,9 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.evm.block.LogEntry;
+import io.varve.evm.block.LogFilter;
+import io.varve.evm.block.Receipt;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Log;
@@ -96,7 +99,7 @@ final class LogIndexTest {
                   return positions;
                 });
 
-    assertThat(found).containsExactly(test.receipt(sent.get(50)).position());
+    assertThat(found).containsExactly(ChainKeys.position(test.receipt(sent.get(50))));
     assertThat(steps).hasValue(3);
   }
 

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.evm.machine.ExecutionResult;
-import io.varve.evm.machine.Tracer;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Word;
@@ -166,9 +165,7 @@ final class MempoolTest {
     test.send(3, counter, 0, "");
     chain.mine();
 
-    ExecutionResult.Done done =
-        chain.read(
-            view -> (ExecutionResult.Done) view.trace(test.receipt(second), new Tracer() {}));
+    ExecutionResult.Done done = test.replay(second);
 
     assertThat(Word.of(done.output().array())).isEqualTo(Word.of(2));
   }

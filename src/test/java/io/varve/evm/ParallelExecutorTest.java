@@ -7,6 +7,8 @@ import static java.math.BigInteger.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.evm.block.ParallelExecutor;
+import io.varve.evm.block.Receipt;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Code;
 import io.varve.evm.machine.Evm;

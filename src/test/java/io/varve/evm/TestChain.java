@@ -1,6 +1,8 @@
 package io.varve.evm;
 
 import io.varve.admission.WriteAdmission;
+import io.varve.evm.block.Receipt;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Fork;
@@ -26,6 +28,7 @@ import io.varve.txn.event.TransactionListener;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +183,23 @@ public final class TestChain implements AutoCloseable {
 
   public Receipt receipt(Word hash) {
     return chain.read(view -> ChainStorage.required(view.receipt(hash)));
+  }
+
+  /** Executes a transaction of a block again. */
+  ExecutionResult.Done replay(Word hash) {
+    Receipt receipt = receipt(hash);
+    List<ExecutionResult> results = new ArrayList<>();
+    return chain.read(
+        view -> {
+          view.replay(
+              ChainStorage.required(view.block(receipt.blockNumber())),
+              receipt.index(),
+              (_, execution) -> {
+                results.add(execution.run(null));
+                return results.getLast();
+              });
+          return (ExecutionResult.Done) results.getLast();
+        });
   }
 
   public Block head() {

@@ -86,7 +86,10 @@ public final class CountingStorage extends ForwardingStorageService {
       return rows.value(most);
     }
 
-@Override public int valueBytes() { return rows.valueBytes(); }
+    @Override
+    public int valueBytes() {
+      return rows.valueBytes();
+    }
 
     @Override
     public void close() {

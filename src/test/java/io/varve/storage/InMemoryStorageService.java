@@ -429,7 +429,10 @@ public final class InMemoryStorageService implements StorageService {
       return Arrays.copyOf(value, Math.min(most, value.length));
     }
 
-@Override public int valueBytes() { return row().getValue().length; }
+    @Override
+    public int valueBytes() {
+      return row().getValue().length;
+    }
 
     @Override
     public void close() {

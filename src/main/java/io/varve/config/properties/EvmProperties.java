@@ -2,7 +2,9 @@ package io.varve.config.properties;
 
 import io.varve.evm.ChainSettings;
 import io.varve.evm.EvmMemoryBudget;
+import io.varve.evm.block.StateOverride;
 import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
 import io.varve.evm.model.Fork;
 import io.varve.evm.rpc.RpcLimits;
 import io.varve.model.Key;
@@ -14,6 +16,7 @@ import jakarta.validation.constraints.Pattern;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
@@ -31,12 +34,16 @@ import org.springframework.validation.annotation.Validated;
  * @param chain name of the chain, in its prefix evm/NAME/ and endpoint /v1/evm/NAME
  * @param chainId chain id with which transactions are signed (EIP-155)
  * @param fork hard fork: shanghai, cancun, prague or osaka
- * @param dev whether the chain has publicly known funded accounts and the evm_* methods
+ * @param dev whether the chain has publicly known funded accounts, and the controls of Hardhat and
+ *     anvil
  * @param stateRoot whether the chain maintains a Merkle-Patricia trie, for state roots and
  *     eth_getProof
  * @param directWrites whether the key-value API may write the keys of the chain
  * @param port additional port that serves only JSON-RPC, at the path /
  * @param balances genesis balances in wei, by address
+ * @param code runtime bytecode in block 0, in hex, by address
+ * @param clientName name with which web3_clientVersion begins; Hardhat's test helpers need "anvil"
+ *     or "hardhat" there
  */
 @Validated
 @ConfigurationProperties("varve.evm")
@@ -50,6 +57,8 @@ public record EvmProperties(
     @DefaultValue("false") boolean directWrites,
     @Min(1) @Max(65_535) @Nullable Integer port,
     @DefaultValue Map<String, BigInteger> balances,
+    @DefaultValue Map<String, String> code,
+    @Pattern(regexp = "[ -~]{1,64}") @DefaultValue("Varve") String clientName,
     @Valid @DefaultValue Block block,
     @Valid @DefaultValue Mempool mempool,
     @Valid @DefaultValue Call call,
@@ -58,8 +67,7 @@ public record EvmProperties(
   /** The largest integer that clients in JavaScript read exactly. */
   private static final long MAX_CHAIN_ID = (1L << 53) - 1;
 
-  /** Gas bounds the memory of a contract, so it has a bound itself. */
-  private static final long MAX_GAS = 1_000_000_000;
+  private static final long MAX_GAS = ChainSettings.MAX_GAS;
 
   private static final long TRANSFER_GAS = 21_000;
 
@@ -201,8 +209,8 @@ public record EvmProperties(
         heapBytes, fork, block.gasLimit(), call.gasCap(), rpc.maxResponseBytes().toBytes());
   }
 
-  private Map<Address, BigInteger> genesis() {
-    Map<Address, BigInteger> genesis = new HashMap<>();
+  private Map<Address, StateOverride> genesis() {
+    Map<Address, StateOverride> genesis = new HashMap<>();
     balances.forEach(
         (address, wei) -> {
           if (!address.matches(ADDRESS) || wei.signum() < 0 || wei.bitLength() > BALANCE_BITS) {
@@ -213,8 +221,34 @@ public record EvmProperties(
                     + BALANCE_BITS
                     + ".");
           }
-          genesis.put(Address.parse(address), wei);
+          genesis.put(Address.parse(address), StateOverride.ofBalance(wei));
+        });
+    code.forEach(
+        (address, hex) -> {
+          Data bytes = codeOf(address, hex);
+          genesis.merge(
+              Address.parse(address),
+              StateOverride.ofContract(bytes),
+              (funded, contract) ->
+                  new StateOverride(contract.nonce(), funded.balance(), bytes, false, Map.of()));
         });
     return genesis;
+  }
+
+  private static Data codeOf(String address, String hex) {
+    boolean isHex =
+        hex.startsWith("0x")
+            && hex.length() % 2 == 0
+            && hex.chars().skip(2).allMatch(HexFormat::isHexDigit);
+    if (!address.matches(ADDRESS)
+        || !isHex
+        || hex.length() / 2 - 1 > ChainSettings.MAX_GIVEN_CODE_BYTES) {
+      throw new FailureAnalyzedException(
+          "varve.evm.code cannot give its value to " + address + ".",
+          "Name an address of 0x and 40 hex digits, and up to "
+              + ChainSettings.MAX_GIVEN_CODE_BYTES
+              + " bytes of code as 0x and hex digits. Quote both in YAML.");
+    }
+    return Data.parse(hex);
   }
 }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ final class BatchExecutor {
 
   private final List<RpcCall> calls;
   private final RpcRequestContext host;
+  private final @Nullable Subscriptions subscriptions;
   private final Semaphore devPermit;
   private final RpcListener listener;
   private final LongSupplier nanoTime;
@@ -55,7 +58,12 @@ final class BatchExecutor {
   record Shared(
       RpcLimits limits, Semaphore devPermit, LongSupplier nanoTime, RpcListener listener) {}
 
-  BatchExecutor(List<RpcCall> calls, RpcRequestContext host, Shared shared) {
+  BatchExecutor(
+      List<RpcCall> calls,
+      RpcRequestContext host,
+      @Nullable Subscriptions subscriptions,
+      Shared shared) {
+    this.subscriptions = subscriptions;
     this.calls = calls;
     this.host = host;
     this.devPermit = shared.devPermit();
@@ -64,6 +72,12 @@ final class BatchExecutor {
     this.timeout = shared.limits().timeout();
     this.deadlineNanos = nanoTime.getAsLong() + timeout.toNanos();
     this.json = new RpcResponseWriter(host, shared.limits().maxAnswerBytes());
+  }
+
+  /** Returns an error for each call, none of which has run. */
+  List<byte[]> refuse(StoreException reason) {
+    refuseRest(RpcException.of(reason, false));
+    return wantedResponses();
   }
 
   /** Returns the responses, without those to notifications. Throws only if no call has run. */
@@ -80,6 +94,10 @@ final class BatchExecutor {
       }
       refuseRest(RpcException.of(e, false));
     }
+    return wantedResponses();
+  }
+
+  private List<byte[]> wantedResponses() {
     List<byte[]> wanted = new ArrayList<>(calls.size());
     for (int i = 0; i < calls.size(); i++) {
       if (!calls.get(i).id().isMissingNode()) {
@@ -146,7 +164,8 @@ final class BatchExecutor {
     }
     RpcCall call = calls.get(responses.size());
     try {
-      Object result = call.method().body().apply(new Params(call.params(), host.caller()));
+      Object result =
+          call.method().body().apply(new Params(call.params(), host.caller(), subscriptions));
       if (result instanceof RpcMethod.Submitted submitted) {
         unconfirmed.add(new Unconfirmed(responses.size(), submitted, beganNanos));
         return json.result(call.id(), submitted.hash());
@@ -164,7 +183,7 @@ final class BatchExecutor {
 
   private byte[] deliver(RpcCall call, RpcMethod.Consumed consumed) {
     try {
-      return json.result(call.id(), consumed.result());
+      return json.result(call.id(), consumed.items());
     } catch (RuntimeException e) {
       consumed.putBack().run();
       throw e;
@@ -183,10 +202,27 @@ final class BatchExecutor {
         RpcException unknown = RpcException.unknownOutcome(each.transaction().hash());
         responses.set(each.index(), fail(call, unknown, each.beganNanos()));
       } else {
-        report(call, 0, each.beganNanos());
+        complete(call, each);
       }
     }
     unconfirmed.clear();
+  }
+
+  /** Waits for a result other than the hash. If that fails, the error says that all is stored. */
+  private void complete(RpcCall call, Unconfirmed durable) {
+    Supplier<Object> awaitResult = durable.transaction().awaitResult();
+    try {
+      if (awaitResult != null) {
+        responses.set(durable.index(), json.result(call.id(), awaitResult.get()));
+      }
+      report(call, 0, durable.beganNanos());
+    } catch (RuntimeException e) {
+      String message =
+          "The transaction is stored, but its receipt is not available. "
+              + RpcException.of(e, false).getMessage();
+      var error = new RpcException(RpcException.NO_RECEIPT, message, durable.transaction().hash());
+      responses.set(durable.index(), fail(call, error, durable.beganNanos()));
+    }
   }
 
   private static boolean becomesDurable(RpcMethod.Submitted submitted) {

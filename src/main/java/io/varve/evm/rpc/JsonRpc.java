@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import io.varve.evm.Chain;
+import io.varve.model.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,9 +8,8 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
@@ -31,7 +30,7 @@ public final class JsonRpc {
   /** A larger request is not parsed on the calling thread. */
   private static final int LARGE_BYTES = 64 << 10;
 
-  private static final JsonMapper JSON =
+  static final JsonMapper JSON =
       new JsonMapper(
           JsonFactory.builder()
               .streamReadConstraints(
@@ -50,9 +49,15 @@ public final class JsonRpc {
     static Request invalid(int code, String message) {
       return new Request(List.of(RpcCall.invalid(code, message)), false);
     }
+
+    List<byte[]> respond(List<byte[]> responses) {
+      return isBatch && !responses.isEmpty() ? asArray(responses) : responses;
+    }
   }
 
-  JsonRpc(List<RpcMethod> methods, RpcLimits limits, LongSupplier nanoTime, RpcListener listener) {
+  /** Creates an endpoint with these methods. */
+  public JsonRpc(
+      List<RpcMethod> methods, RpcLimits limits, LongSupplier nanoTime, RpcListener listener) {
     this.methods =
         methods.stream()
             .collect(Collectors.toUnmodifiableMap(RpcMethod::name, Function.identity()));
@@ -60,36 +65,13 @@ public final class JsonRpc {
     this.shared = new BatchExecutor.Shared(limits, new Semaphore(1, true), nanoTime, listener);
   }
 
-  /**
-   * Returns the endpoint of a chain.
-   *
-   * @param version the version of Varve, for {@code web3_clientVersion}
-   * @param random makes the ids of filters
-   */
-  public static JsonRpc of(
-      Chain chain,
-      RpcLimits limits,
-      String version,
-      LongSupplier nanoTime,
-      RandomGenerator random,
-      RpcListener listener) {
-    Stream<List<RpcMethod>> groups =
-        Stream.of(
-            new NodeMethods(chain, version).methods(),
-            new BlockMethods(chain).methods(),
-            new StateMethods(chain).methods(),
-            new CallMethods(chain, limits.maxAnswerBytes()).methods(),
-            new LogMethods(chain, new FilterRegistry(limits, nanoTime, random)).methods(),
-            new SendMethods(chain).methods());
-    return new JsonRpc(groups.flatMap(List::stream).toList(), limits, nanoTime, listener);
-  }
-
   /** The limits. The transport enforces the one on the bytes of a request. */
   public RpcLimits limits() {
     return limits;
   }
 
-  Set<String> methodNames() {
+  /** Returns the names of all methods. */
+  public Set<String> methodNames() {
     return methods.keySet();
   }
 
@@ -102,16 +84,36 @@ public final class JsonRpc {
    *     has run
    */
   public List<byte[]> handle(byte[] body, RpcRequestContext host) {
-    Request request =
-        body.length > LARGE_BYTES
-            ? host.run(MethodKind.SCAN, () -> read(body, host))
-            : read(body, host);
+    Request request = parse(body, host);
+    return request.respond(prepare(request, host, null).run());
+  }
+
+  /** Does the same on a connection, which has no other way to refuse than the errors of calls. */
+  List<byte[]> handleOrRefuse(
+      byte[] body, RpcRequestContext host, Runnable admit, Subscriptions subscriptions) {
+    Request request = Request.invalid(RpcException.UNAVAILABLE, "");
+    try {
+      request = parse(body, host);
+      admit.run();
+      return request.respond(prepare(request, host, subscriptions).run());
+    } catch (StoreException e) {
+      return request.respond(new BatchExecutor(request.calls(), host, null, shared).refuse(e));
+    }
+  }
+
+  private Request parse(byte[] body, RpcRequestContext host) {
+    return body.length > LARGE_BYTES
+        ? host.run(MethodKind.SCAN, () -> read(body, host))
+        : read(body, host);
+  }
+
+  private BatchExecutor prepare(
+      Request request, RpcRequestContext host, @Nullable Subscriptions subscriptions) {
     if (request.calls().stream().anyMatch(call -> call.method().kind().writes())) {
       host.requireWriter();
     }
     host.hold((long) request.calls().size() * RpcResponseWriter.GRANTED_BYTES);
-    List<byte[]> responses = new BatchExecutor(request.calls(), host, shared).run();
-    return request.isBatch() && !responses.isEmpty() ? asArray(responses) : responses;
+    return new BatchExecutor(request.calls(), host, subscriptions, shared);
   }
 
   private Request read(byte[] body, RpcRequestContext host) {
@@ -121,7 +123,7 @@ public final class JsonRpc {
       return json.isArray() ? batch(json) : new Request(List.of(RpcCall.of(json, methods)), false);
     } catch (StreamConstraintsException _) {
       return Request.invalid(
-          RpcException.LIMIT_EXCEEDED,
+          RpcException.INVALID_REQUEST,
           "The request is too complex: its JSON may have at most %s levels, %s tokens, and numbers of %s digits."
               .formatted(MAX_DEPTH, MAX_TOKENS, MAX_DIGITS));
     } catch (JacksonException _) {
@@ -135,7 +137,7 @@ public final class JsonRpc {
     }
     if (calls.size() > limits.maxBatch()) {
       return Request.invalid(
-          RpcException.LIMIT_EXCEEDED,
+          RpcException.INVALID_REQUEST,
           "The batch has %s calls; the limit is %s. None was run."
               .formatted(calls.size(), limits.maxBatch()));
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
 
@@ -18,42 +19,71 @@ import tools.jackson.databind.node.StringNode;
  * A parameter of a call, or a part of one. Each conversion throws "invalid params" with the name of
  * the parameter and its expected form, never with its value.
  */
-record Param(String name, JsonNode json) {
+public record Param(String name, JsonNode json) {
   private static final int PREFIX = "0x".length();
   private static final int ADDRESS_BYTES = 20;
 
   /** Whether the parameter is left out or null. */
-  boolean isAbsent() {
+  public boolean isAbsent() {
     return json.isMissingNode() || json.isNull();
   }
 
-  boolean isHash() {
+  public boolean isHash() {
     return json.isString() && json.stringValue().length() == PREFIX + 2 * Word.BYTES;
   }
 
-  <T> T orElse(Function<Param, T> conversion, T fallback) {
+  public <T> T orElse(Function<Param, T> conversion, T fallback) {
     return isAbsent() ? fallback : conversion.apply(this);
   }
 
-  <T> @Nullable T orNull(Function<Param, T> conversion) {
+  public <T> @Nullable T orNull(Function<Param, T> conversion) {
     return isAbsent() ? null : conversion.apply(this);
   }
 
   /** Returns this parameter, which must be an object. */
-  Param object() {
+  public Param object() {
     if (!json.isObject()) {
       throw mustBe("an object");
     }
     return this;
   }
 
+  /** Returns this object, which may also be given as its JSON in a string. */
+  public Param objectOrItsText() {
+    try {
+      return (json.isString() ? new Param(name, JsonRpc.JSON.readTree(json.stringValue())) : this)
+          .object();
+    } catch (JacksonException _) {
+      throw mustBe("an object, or its JSON in a string");
+    }
+  }
+
+  /** Throws unless this parameter is absent: ignoring it would give a wrong result. */
+  public void refuse() {
+    if (!isAbsent()) {
+      throw mustBe("left out: it is not supported");
+    }
+  }
+
+  /** Throws if this object has other members that are not null. An absent object has none. */
+  public void requireOnly(String... members) {
+    List<String> known = List.of(members);
+    if (!isAbsent()
+        && object()
+            .json
+            .propertyStream()
+            .anyMatch(member -> !member.getValue().isNull() && !known.contains(member.getKey()))) {
+      throw mustBe("an object with no other members than " + String.join(", ", known));
+    }
+  }
+
   /** Returns a member of this object. All members of an absent object are absent. */
-  Param get(String member) {
+  public Param get(String member) {
     return new Param(name + "." + member, isAbsent() ? json : object().json.path(member));
   }
 
   /** Converts the members of this object. An absent object is empty. */
-  <K, V> Map<K, V> map(Function<Param, K> key, Function<Param, V> value) {
+  public <K, V> Map<K, V> map(Function<Param, K> key, Function<Param, V> value) {
     Map<K, V> map = new LinkedHashMap<>();
     if (!isAbsent()) {
       for (Map.Entry<String, JsonNode> member : object().json.properties()) {
@@ -65,7 +95,7 @@ record Param(String name, JsonNode json) {
   }
 
   /** Converts the items of this array. An absent array is empty. */
-  <T> List<T> list(Function<Param, T> item) {
+  public <T> List<T> list(Function<Param, T> item) {
     if (!isAbsent() && !json.isArray()) {
       throw mustBe("an array");
     }
@@ -75,7 +105,7 @@ record Param(String name, JsonNode json) {
   }
 
   /** Converts the items of this array, of which there may be {@code maxItems}. */
-  <T> List<T> list(Function<Param, T> item, int maxItems) {
+  public <T> List<T> list(Function<Param, T> item, int maxItems) {
     if (json.size() > maxItems) {
       throw mustBe("an array of at most " + maxItems + " items");
     }
@@ -83,54 +113,62 @@ record Param(String name, JsonNode json) {
   }
 
   /** Returns a boolean; an absent one is false. */
-  boolean flag() {
+  public boolean flag() {
     if (!isAbsent() && !json.isBoolean()) {
       throw mustBe("true or false");
     }
     return json.booleanValue(false);
   }
 
-  String text() {
+  /** Returns a boolean that must be present. */
+  public boolean bool() {
+    if (isAbsent()) {
+      throw mustBe("true or false");
+    }
+    return flag();
+  }
+
+  public String text() {
     if (!json.isString()) {
       throw mustBe("a string");
     }
     return json.stringValue();
   }
 
-  Data data() {
+  public Data data() {
     return Data.wrap(bytes("0x and an even number of hex digits"));
   }
 
-  Address address() {
+  public Address address() {
     return Address.of(bytes(ADDRESS_BYTES, "an address: 0x and 40 hex digits"));
   }
 
-  Word hash() {
+  public Word hash() {
     return Word.of(bytes(Word.BYTES, "0x and 64 hex digits"));
   }
 
   /** Returns a slot or its value, which clients write with or without leading zeros. */
-  Word word() {
+  public Word word() {
     return Word.of(amount());
   }
 
   /** Returns a quantity of up to 256 bits. */
-  BigInteger amount() {
+  public BigInteger amount() {
     return quantity(Byte.SIZE * Word.BYTES);
   }
 
   /** Returns a quantity of up to 63 bits. */
-  long number() {
+  public long number() {
     return quantity(Long.SIZE - 1).longValue();
   }
 
   /** Returns a quantity of up to 64 bits, as an unsigned number. */
-  long unsigned() {
+  public long unsigned() {
     return quantity(Long.SIZE).longValue();
   }
 
   /** Returns a quantity. Test tools also send JSON numbers and leading zeros, so both are valid. */
-  BigInteger quantity(int maxBits) {
+  public BigInteger quantity(int maxBits) {
     BigInteger value = json.isIntegralNumber() ? json.bigIntegerValue() : hexNumber();
     if (value == null || value.signum() < 0 || value.bitLength() > maxBits) {
       throw mustBe("a quantity of at most " + maxBits + " bits, such as 0x1f");
@@ -171,7 +209,7 @@ record Param(String name, JsonNode json) {
     return json.isString() && json.stringValue().regionMatches(true, 0, "0x", 0, PREFIX);
   }
 
-  RpcException mustBe(String form) {
+  public RpcException mustBe(String form) {
     return new RpcException(
         RpcException.INVALID_PARAMS, "Invalid params: " + name + " must be " + form + ".");
   }

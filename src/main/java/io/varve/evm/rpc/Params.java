@@ -1,11 +1,37 @@
 package io.varve.evm.rpc;
 
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The positional parameters of a call, and the id of its caller. */
-record Params(JsonNode values, String caller) {
+/** The positional parameters of a call, and where it comes from. */
+public final class Params {
+  private final JsonNode values;
+  private final String caller;
+  private final @Nullable Subscriptions subscriptions;
+
+  Params(JsonNode values, String caller, @Nullable Subscriptions subscriptions) {
+    this.values = values;
+    this.caller = caller;
+    this.subscriptions = subscriptions;
+  }
+
   /** Returns a parameter, which may be absent. */
-  Param at(int index) {
+  public Param at(int index) {
     return new Param("params[" + index + "]", values.path(index));
+  }
+
+  /** Returns the id of the caller. */
+  public String caller() {
+    return caller;
+  }
+
+  /** Returns the subscriptions of its connection. Throws "method not found" if it can have none. */
+  public Subscriptions subscriptions() {
+    if (subscriptions == null) {
+      throw new RpcException(
+          RpcException.METHOD_NOT_FOUND,
+          "notifications not supported: connect by WebSocket, or use a filter");
+    }
+    return subscriptions;
   }
 }

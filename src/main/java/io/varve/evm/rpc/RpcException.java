@@ -10,20 +10,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The error of one call. The codes are those of JSON-RPC 2.0 and EIP-1474, and one of our own. */
-final class RpcException extends RuntimeException {
-  static final int PARSE_ERROR = -32700;
-  static final int INVALID_REQUEST = -32600;
-  static final int METHOD_NOT_FOUND = -32601;
-  static final int INVALID_PARAMS = -32602;
-  static final int INTERNAL_ERROR = -32603;
-  static final int REFUSED = -32000;
-  static final int NOT_FOUND = -32001;
-  static final int UNAVAILABLE = -32002;
-  static final int UNSUPPORTED = -32004;
-  static final int LIMIT_EXCEEDED = -32005;
-  static final int UNKNOWN_OUTCOME = -32050;
-  static final int REVERTED = 3;
+/**
+ * The error of one call. The codes are those of JSON-RPC 2.0 and of Ethereum, and one of our own.
+ */
+public final class RpcException extends RuntimeException {
+  public static final int PARSE_ERROR = -32700;
+  public static final int INVALID_REQUEST = -32600;
+  public static final int METHOD_NOT_FOUND = -32601;
+  public static final int INVALID_PARAMS = -32602;
+  public static final int INTERNAL_ERROR = -32603;
+  public static final int REFUSED = -32000;
+  public static final int NOT_FOUND = -32001;
+  public static final int UNAVAILABLE = -32002;
+  public static final int UNSUPPORTED = -32004;
+
+  /** Clients send a request again and again if it gets this code. */
+  static final int MEMPOOL_FULL = -32005;
+
+  /** "Client adjustable limit exceeded" in Ethereum's execution APIs. Clients do not retry it. */
+  public static final int LIMIT_EXCEEDED = -38026;
+
+  /** The transaction is stored, but its receipt did not come in time (EIP-7966). */
+  static final int NO_RECEIPT = 4;
+
+  public static final int UNKNOWN_OUTCOME = -32050;
+  public static final int REVERTED = 3;
 
   private static final long serialVersionUID = 1L;
   private static final Logger log = LoggerFactory.getLogger(RpcException.class);
@@ -31,11 +42,11 @@ final class RpcException extends RuntimeException {
   private final int code;
   private final transient @Nullable Object data;
 
-  RpcException(int code, String message) {
+  public RpcException(int code, String message) {
     this(code, message, null);
   }
 
-  RpcException(int code, String message, @Nullable Object data) {
+  public RpcException(int code, String message, @Nullable Object data) {
     super(message, null, false, false);
     this.code = code;
     this.data = data;
@@ -80,6 +91,7 @@ final class RpcException extends RuntimeException {
       case REFUSED, MISSING_STATE -> REFUSED;
       case UNKNOWN_BLOCK -> NOT_FOUND;
       case LIMIT -> LIMIT_EXCEEDED;
+      case MEMPOOL_FULL -> MEMPOOL_FULL;
       case UNSUPPORTED -> UNSUPPORTED;
     };
   }
@@ -94,8 +106,8 @@ final class RpcException extends RuntimeException {
     ErrorCode cause = store.code();
     int code =
         switch (cause) {
-          case TOO_MANY_REQUESTS, TOO_MANY_TRANSACTIONS, TRANSACTION_TOO_LARGE, VALUE_TOO_LARGE ->
-              LIMIT_EXCEEDED;
+          case TOO_MANY_REQUESTS, TOO_MANY_TRANSACTIONS -> UNAVAILABLE;
+          case TRANSACTION_TOO_LARGE, VALUE_TOO_LARGE -> LIMIT_EXCEEDED;
           default -> cause.retryable() ? UNAVAILABLE : REFUSED;
         };
     return new RpcException(
@@ -108,7 +120,8 @@ final class RpcException extends RuntimeException {
     return code;
   }
 
-  JsonObject toJson() {
+  /** Returns the member "error" of a response. */
+  public JsonObject toJson() {
     return new JsonObject()
         .put("code", code)
         .put("message", getMessage())

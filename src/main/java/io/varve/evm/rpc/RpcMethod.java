@@ -1,6 +1,8 @@
 package io.varve.evm.rpc;
 
 import io.varve.evm.model.Word;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,15 +12,34 @@ import org.jspecify.annotations.Nullable;
  * @param body returns a value that {@link RpcResponseWriter} can write, or wraps one in {@link
  *     Submitted} or {@link Consumed}
  */
-record RpcMethod(String name, MethodKind kind, int maxParams, Body body) {
+public record RpcMethod(String name, MethodKind kind, int maxParams, Body body) {
   /** The code of a method. */
-  interface Body {
+  public interface Body {
     @Nullable Object apply(Params params);
   }
 
-  /** A transaction whose hash may be returned once {@code awaitDurable} has returned. */
-  record Submitted(Word hash, Runnable awaitDurable) {}
+  /**
+   * A transaction that may be reported once {@code awaitDurable} has returned.
+   *
+   * @param awaitResult waits for the result of the call; null if that is the hash
+   */
+  public record Submitted(
+      Word hash, Runnable awaitDurable, @Nullable Supplier<Object> awaitResult) {
+    public Submitted(Word hash, Runnable awaitDurable) {
+      this(hash, awaitDurable, null);
+    }
+  }
 
-  /** A result that is given out only once. {@code putBack} runs if it does not fit the response. */
-  record Consumed(Object result, Runnable putBack) {}
+  /**
+   * An array that is given out only once.
+   *
+   * @param hasMore whether more items are ready
+   * @param putBack runs if it does not fit the response
+   */
+  public record Consumed(Stream<?> items, boolean hasMore, Runnable putBack) {}
+
+  /** Returns a method without parameters, whose result never changes. */
+  public static RpcMethod constant(String name, Object result) {
+    return new RpcMethod(name, MethodKind.LOOKUP, 0, _ -> result);
+  }
 }

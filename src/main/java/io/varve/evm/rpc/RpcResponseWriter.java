@@ -56,6 +56,21 @@ final class RpcResponseWriter {
     }
   }
 
+  /** Returns a notification with one result of a subscription. Throws as {@link #result} does. */
+  byte[] notification(String subscription, Object result) {
+    JsonObject params = new JsonObject().put("subscription", subscription).put("result", result);
+    Buffer buffer = new Buffer();
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), buffer)) {
+      write(
+          json,
+          new JsonObject()
+              .put("jsonrpc", "2.0")
+              .put("method", "eth_subscription")
+              .put("params", params));
+    }
+    return buffer.toByteArray();
+  }
+
   private byte[] encode(JsonNode id, String member, @Nullable Object value) {
     Buffer buffer = new Buffer();
     try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), buffer)) {

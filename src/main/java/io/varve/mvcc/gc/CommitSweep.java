@@ -1,6 +1,5 @@
 package io.varve.mvcc.gc;
 
-import io.varve.storage.MeteredIterator;
 import io.varve.model.KeyRange;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
@@ -9,8 +8,8 @@ import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageBatch;
-import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;

@@ -1,8 +1,7 @@
 package io.varve.mvcc.gc;
 
-import io.varve.storage.MeteredIterator;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.StorageIterator;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageService;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +22,9 @@ final class ForwardCursor implements AutoCloseable {
   private MeteredIterator rows;
   private byte @Nullable [] row;
   private boolean isPastEnd;
+
   /** Bytes of the values that the cursors before this one have visited. */
-private long earlierBytes;
+  private long earlierBytes;
 
   ForwardCursor(StorageService storage) {
     this.storage = storage;
@@ -35,7 +35,9 @@ private long earlierBytes;
    * Returns the first row at or above {@code bound}, or null. Bounds must rise from call to call.
    */
   byte @Nullable [] firstAtOrAbove(byte[] bound) {
-    if (!isPastEnd && (row == null || Arrays.compareUnsigned(row, bound) < 0)) { reopenIfDue(); rows.seek(bound);
+    if (!isPastEnd && (row == null || Arrays.compareUnsigned(row, bound) < 0)) {
+      reopenIfDue();
+      rows.seek(bound);
       load();
     }
     return row;
@@ -43,26 +45,34 @@ private long earlierBytes;
 
   byte @Nullable [] next() {
     byte[] at = row;
-    if (at != null && reopenIfDue()) { rows.seek(at); }
+    if (at != null && reopenIfDue()) {
+      rows.seek(at);
+    }
     rows.next();
     load();
     return row;
   }
 
   /** Returns whether the cursor has visited as many bytes as a step may. */
- boolean isStepFull() { return earlierBytes + rows.visitedBytes() >= MeteredIterator.MAX_STEP_BYTES; }
+  boolean isStepFull() {
+    return earlierBytes + rows.visitedBytes() >= MeteredIterator.MAX_STEP_BYTES;
+  }
 
- private boolean reopenIfDue() {
-   if (rows.visitedBytes() < MAX_BYTES) { return false; }
-   earlierBytes += rows.visitedBytes();
-   rows.close();
-   rows = open();
-   return true;
- }
+  private boolean reopenIfDue() {
+    if (rows.visitedBytes() < MAX_BYTES) {
+      return false;
+    }
+    earlierBytes += rows.visitedBytes();
+    rows.close();
+    rows = open();
+    return true;
+  }
 
- private MeteredIterator open() { return new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS)); }
+  private MeteredIterator open() {
+    return new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS));
+  }
 
- private void load() {
+  private void load() {
     isPastEnd = !rows.valid();
     row = isPastEnd ? null : rows.key();
   }

@@ -93,7 +93,8 @@ final class PrunePlan {
     while (row != null && VersionedKeyCodec.belongsTo(row, prefix)) {
       if (VersionedKeyCodec.revision(row) > lastOfInterest && filter.isPastKeepVersions()) {
         row = rows.firstAtOrAbove(VersionedKeyCodec.encode(key, lastOfInterest));
-      } else if (hasRoom(rows)) { versionsLeft--;
+      } else if (hasRoom(rows)) {
+        versionsLeft--;
         boolean mayStayUnread = filter.successor() > lastOfInterest;
         take(
             key,
@@ -113,11 +114,11 @@ final class PrunePlan {
   }
 
   /** A step takes at least one version, however large the rows on the way to it were. */
-private boolean hasRoom(ForwardCursor rows) {
-  return versionsLeft == VERSIONS_PER_STEP || (versionsLeft > 0 && !rows.isStepFull());
-}
+  private boolean hasRoom(ForwardCursor rows) {
+    return versionsLeft == VERSIONS_PER_STEP || (versionsLeft > 0 && !rows.isStepFull());
+  }
 
-private RetentionFilter begin(Key key, byte[] prefix, ForwardCursor rows) {
+  private RetentionFilter begin(Key key, byte[] prefix, ForwardCursor rows) {
     RetentionFilter filter = new RetentionFilter(task.rule(), snapshots);
     removalsBeforeKey = removals.count();
     byte[] newest = rows.firstAtOrAbove(prefix);

@@ -1,6 +1,5 @@
 package io.varve.mvcc.gc;
 
-import io.varve.storage.MeteredIterator;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -9,8 +8,8 @@ import io.varve.model.history.SafePoints;
 import io.varve.mvcc.read.FlushedCursor;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.SstIngestion;
-import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.varve.mvcc.schema;
 
-import io.varve.storage.MeteredIterator;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
@@ -11,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -222,7 +222,11 @@ public final class ExpiryTable {
   /** Returns the first row that is left to be checked, or no bytes if there is none. */
   private byte[] sweepStep(byte[] from, long flushed, StorageBatch removals) {
     try (StorageIterator rows = storage.iterate(ColumnFamily.META);
-        var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) { rows.seek(from); for (int i = 0; i < STEP_ROWS && !versions.isStepFull() && StoreMeta.hasPrefix(rows, PREFIX); i++) {
+        var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
+      rows.seek(from);
+      for (int i = 0;
+          i < STEP_ROWS && !versions.isStepFull() && StoreMeta.hasPrefix(rows, PREFIX);
+          i++) {
         Expiry expiry = expiry(rows.key());
         byte[] version = VersionedKeyCodec.encode(expiry.key(), expiry.revision().value());
         versions.seek(version);

@@ -4,8 +4,6 @@ import io.swagger.v3.oas.annotations.Hidden;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.rpc.JsonRpc;
-import io.varve.evm.rpc.MethodKind;
-import io.varve.evm.rpc.RpcRequestContext;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
@@ -24,7 +22,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -79,17 +76,21 @@ final class EvmController {
   @DataCall
   void call(ApiRequest request, HttpServletResponse response, @PathVariable String chain)
       throws IOException {
-    if (!chain.equals(settings.name())) {
+    requireReader(request.caller(), settings, chain);
+    ByteBudget.Share share = request.budget();
+    byte[] body = limit.readAll(request.getInputStream(), request.getContentLengthLong(), share);
+    List<byte[]> parts = rpc.handle(body, new RpcHost(request.caller(), keys, pools, share));
+    headers.set(response, stores.visible());
+    send(response, parts);
+  }
+
+  /** Throws NOT_FOUND unless {@code name} is that of the chain, and FORBIDDEN. */
+  static void requireReader(Caller caller, ChainSettings chain, String name) {
+    if (!name.equals(chain.name())) {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND, "There is no such chain. GET /v1/evm lists the chains.");
     }
-    Caller caller = request.caller();
-    caller.require(Action.READ, keys);
-    ByteBudget.Share share = request.budget();
-    byte[] body = limit.readAll(request.getInputStream(), request.getContentLengthLong(), share);
-    List<byte[]> parts = rpc.handle(body, new Host(caller, share));
-    headers.set(response, stores.visible());
-    send(response, parts);
+    caller.require(Action.READ, KeyRange.prefix(chain.prefix()));
   }
 
   private static void send(HttpServletResponse response, List<byte[]> parts) throws IOException {
@@ -102,36 +103,6 @@ final class EvmController {
     OutputStream output = response.getOutputStream();
     for (byte[] part : parts) {
       output.write(part);
-    }
-  }
-
-  private final class Host implements RpcRequestContext {
-    private final Caller caller;
-    private final ByteBudget.Share share;
-
-    Host(Caller caller, ByteBudget.Share share) {
-      this.caller = caller;
-      this.share = share;
-    }
-
-    @Override
-    public String caller() {
-      return caller.principal().id();
-    }
-
-    @Override
-    public void requireWriter() {
-      caller.require(Action.WRITE, keys);
-    }
-
-    @Override
-    public <T> T run(MethodKind work, Supplier<T> step) {
-      return pools.run(work, step);
-    }
-
-    @Override
-    public void hold(long bytes) {
-      share.add(bytes);
     }
   }
 

@@ -7,6 +7,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.cors.CorsProcessor;
@@ -34,9 +35,12 @@ final class CorsPolicy {
   private final CorsConfiguration rules = new CorsConfiguration();
   private final List<String> origins;
 
-  /** Allows these origins only. */
-  CorsPolicy(List<String> origins) {
+  private final @Nullable LocalPagesPath localPages;
+
+  /** Allows these origins, and the pages of the local machine on one path unless that is null. */
+  CorsPolicy(List<String> origins, @Nullable LocalPagesPath localPages) {
     this.origins = List.copyOf(origins);
+    this.localPages = localPages;
     rules.setAllowedOrigins(origins);
     rules.setAllowedMethods(List.of("GET", "HEAD", "PUT", "POST", "DELETE"));
     rules.setAllowedHeaders(List.of(CorsConfiguration.ALL));
@@ -47,19 +51,38 @@ final class CorsPolicy {
   /** Whether a page of an allowed origin sends this request. */
   boolean allows(HttpServletRequest request) {
     String origin = request.getHeader(HttpHeaders.ORIGIN);
-    return origin != null && rules.checkOrigin(origin) != null && !origins.isEmpty();
+    return origin != null
+        && ((rules.checkOrigin(origin) != null && !origins.isEmpty())
+            || isLocalPage(request, origin));
+  }
+
+  private boolean isLocalPage(HttpServletRequest request, String origin) {
+    return isForLocalPages(request)
+        && (origin.startsWith("http://") || origin.startsWith("https://"))
+        && LoopbackHosts.isLoopback(origin.substring(origin.indexOf("//") + 2));
+  }
+
+  private boolean isForLocalPages(HttpServletRequest request) {
+    return localPages != null
+        && request.getRequestURI().equals(request.getContextPath() + localPages.path());
   }
 
   /** Tells caches that the response depends on the origin. */
-  void addVary(HttpServletResponse response) {
-    if (!origins.isEmpty()) {
+  void addVary(HttpServletRequest request, HttpServletResponse response) {
+    if (!origins.isEmpty() || isForLocalPages(request)) {
       response.addHeader(HttpHeaders.VARY, HttpHeaders.ORIGIN);
     }
   }
 
   /** Writes the CORS headers. Returns true if that completes the response, as for a preflight. */
   boolean handle(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    return !processor.processRequest(rules, request, response)
+    String origin = request.getHeader(HttpHeaders.ORIGIN);
+    CorsConfiguration applied = rules;
+    if (isLocalPage(request, origin)) {
+      applied = new CorsConfiguration(rules);
+      applied.setAllowedOrigins(List.of(origin));
+    }
+    return !processor.processRequest(applied, request, response)
         || CorsUtils.isPreFlightRequest(request);
   }
 }

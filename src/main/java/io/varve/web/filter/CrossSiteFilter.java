@@ -1,6 +1,8 @@
 package io.varve.web.filter;
 
+import io.varve.evm.Chain;
 import io.varve.model.AccessErrors;
+import io.varve.web.http.HttpMethods;
 import io.varve.web.http.RequestOrigin;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
@@ -19,7 +21,8 @@ final class CrossSiteFilter implements ApiFilter {
    * firewall. Any page can make it send requests here, though it cannot read the responses.
    *
    * Which requests are those of a foreign page is decided as CrossOriginProtection of Go's net/http
-   * does: safe methods pass, for they change nothing. Others pass if Sec-Fetch-Site, which no page
+   * does: safe methods pass, for they change nothing, unless they open a WebSocket.
+   * Others pass if Sec-Fetch-Site, which no page
    * can set, says "same-origin" or "none" (the user themselves). A browser without that header
    * still sends Origin with such a request, which must be the host that it is sent to. With
    * neither, it is no browser.
@@ -46,7 +49,7 @@ final class CrossSiteFilter implements ApiFilter {
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
-    cors.addVary(response);
+    cors.addVary(request, response);
     boolean isAllowed = cors.allows(request);
     String reason = reasonToRefuse(request, isAllowed);
     if (reason != null) {
@@ -69,7 +72,9 @@ final class CrossSiteFilter implements ApiFilter {
     if (isPreflight(request)) {
       return "Pages of other sites may not use this service.";
     }
-    return !SAFE.contains(request.getMethod()) && RequestOrigin.isCrossOrigin(request)
+    boolean mayWrite =
+        !SAFE.contains(request.getMethod()) || HttpMethods.isWebSocketHandshake(request);
+    return mayWrite && RequestOrigin.isCrossOrigin(request)
         ? "A page of another site made a browser send this request."
         : null;
   }

@@ -56,7 +56,11 @@ final class FilterConfiguration {
     filters.add(beans.getBean(AuditLog.class));
     filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
     filters.add(
-        new CrossSiteFilter(settings.loopbackOnly(), new CorsPolicy(settings.allowedOrigins())));
+        new CrossSiteFilter(
+            settings.loopbackOnly(),
+            new CorsPolicy(
+                settings.allowedOrigins(),
+                beans.getBeanProvider(LocalPagesPath.class).getIfAvailable())));
     filters.add(new BodyTimeoutFilter(settings.bodyTimeout()));
     if (!isManagement && beans.containsBean(ETCD_GATEWAY_FILTER)) {
       filters.add(beans.getBean(ETCD_GATEWAY_FILTER, ApiFilter.class));

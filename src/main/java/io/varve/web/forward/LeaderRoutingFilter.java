@@ -43,6 +43,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   static final String LAG = "Varve-Lag";
 
   private static final String WATCH = "/v1/watch";
+  private static final String CHAINS = "/v1/evm/";
 
   /** Each node sends its own files, which spares the leader and the network between the nodes. */
   private static final String BACKUP = "/v1/admin/backup";
@@ -99,6 +100,10 @@ public final class LeaderRoutingFilter implements ApiFilter {
           || forwardIfNeeded(request, response, false, startedNanos);
     }
     String path = RawRequestPath.of(request);
+    if (path.startsWith(CHAINS) && HttpMethods.isWebSocketHandshake(request)) {
+      requireLeader(startedNanos);
+      return true;
+    }
     boolean isRead = HttpMethods.isRead(request);
     if (isRead && path.equals(WATCH)) {
       if (node.isLeaderOlder()) {
@@ -116,6 +121,18 @@ public final class LeaderRoutingFilter implements ApiFilter {
     }
     return forwardIfNeeded(
         request, response, isRead && FOLLOWER_READ_PATHS.matcher(path).matches(), startedNanos);
+  }
+
+  /** A WebSocket cannot be forwarded. */
+  private void requireLeader(long startedNanos) throws InterruptedException {
+    while (!node.awaitCurrentAsLeader()) {
+      Member leader = node.leader();
+      if (leader != null && !leader.id().equals(node.nodeId())) {
+        throw StoreErrors.unavailable(
+            "Only the leader serves a WebSocket. Connect to node " + leader.id() + ".");
+      }
+      pause(startedNanos);
+    }
   }
 
   private void awaitCurrent(long startedNanos) throws InterruptedException {
@@ -195,9 +212,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   }
 
   private boolean isServedLocally(boolean isFollowerRead) throws InterruptedException {
-    return isFollowerRead
-        ? node.awaitCurrent()
-        : node.isLeader() && node.awaitCurrent() && node.isLeader(); // the wait may outlast it
+    return isFollowerRead ? node.awaitCurrent() : node.awaitCurrentAsLeader();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.varve.evm.rpc;
 
 import io.varve.evm.ChainSettings;
 import io.varve.evm.TestChain;
+import io.varve.evm.methods.EthereumMethods;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -37,7 +38,12 @@ final class TestEndpoint implements AutoCloseable {
                 dev.mempool(),
                 calls));
     var limits = new RpcLimits(100, 1 << 20, 1 << 20, Duration.ofMinutes(1), 3, 2, FILTER_EXPIRY);
-    server = JsonRpc.of(chain.chain(), limits, "1.2", nanos::get, new Random(1), RpcListener.NONE);
+    server =
+        new JsonRpc(
+            EthereumMethods.of(chain.chain(), limits, "Varve/1.2", nanos::get, new Random(1)),
+            limits,
+            nanos::get,
+            RpcListener.NONE);
     client = host.client(server);
   }
 

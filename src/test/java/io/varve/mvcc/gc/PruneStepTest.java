@@ -1,7 +1,5 @@
 package io.varve.mvcc.gc;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import io.varve.storage.MeteredIterator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.codec.VersionValueCodec;
@@ -20,6 +18,7 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.CountingStorage;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -154,21 +154,28 @@ final class PruneStepTest {
     };
   }
 
-  private PruneStep step(long maxHeapBytes) { StoreMeta meta = new StoreMeta(storage); return
-        new PruneStep(
-            storage,
-            new GcSafePoint(meta, new StoreFormat(meta, null), snapshots),
-            new ExpiryTable(storage, new ManualClock(0)),
-            new GarbageCompactor(storage, () -> 0),
-            () -> NEWEST,
-            maxHeapBytes,
-            _ -> false); }
+  private PruneStep step(long maxHeapBytes) {
+    StoreMeta meta = new StoreMeta(storage);
+    return new PruneStep(
+        storage,
+        new GcSafePoint(meta, new StoreFormat(meta, null), snapshots),
+        new ExpiryTable(storage, new ManualClock(0)),
+        new GarbageCompactor(storage, () -> 0),
+        () -> NEWEST,
+        maxHeapBytes,
+        _ -> false);
+  }
 
-private PruneRun prune(List<Key> keys, long cutoff, long maxHeapBytes, Runnable yieldPoint) { PruneRun run = new PruneRun(Duration.ofHours(1), yieldPoint, () -> 0);
+  private PruneRun prune(List<Key> keys, long cutoff, long maxHeapBytes, Runnable yieldPoint) {
+    PruneRun run = new PruneRun(Duration.ofHours(1), yieldPoint, () -> 0);
     PruneRule rule = new PruneRule(1, new Cutoff(cutoff, 0));
     ingestions = 0;
-    var _ = step(maxHeapBytes).run(
-            keys, new PruneStep.Task(KeyRange.ALL, rule, NEWEST, PruneStep.Count.NONE, false), run);
+    var _ =
+        step(maxHeapBytes)
+            .run(
+                keys,
+                new PruneStep.Task(KeyRange.ALL, rule, NEWEST, PruneStep.Count.NONE, false),
+                run);
     return run;
   }
 

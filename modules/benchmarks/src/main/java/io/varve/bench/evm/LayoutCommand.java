@@ -4,8 +4,8 @@ import static io.varve.bench.evm.Transfers.CHAIN;
 
 import io.varve.bench.evm.LaidOutState.Layout;
 import io.varve.bench.measure.RunDirectory;
-import io.varve.evm.ParallelExecutor;
 import io.varve.evm.Token;
+import io.varve.evm.block.ParallelExecutor;
 import io.varve.evm.crypto.Secp256k1;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.ExecutionResult;

@@ -9,6 +9,7 @@ import io.varve.evm.Chain;
 import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.ChainView;
+import io.varve.evm.block.StateOverride;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.BlockHeader;
 import io.varve.evm.model.SignedTransaction;
@@ -82,9 +83,9 @@ final class ParallelCommand implements Callable<Integer> {
     var grants =
         block(
             i -> Transfers.ofToken(i + 1L, token, senders.get(i), 1_000_000).sign(key(PER_BLOCK)));
-    Map<Address, BigInteger> balances =
-        new HashMap<>(Map.of(deployment.sender(), Transfers.BALANCE));
-    senders.forEach(sender -> balances.put(sender, Transfers.BALANCE));
+    StateOverride funded = StateOverride.ofBalance(Transfers.BALANCE);
+    Map<Address, StateOverride> balances = new HashMap<>(Map.of(deployment.sender(), funded));
+    senders.forEach(sender -> balances.put(sender, funded));
     Times execution = new Times();
     Times whole = new Times();
     for (int round = -warmup; round < rounds; round++) {
@@ -149,7 +150,7 @@ final class ParallelCommand implements Callable<Integer> {
     private long executionNanos;
     private long wholeNanos;
 
-    TimedChain(Path directory, Map<Address, BigInteger> balances, int threads) {
+    TimedChain(Path directory, Map<Address, StateOverride> balances, int threads) {
       Duration never = Duration.ofDays(1);
       var blocks =
           new ChainSettings.Blocks(

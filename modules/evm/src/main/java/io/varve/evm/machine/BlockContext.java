@@ -3,9 +3,11 @@ package io.varve.evm.machine;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Word;
+import io.varve.evm.precompile.Precompile;
 import io.varve.evm.precompile.Precompiles;
 import java.math.BigInteger;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 
@@ -15,6 +17,8 @@ import java.util.function.LongFunction;
  * @param timestamp seconds since 1970, unsigned
  * @param baseFee wei for each unit of gas
  * @param blockHashes returns the hash of a block; asked only for the 256 blocks before this one
+ * @param blobBaseFee wei for each unit of blob gas
+ * @param precompiles by their addresses
  */
 public record BlockContext(
     Fork fork,
@@ -26,15 +30,45 @@ public record BlockContext(
     BigInteger baseFee,
     Word prevRandao,
     long excessBlobGas,
-    LongFunction<Word> blockHashes) {
+    LongFunction<Word> blockHashes,
+    BigInteger blobBaseFee,
+    Map<Address, Precompile> precompiles) {
   /** The blob gas that one blob uses (EIP-4844). */
   public static final long GAS_PER_BLOB = 1 << 17;
 
-  private static final long TRANSACTION_GAS_CAP = 1 << 24;
+  /** The most gas of a transaction since Osaka (EIP-7825). */
+  public static final long TRANSACTION_GAS_CAP = 1 << 24;
 
-  /** Returns the price of a unit of blob gas in wei, by the Taylor series of EIP-4844. */
-  public BigInteger blobBaseFee() {
-    BigInteger fraction = BigInteger.valueOf(fork.isAtLeast(Fork.PRAGUE) ? 5_007_716 : 3_338_477);
+  /** Creates a block with the price of blob gas and the precompiles that its fork prescribes. */
+  public BlockContext(
+      Fork fork,
+      long chainId,
+      long number,
+      long timestamp,
+      Address coinbase,
+      long gasLimit,
+      BigInteger baseFee,
+      Word prevRandao,
+      long excessBlobGas,
+      LongFunction<Word> blockHashes) {
+    this(
+        fork,
+        chainId,
+        number,
+        timestamp,
+        coinbase,
+        gasLimit,
+        baseFee,
+        prevRandao,
+        excessBlobGas,
+        blockHashes,
+        blobBaseFeeOf(fork, excessBlobGas),
+        Precompiles.of(fork));
+  }
+
+  /** Computes the price by the Taylor series of EIP-4844. */
+  private static BigInteger blobBaseFeeOf(Fork fork, long excessBlobGas) {
+    BigInteger fraction = BigInteger.valueOf(fork.blobBaseFeeUpdateFraction());
     BigInteger excess = BigInteger.valueOf(excessBlobGas);
     BigInteger sum = BigInteger.ZERO;
     BigInteger term = fraction;
@@ -47,11 +81,7 @@ public record BlockContext(
 
   /** Returns the blob gas that the block may use (EIP-4844, EIP-7691). */
   public long maxBlobGas() {
-    return switch (fork) {
-      case SHANGHAI -> 0;
-      case CANCUN -> 6 * GAS_PER_BLOB;
-      case PRAGUE, OSAKA -> 9 * GAS_PER_BLOB;
-    };
+    return fork.maxBlobs() * GAS_PER_BLOB;
   }
 
   /** Returns the highest gas limit that a transaction may have (EIP-7825). */
@@ -61,7 +91,7 @@ public record BlockContext(
 
   /** Returns the accounts that are warm in every transaction: the precompiles and the coinbase. */
   public Set<Address> warmAddresses() {
-    Set<Address> warm = new HashSet<>(Precompiles.of(fork).keySet());
+    Set<Address> warm = new HashSet<>(precompiles.keySet());
     warm.add(coinbase);
     return warm;
   }

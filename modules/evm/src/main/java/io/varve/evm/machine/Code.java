@@ -17,7 +17,7 @@ public final class Code {
   public static final Code EMPTY = of(Account.NO_CODE, new byte[0]);
 
   /** The longest code that can be deployed (EIP-170). */
-  static final int MAX_BYTES = 24_576;
+  public static final int MAX_BYTES = 24_576;
 
   /** The longest code that can run to create a contract (EIP-3860). */
   static final int MAX_INIT_BYTES = 2 * MAX_BYTES;

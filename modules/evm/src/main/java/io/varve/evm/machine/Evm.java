@@ -3,7 +3,14 @@ package io.varve.evm.machine;
 import io.varve.evm.crypto.MissingLibraryException;
 import io.varve.evm.machine.ExecutionResult.Invalid;
 import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.SignedTransaction;
+import io.varve.evm.model.StateChanges;
 import io.varve.evm.model.Transaction;
+import io.varve.evm.model.Word;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,18 +27,37 @@ import org.jspecify.annotations.Nullable;
  * Stored code adds up to 8 MiB, and that of the waiting calls.
  */
 public final class Evm {
+  private static final Address SYSTEM = Address.parse("ff".repeat(Address.BYTES - 1) + "fe");
+  private static final long SYSTEM_CALL_GAS = 30_000_000;
+
   private Evm() {}
+
+  /** The checks that a transaction must pass. */
+  public enum Mode {
+    /** All checks. */
+    SIGNED,
+    /** All checks, but the sender may be a contract. */
+    IMPERSONATED,
+    /**
+     * As for {@code eth_call}: any nonce and any gas limit are accepted, the sender may be a
+     * contract, and a fee cap of zero waives that fee.
+     */
+    SIMULATED;
+
+    /** Returns the mode of a transaction in a block. */
+    public static Mode of(SignedTransaction signed) {
+      return signed.isImpersonated() ? IMPERSONATED : SIGNED;
+    }
+  }
 
   /**
    * The ways to execute a transaction.
    *
-   * @param simulated whether to run as {@code eth_call} does: any nonce and any gas limit are
-   *     accepted, the sender may be a contract, and a fee cap of zero waives that fee
    * @param checkDeadline runs about every 50,000 gas, and ends the execution by throwing
    */
-  public record Options(boolean simulated, @Nullable Tracer tracer, Runnable checkDeadline) {
-    /** The options for a transaction in a block: all checks, no tracer, and no deadline. */
-    public static final Options DEFAULTS = new Options(false, null, () -> {});
+  public record Options(Mode mode, @Nullable Tracer tracer, Runnable checkDeadline) {
+    /** All checks, no tracer, and no deadline. */
+    public static final Options DEFAULTS = new Options(Mode.SIGNED, null, () -> {});
   }
 
   /**
@@ -44,7 +70,7 @@ public final class Evm {
       Transaction transaction,
       Address sender,
       Options options) {
-    var validation = new TransactionValidator(block, transaction, options.simulated());
+    var validation = new TransactionValidator(block, transaction, options.mode());
     var world = new JournaledState(state, block);
     MutableAccount account = world.account(sender);
     validation.checkWithoutState();
@@ -61,9 +87,36 @@ public final class Evm {
     }
   }
 
+  /**
+   * Calls a contract as the protocol does, without a transaction and without fees (EIP-4788).
+   * Returns its changes without applying them; a call that fails has none.
+   */
+  public static StateChanges systemCall(
+      WorldState state, BlockContext block, Address contract, Data input) {
+    var world = new JournaledState(state, block);
+    var environment = new ExecutionEnvironment(block, SYSTEM, BigInteger.ZERO, List.of());
+    var message =
+        new Message(
+            Message.Kind.CALL,
+            SYSTEM,
+            contract,
+            contract,
+            Word.ZERO,
+            ByteSlice.of(input.array()),
+            SYSTEM_CALL_GAS,
+            0,
+            false);
+    try {
+      var _ = new CallStack(world, environment, Options.DEFAULTS).run(message);
+      return world.changes(false);
+    } catch (MissingLibraryException _) {
+      return new StateChanges(Map.of(), Map.of());
+    }
+  }
+
   /** Runs the checks that need no state, and returns null if the transaction passes them. */
   public static @Nullable Invalid check(BlockContext block, Transaction transaction) {
-    var validation = new TransactionValidator(block, transaction, false);
+    var validation = new TransactionValidator(block, transaction, Mode.SIGNED);
     validation.checkWithoutState();
     return validation.faults().isEmpty() ? null : validation.faults().getFirst();
   }

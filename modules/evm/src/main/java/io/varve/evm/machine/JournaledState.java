@@ -8,7 +8,6 @@ import io.varve.evm.model.StateChanges;
 import io.varve.evm.model.StateChanges.AccountChange;
 import io.varve.evm.model.Word;
 import io.varve.evm.precompile.Precompile;
-import io.varve.evm.precompile.Precompiles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +33,7 @@ final class JournaledState {
   JournaledState(WorldState state, BlockContext block) {
     this.state = state;
     this.block = block;
-    this.precompiles = Precompiles.of(block.fork());
+    this.precompiles = block.precompiles();
   }
 
   MutableAccount account(Address address) {

@@ -26,12 +26,14 @@ final class TransactionValidator {
   private final BlockContext block;
   private final Transaction transaction;
   private final boolean simulated;
+  private final boolean allowsContractAsSender;
   private final List<Invalid> faults = new ArrayList<>();
 
-  TransactionValidator(BlockContext block, Transaction transaction, boolean simulated) {
+  TransactionValidator(BlockContext block, Transaction transaction, Evm.Mode mode) {
     this.block = block;
     this.transaction = transaction;
-    this.simulated = simulated;
+    this.simulated = mode == Evm.Mode.SIMULATED;
+    this.allowsContractAsSender = mode != Evm.Mode.SIGNED;
     this.intrinsicGas = GasCosts.Intrinsic.of(block.fork(), transaction);
   }
 
@@ -80,7 +82,13 @@ final class TransactionValidator {
     long gas = transaction.gasLimit();
     long cap = simulated ? Long.MAX_VALUE : block.maxTransactionGas();
     if (gas < 0 || gas > cap) {
-      faults.add(Reason.GAS_LIMIT_TOO_HIGH.because(Long.toUnsignedString(gas) + ", limit " + cap));
+      String limit = cap == block.gasLimit() ? "the gas limit of a block" : "the cap of EIP-7825";
+      faults.add(
+          Reason.GAS_LIMIT_TOO_HIGH.because(
+              Long.toUnsignedString(gas)
+                  + ", limit "
+                  + cap
+                  + (simulated ? "" : " (" + limit + ")")));
     }
     if (Long.compareUnsigned(gas, intrinsicGas.minimum()) < 0) {
       faults.add(Reason.INTRINSIC_GAS_TOO_LOW.because(haveAndWant(gas, intrinsicGas.minimum())));
@@ -122,7 +130,7 @@ final class TransactionValidator {
       Reason reason = order < 0 ? Reason.NONCE_TOO_LOW : Reason.NONCE_TOO_HIGH;
       faults.add(reason.because(haveAndWant(transaction.nonce(), account.nonce())));
     }
-    if (!simulated && world.isContract(sender)) { // EIP-3607
+    if (!allowsContractAsSender && world.isContract(sender)) { // EIP-3607
       faults.add(Reason.SENDER_HAS_CODE.because(sender.address + " is a contract"));
     }
     BigInteger cost = transaction.maxCost();

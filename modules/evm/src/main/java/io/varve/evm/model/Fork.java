@@ -14,6 +14,29 @@ public enum Fork {
     return compareTo(other) >= 0;
   }
 
+  /** Returns the most blobs of a block (EIP-4844, EIP-7691). */
+  public int maxBlobs() {
+    return switch (this) {
+      case SHANGHAI -> 0;
+      case CANCUN -> 6;
+      case PRAGUE, OSAKA -> 9;
+    };
+  }
+
+  /** Returns the blobs of a block at which their price stays the same. */
+  public int targetBlobs() {
+    return switch (this) {
+      case SHANGHAI -> 0;
+      case CANCUN -> 3;
+      case PRAGUE, OSAKA -> 6;
+    };
+  }
+
+  /** Returns the excess blob gas that multiplies its price by e. */
+  public long blobBaseFeeUpdateFraction() {
+    return isAtLeast(PRAGUE) ? 5_007_716 : 3_338_477;
+  }
+
   /** Returns the RLP of its name. */
   public byte[] encoded() {
     return Rlp.bytes(name().getBytes(US_ASCII));

@@ -4,7 +4,7 @@ import io.varve.evm.crypto.Secp256k1.Signature;
 import java.math.BigInteger;
 
 /**
- * A transaction with a valid signature.
+ * A transaction with a valid signature, or one that is {@linkplain #isImpersonated impersonated}.
  *
  * @param encoded its bytes as in a block, of which {@code hash} is the hash
  */
@@ -28,5 +28,10 @@ public record SignedTransaction(
    */
   public BigInteger v() {
     return TransactionCodec.v(transaction, signature);
+  }
+
+  /** Whether it was made by {@link Transaction#impersonate}. No valid signature has an s of 0. */
+  public boolean isImpersonated() {
+    return signature.s().signum() == 0;
   }
 }

@@ -113,4 +113,38 @@ public record Transaction(
         Word.keccak(encoded),
         Data.wrap(encoded));
   }
+
+  /**
+   * Returns this transaction as one of {@code sender}, without its key. In place of a signature it
+   * has the sender as r and 0 as s. So its hash differs by the sender, and its bytes are refused if
+   * a client sends them.
+   */
+  public SignedTransaction impersonate(Address sender) {
+    Signature signature = new Signature(0, sender.toWord().toBigInteger(), BigInteger.ZERO);
+    byte[] encoded = TransactionCodec.encode(this, signature);
+    return new SignedTransaction(this, signature, sender, Word.keccak(encoded), Data.wrap(encoded));
+  }
+
+  /** Returns the bytes whose hash the sender signs. */
+  public Data unsignedEncoding() {
+    return Data.wrap(TransactionCodec.message(this));
+  }
+
+  /** Returns a call without value and fees, for a simulation on any chain. Its gas limit is 0. */
+  public static Transaction freeCall(Address to, Data data) {
+    return new Transaction(
+        Type.LEGACY,
+        0,
+        0,
+        BigInteger.ZERO,
+        BigInteger.ZERO,
+        0,
+        to,
+        BigInteger.ZERO,
+        data,
+        List.of(),
+        BigInteger.ZERO,
+        List.of(),
+        List.of());
+  }
 }

@@ -22,10 +22,9 @@ public final class CallTracer implements Tracer {
   /**
    * The details to record.
    *
-   * @param maxBytes the size of the recorded data at which a {@link TraceTooLargeException} ends
-   *     the execution; the heap and the JSON each take up to about three times as much
+   * @param limit bounds the size of the recorded data
    */
-  public record Options(boolean onlyTopCall, boolean withLogs, long maxBytes) {}
+  public record Options(boolean onlyTopCall, boolean withLogs, TraceSizeLimit limit) {}
 
   /**
    * A message and those that it sent. The tree can be 1026 levels deep. The gas of its root is that
@@ -86,7 +85,7 @@ public final class CallTracer implements Tracer {
   /** Creates a tracer for one execution. */
   public CallTracer(Options options) {
     this.options = options;
-    this.budget = new TraceSizeLimit(options.maxBytes());
+    this.budget = options.limit();
   }
 
   /**

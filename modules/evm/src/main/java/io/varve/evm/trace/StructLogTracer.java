@@ -23,8 +23,7 @@ public final class StructLogTracer implements Tracer {
    * The details to record.
    *
    * @param maxSteps the number of steps after which the rest is left out; 0 for all
-   * @param maxBytes the size of the recorded data at which a {@link TraceTooLargeException} ends
-   *     the execution; the heap and the JSON each take up to about twice as much
+   * @param limit bounds the size of the recorded data
    */
   public record Options(
       boolean stack,
@@ -32,7 +31,7 @@ public final class StructLogTracer implements Tracer {
       boolean storage,
       boolean returnData,
       long maxSteps,
-      long maxBytes) {}
+      TraceSizeLimit limit) {}
 
   /**
    * An instruction, and the machine before it. A detail that was not asked for is null.
@@ -70,7 +69,7 @@ public final class StructLogTracer implements Tracer {
   /** Creates a tracer for one execution. */
   public StructLogTracer(Options options) {
     this.options = options;
-    this.budget = new TraceSizeLimit(options.maxBytes());
+    this.budget = options.limit();
   }
 
   /** Returns the instructions in the order in which they ran. */

@@ -1,14 +1,18 @@
 package io.varve.evm.trace;
 
-/** Counts the bytes of a trace. A tracer spends them before it copies anything. */
-final class TraceSizeLimit {
+/**
+ * Counts the bytes of one or more traces. A tracer spends them before it copies anything; beyond
+ * the limit, a {@link TraceTooLargeException} ends the execution. The heap and the JSON each take
+ * up to about three times as much. Not thread-safe.
+ */
+public final class TraceSizeLimit {
   /** The estimated size of a step, a call or a log without its parts of variable length. */
   static final long ENTRY_BYTES = 100;
 
   private final long maxBytes;
   private long spentBytes;
 
-  TraceSizeLimit(long maxBytes) {
+  public TraceSizeLimit(long maxBytes) {
     this.maxBytes = maxBytes;
   }
 

@@ -216,7 +216,7 @@ final class EvmTest {
           }
         };
 
-    assertThatThrownBy(() -> scenario.execute(new Evm.Options(false, null, deadline)))
+    assertThatThrownBy(() -> scenario.execute(new Evm.Options(Evm.Mode.SIGNED, null, deadline)))
         .isInstanceOf(CancellationException.class);
   }
 

@@ -11,6 +11,7 @@ import io.varve.evm.model.Transaction;
 import io.varve.evm.model.Word;
 import io.varve.evm.trace.CallTracer;
 import io.varve.evm.trace.StructLogTracer;
+import io.varve.evm.trace.TraceSizeLimit;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -54,8 +55,9 @@ final class MachineFuzzTest {
     Done stepped =
         scenario.trace(
             new StructLogTracer(
-                new StructLogTracer.Options(true, false, true, false, 200, 1L << 30)));
-    var calls = new CallTracer(new CallTracer.Options(false, true, 1L << 30));
+                new StructLogTracer.Options(
+                    true, false, true, false, 200, new TraceSizeLimit(1L << 30))));
+    var calls = new CallTracer(new CallTracer.Options(false, true, new TraceSizeLimit(1L << 30)));
     scenario.trace(calls);
     BigInteger before = scenario.state.totalWei();
 

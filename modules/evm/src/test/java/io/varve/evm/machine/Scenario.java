@@ -119,7 +119,7 @@ public final class Scenario {
 
   /** Executes the transaction, which must be valid, and leaves the state as it is. */
   public Done trace(@Nullable Tracer tracer) {
-    return switch (execute(new Evm.Options(false, tracer, () -> {}))) {
+    return switch (execute(new Evm.Options(Evm.Mode.SIGNED, tracer, () -> {}))) {
       case Done done -> done;
       case Invalid invalid -> throw new AssertionError(invalid);
     };

@@ -71,7 +71,7 @@ record StateFixture(JsonNode test, Fork fork, JsonNode expected) {
   /** Returns the reason that the machine gave, and the other faults of the transaction. */
   private List<String> faults(Invalid given, WorldState state, Sent sent) {
     var world = new JournaledState(state, block());
-    var validation = new TransactionValidator(block(), sent.transaction(), false);
+    var validation = new TransactionValidator(block(), sent.transaction(), Evm.Mode.SIGNED);
     validation.checkWithoutState();
     validation.checkSender(world, world.account(sent.sender()));
     return Stream.concat(Stream.of(given), validation.faults().stream())

@@ -128,7 +128,7 @@ final class TransactionValidatorTest {
     scenario.tipCap = 0;
     scenario.blobFeeCap = 0;
 
-    var done = (Done) scenario.execute(new Evm.Options(true, null, () -> {}));
+    var done = (Done) scenario.execute(new Evm.Options(Evm.Mode.SIMULATED, null, () -> {}));
     scenario.state.apply(done, Scenario.COINBASE);
 
     assertThat(done.tip()).isZero();

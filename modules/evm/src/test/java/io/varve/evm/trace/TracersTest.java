@@ -35,13 +35,15 @@ final class TracersTest {
   private static List<StructLog> steps(String source, boolean details, long maxSteps) {
     var tracer =
         new StructLogTracer(
-            new StructLogTracer.Options(details, details, details, details, maxSteps, MAX_BYTES));
+            new StructLogTracer.Options(
+                details, details, details, details, maxSteps, new TraceSizeLimit(MAX_BYTES)));
     new Scenario(Fork.OSAKA, source).with(0xa0, "ADD").trace(tracer);
     return tracer.logs();
   }
 
   private static Call calls(Scenario scenario, boolean onlyTopCall) {
-    var tracer = new CallTracer(new CallTracer.Options(onlyTopCall, true, MAX_BYTES));
+    var tracer =
+        new CallTracer(new CallTracer.Options(onlyTopCall, true, new TraceSizeLimit(MAX_BYTES)));
     scenario.trace(tracer);
     return tracer.root();
   }

@@ -1,0 +1,81 @@
+package io.varve.evm;
+
+import io.varve.evm.model.Rlp;
+import io.varve.evm.model.Word;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that the controls of a dev chain have chosen for later blocks, each as a word.
+ * Immutable.
+ */
+public final class HeaderOverrides {
+  static final HeaderOverrides NONE = new HeaderOverrides(Map.of());
+
+  /** What can be chosen. The names are stored. */
+  public enum Field {
+    /** Seconds since 1970, for the next block only. */
+    TIMESTAMP,
+    /** For the next block only. */
+    PREV_RANDAO,
+    /** The seconds from each block to the next, whatever the clock says. */
+    TIMESTAMP_INTERVAL,
+    /** Wei for a unit of gas. */
+    BASE_FEE,
+    GAS_LIMIT,
+    COINBASE
+  }
+
+  private final Map<Field, Word> values;
+
+  private HeaderOverrides(Map<Field, Word> values) {
+    this.values = values;
+  }
+
+  Optional<Word> get(Field field) {
+    return Optional.ofNullable(values.get(field));
+  }
+
+  /** Returns these overrides with a value for {@code field}, or with none if it is null. */
+  HeaderOverrides with(Field field, @Nullable Word value) {
+    Map<Field, Word> changed = new EnumMap<>(Field.class);
+    changed.putAll(values);
+    changed.compute(field, (_, _) -> value);
+    return new HeaderOverrides(changed);
+  }
+
+  /** Whether a block uses up some of them. */
+  boolean endWithABlock() {
+    return values.containsKey(Field.TIMESTAMP) || values.containsKey(Field.PREV_RANDAO);
+  }
+
+  HeaderOverrides afterBlock() {
+    return with(Field.TIMESTAMP, null).with(Field.PREV_RANDAO, null);
+  }
+
+  /** Returns their row, or null if there are none. */
+  byte @Nullable [] encoded() {
+    return values.isEmpty()
+        ? null
+        : Rlp.list(
+            List.copyOf(values.entrySet()),
+            entry ->
+                Rlp.list(
+                    Rlp.bytes(entry.getKey().name().getBytes(StandardCharsets.US_ASCII)),
+                    Rlp.word(entry.getValue())));
+  }
+
+  static HeaderOverrides decode(Rlp item) {
+    Map<Field, Word> values = new EnumMap<>(Field.class);
+    for (Rlp entry : item.items()) {
+      List<Rlp> pair = entry.items(2);
+      String name = new String(pair.get(0).asBytes(), StandardCharsets.US_ASCII);
+      values.put(Field.valueOf(name), pair.get(1).asWord());
+    }
+    return new HeaderOverrides(values);
+  }
+}

@@ -1,0 +1,38 @@
+package io.varve.evm.methods;
+
+import io.varve.evm.rpc.MethodKind;
+import io.varve.evm.rpc.Params;
+import io.varve.evm.rpc.RpcMethod;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Gives a control of a dev chain the names of both Hardhat and anvil. */
+final class DevMethod {
+  private DevMethod() {}
+
+  /** Returns {@code hardhat_NAME} and {@code anvil_NAME}. */
+  static Stream<RpcMethod> of(String name, MethodKind kind, int maxParams, RpcMethod.Body body) {
+    return Stream.of("hardhat_", "anvil_")
+        .map(prefix -> new RpcMethod(prefix + name, kind, maxParams, body));
+  }
+
+  /** Does the same for a control without a result, for which Hardhat says true and anvil null. */
+  static Stream<RpcMethod> ofCommand(String name, int maxParams, Consumer<Params> command) {
+    return Stream.of(
+        command("hardhat_" + name, maxParams, command),
+        command("anvil_" + name, maxParams, command));
+  }
+
+  /** Returns one control without a result. */
+  static RpcMethod command(String name, int maxParams, Consumer<Params> command) {
+    Boolean result = name.startsWith("anvil_") ? null : Boolean.TRUE;
+    return new RpcMethod(
+        name,
+        MethodKind.DEV,
+        maxParams,
+        params -> {
+          command.accept(params);
+          return result;
+        });
+  }
+}

@@ -1,0 +1,82 @@
+package io.varve.evm.methods;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.evm.rpc.RpcException;
+import io.varve.evm.rpc.RpcLimits;
+import java.math.BigInteger;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/** Keeps the filters of callers in the heap, until they expire. Thread-safe. */
+final class FilterRegistry {
+  private final RpcLimits limits;
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
+  private final RandomGenerator random;
+
+  /** In the order of their last use. */
+  @GuardedBy("this")
+  private final SequencedMap<Name, Installed> filters = new LinkedHashMap<>();
+
+  /** The caller is part of the name, so the filters of others do not exist for them. */
+  private record Name(String caller, BigInteger id) {}
+
+  private record Installed(PollingFilter filter, long usedNanos) {}
+
+  FilterRegistry(RpcLimits limits, LongSupplier nanoTime, RandomGenerator random) {
+    this.limits = limits;
+    this.nanoTime = nanoTime;
+    this.random = random;
+  }
+
+  /**
+   * Returns the id of the new filter. It is random, so an id from before a restart finds nothing.
+   */
+  synchronized BigInteger add(String caller, PollingFilter filter) {
+    expire();
+    long own = filters.keySet().stream().filter(name -> name.caller().equals(caller)).count();
+    if (filters.size() >= limits.maxFilters() || own >= limits.maxFiltersPerCaller()) {
+      throw new RpcException(
+          RpcException.LIMIT_EXCEEDED,
+          "Too many filters: the limit is %s in all, and %s for each caller. Remove one with eth_uninstallFilter."
+              .formatted(limits.maxFilters(), limits.maxFiltersPerCaller()));
+    }
+    byte[] bytes = new byte[16];
+    random.nextBytes(bytes);
+    BigInteger id = new BigInteger(1, bytes);
+    filters.putLast(new Name(caller, id), new Installed(filter, nanoTime.getAsLong()));
+    return id;
+  }
+
+  /** Returns a filter, and renews it. */
+  synchronized PollingFilter use(String caller, BigInteger id) {
+    expire();
+    Name name = new Name(caller, id);
+    Installed installed = filters.get(name);
+    if (installed == null) {
+      // Clients install their filter again when they get this code with these words.
+      throw new RpcException(RpcException.REFUSED, "filter not found");
+    }
+    filters.putLast(name, new Installed(installed.filter(), nanoTime.getAsLong()));
+    return installed.filter();
+  }
+
+  /** Removes a filter, and returns whether it existed. */
+  synchronized boolean remove(String caller, BigInteger id) {
+    expire();
+    return filters.remove(new Name(caller, id)) != null;
+  }
+
+  @GuardedBy("this")
+  private void expire() {
+    long oldestNanos = nanoTime.getAsLong() - limits.filterExpiry().toNanos();
+    Iterator<Installed> byAge = filters.values().iterator();
+    while (byAge.hasNext() && byAge.next().usedNanos() - oldestNanos < 0) {
+      byAge.remove();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.varve.web.evm;
+
+import io.swagger.v3.oas.annotations.Hidden;
+import io.varve.evm.Chain;
+import io.varve.evm.rpc.JsonRpc;
+import io.varve.model.LimitErrors;
+import io.varve.security.AuthenticationMode;
+import io.varve.web.auth.AuditLog;
+import io.varve.web.auth.Requires;
+import io.varve.web.auth.StreamCredentials;
+import io.varve.web.filter.RateLimitFilter;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.HashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.server.ServletServerHttpRequest;
+import org.springframework.http.server.ServletServerHttpResponse;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.socket.server.HandshakeHandler;
+import org.springframework.web.socket.server.support.DefaultHandshakeHandler;
+
+/** Serves the JSON-RPC of the chain by WebSocket, at the same path as by POST. */
+@RestController
+@ConditionalOnBooleanProperty("varve.evm.enabled")
+@Hidden // JSON-RPC has its own specification and clients
+final class EvmWebSocketController {
+  private static final int MAX_CONNECTIONS = 1024;
+  private static final long RETRY_MS = 5_000;
+
+  private final HandshakeHandler handshake = new DefaultHandshakeHandler();
+  private final AuthenticationMode authentication;
+  private final WebSocketConnection.Shared shared;
+
+  EvmWebSocketController(
+      Chain chain,
+      JsonRpc rpc,
+      EvmPools pools,
+      ByteBudget budget,
+      RateLimitFilter rates,
+      AuditLog audit,
+      LeaderCheck leaderCheck,
+      AuthenticationMode authentication) {
+    this.authentication = authentication;
+    this.shared =
+        new WebSocketConnection.Shared(
+            chain, rpc, pools, budget, rates, audit, leaderCheck, new AtomicInteger());
+  }
+
+  @Requires(Requires.Permission.PER_OPERATION)
+  @GetMapping(path = EvmController.PATH + "/{chain}", headers = HttpHeaders.UPGRADE)
+  void connect(ApiRequest request, HttpServletResponse response, @PathVariable String chain) {
+    EvmController.requireReader(request.caller(), shared.chain().settings(), chain);
+    if (shared.connections().get() >= MAX_CONNECTIONS) {
+      throw LimitErrors.tooManyRequests(
+          "There are "
+              + MAX_CONNECTIONS
+              + " WebSocket connections, which is the limit. Close one or try again later.",
+          MAX_CONNECTIONS,
+          RETRY_MS);
+    }
+    var connection =
+        new WebSocketConnection(
+            shared,
+            StreamCredentials.of(request, authentication),
+            request.getRemoteAddr(),
+            request.getRequestURI());
+    try (var upgrade = new ServletServerHttpResponse(response)) {
+      var _ =
+          handshake.doHandshake(
+              new ServletServerHttpRequest(request), upgrade, connection, new HashMap<>());
+    }
+  }
+}
