@@ -12,7 +12,7 @@
 
   <groupId>io.varve</groupId>
   <artifactId>varve-parent</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
 
   <name>Varve parent</name>
@@ -46,6 +46,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <xz.version>1.12</xz.version>
     <codemirror.version>5.65.21</codemirror.version>
     <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.varve</groupId>
     <artifactId>varve-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>varve</artifactId>
@@ -231,6 +231,12 @@
         <!-- The same classes as springdoc's jars of a similar name hold. -->
         <exclusion><groupId>io.swagger.core.v3</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.tukaani</groupId>
+      <artifactId>xz</artifactId>
+      <version>${xz.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.atlassian.oai</groupId>

@@ -26,7 +26,7 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-spring-boot-starter</artifactId>
-      <version>0.2.0</version>
+      <version>0.3.0</version>
     </dependency>
     <!-- Only for LockRegistry. -->
     <dependency>
@@ -47,7 +47,7 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-testcontainers</artifactId>
-      <version>0.2.0</version>
+      <version>0.3.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -260,6 +260,7 @@ final class ArchitectureTest {
               Set.of(
                   "model",
                   "session",
+                  "web.filter",
                   "security.access",
                   "evm",
                   "evm.model",
@@ -313,20 +314,32 @@ final class ArchitectureTest {
           Map.entry("evm.precompile", Set.of("evm.crypto", "evm.model")),
           Map.entry("evm.machine", Set.of("evm.crypto", "evm.model", "evm.precompile")),
           Map.entry("evm.trace", Set.of("evm.model", "evm.precompile", "evm.machine")),
+          Map.entry("evm.block", Set.of("evm.model", "evm.precompile", "evm.machine", "evm.trie")),
+          Map.entry("evm.rpc", Set.of("model", "evm", "evm.model")),
           Map.entry(
-              "evm.rpc",
+              "evm.methods",
               Set.of(
-                  "model",
                   "evm",
+                  "evm.rpc",
                   "evm.crypto",
                   "evm.model",
+                  "evm.precompile",
                   "evm.machine",
+                  "evm.block",
                   "evm.trace",
                   "evm.trie")),
           Map.entry("evm.trie", Set.of("evm.crypto", "evm.model")),
           Map.entry(
               "evm",
-              Set.of("model", "log", "txn", "evm.crypto", "evm.model", "evm.machine", "evm.trie")),
+              Set.of(
+                  "model",
+                  "log",
+                  "txn",
+                  "evm.crypto",
+                  "evm.model",
+                  "evm.machine",
+                  "evm.block",
+                  "evm.trie")),
           Map.entry("client", Set.of()),
           Map.entry("cli", Set.of("client")),
           Map.entry(
@@ -484,6 +497,7 @@ final class ArchitectureTest {
                     "evm.model",
                     "evm.precompile",
                     "evm.machine",
+                    "evm.block",
                     "evm.trace",
                     "evm.trie",
                     "security.access"))

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createTestClient, http, parseEther, publicActions, walletActions, webSocket } from 'viem';
 import { foundry } from 'viem/chains';
 
-const url = process.env.RPC_URL;
+const url = process.env.VARVE_RPC_URL;
 const connect = (transport) =>
   createTestClient({ mode: 'anvil', chain: foundry, transport, cacheTime: 0, pollingInterval: 20 })
     .extend(publicActions)
@@ -16,7 +16,6 @@ const mined = async (hash) => client.waitForTransactionReceipt({ hash: await has
 const fails = (call) => call.then(() => false, () => true);
 const head = () => client.getBlock();
 
-await client.reset();
 const [ann, ben] = await client.getAddresses();
 const stranger = `0x${'56'.repeat(20)}`;
 const { contractAddress: address } = await mined(client.deployContract({ ...coin, account: ann, args: [ann] }));

@@ -10,6 +10,7 @@ import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
 import io.varve.evm.ChainException;
 import io.varve.evm.rpc.TestRpc;
+import io.varve.evm.rpc.TestSocket;
 import io.varve.model.StoreException;
 import io.varve.security.TestCertificate;
 import io.varve.web.Api;
@@ -121,7 +122,7 @@ final class EvmStartIT {
           () -> {
             rpc.assertError(-32000, "out of gas", "eth_call", call);
             rpc.call("eth_sendTransaction", transaction);
-            rpc.assertError(-32005, "trace exceeds", "debug_traceCall", call);
+            rpc.assertError(-38026, "trace exceeds", "debug_traceCall", call);
           };
       Stream.generate(() -> CompletableFuture.runAsync(attack, threads))
           .limit(8)
@@ -143,9 +144,16 @@ final class EvmStartIT {
             port,
             on,
             "--varve.evm.direct-writes=true",
+            "--varve.evm.code." + TestRpc.BOB + "=0x5f",
             "--varve.evm.balances." + TestRpc.BOB + "=1000000000000000000000")) {
       TestRpc rpc = TestRpc.at(port, "/v1/evm/main");
       assertThat(rpc.text("eth_getBalance", TestRpc.BOB)).isEqualTo("0x3635c9adc5dea00000");
+      assertThat(rpc.text("eth_getCode", TestRpc.BOB)).isEqualTo("0x5f");
+      assertThat(rpc.text("web3_clientVersion")).startsWith("Varve/");
+      assertThat(
+              TestRpc.http("POST", port, "/v1/evm/main", "{}", "Origin", "http://localhost:3000")
+                  .statusCode())
+          .isEqualTo(403);
       assertThat(rpc.call("eth_accounts")).isEmpty();
       rpc.assertError(
           -32000, "unknown account", "eth_sendTransaction", "{'from':'" + TestRpc.BOB + "'}");
@@ -165,7 +173,7 @@ final class EvmStartIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"chain, a/b", "balances.0x12, 1", "mempool.max-bytes, 1TB"})
+  @CsvSource({"chain, a/b", "balances.0x12, 1", "code.0x12, 0x00", "mempool.max-bytes, 1TB"})
   void wrongSetting_isNamed(String name, String value, CapturedOutput output) {
     assertThatThrownBy(() -> start("data", 0, DEV, "--varve.evm." + name + "=" + value).close())
         .isInstanceOf(RuntimeException.class);
@@ -243,7 +251,26 @@ final class EvmStartIT {
           }
         }
       }
+      assertDevChainMovesWithTheLeader(members, ports, clients.getLast());
     }
+  }
+
+  private void assertDevChainMovesWithTheLeader(
+      List<ClusterNode> members, List<Integer> ports, TestRpc rpc) {
+    assertThat(TestSocket.statusOf(ports.get(1), "/v1/evm/dev")).isEqualTo(503);
+    String snapshot = rpc.text("evm_snapshot");
+    try (var socket = new TestSocket(ports.get(0), "/v1/evm/dev")) {
+      socket.rpc().call("evm_setIntervalMining", 100);
+      lead(members, members.get(1));
+      assertThat(socket.awaitClose()).isEqualTo(1012);
+    }
+    try (var socket = new TestSocket(ports.get(1), "/v1/evm/dev")) {
+      socket.rpc().call("eth_subscribe", "newHeads");
+      assertThat(socket.next().at("/params/result/gasUsed").asString()).isEqualTo("0x0");
+    }
+    rpc.call("evm_setAutomine", true);
+    assertThat(rpc.text("evm_revert", snapshot)).isEqualTo("true");
+    assertThat(rpc.text("eth_blockNumber")).isEqualTo("0x9");
   }
 
   private ConfigurableApplicationContext startNode(int node, List<Integer> ports) {

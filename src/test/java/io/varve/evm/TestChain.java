@@ -202,6 +202,11 @@ public final class TestChain implements AutoCloseable {
         });
   }
 
+  /** Runs a round of the miner, as at the end of an interval. */
+  public void runMiner() {
+    chain.mine();
+  }
+
   public Block head() {
     return chain.read(ChainView::head);
   }
@@ -218,7 +223,7 @@ public final class TestChain implements AutoCloseable {
   }
 
   /** Loses what is not synced, and opens the store again under the same {@link Chain}. */
-  void failPower() {
+  public void failPower() {
     disk.powerFailure();
     try {
       transactions.abandon("power failure");

@@ -5,7 +5,7 @@ import { network } from 'hardhat';
 import { parseSignature } from 'viem';
 import grantModule from '../ignition/modules/Grant.js';
 
-const { viem, ignition, networkHelpers: helpers } = await network.connect();
+const { viem, ignition, networkHelpers: helpers } = await network.create();
 const { loadFixture, time } = helpers;
 const [owner, beneficiary] = await viem.getWalletClients();
 const client = await viem.getPublicClient();

@@ -9,15 +9,17 @@ import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.Requires;
 import io.varve.web.auth.StreamCredentials;
 import io.varve.web.filter.RateLimitFilter;
+import io.varve.web.http.HttpMethods;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.HashMap;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.server.ServletServerHttpRequest;
 import org.springframework.http.server.ServletServerHttpResponse;
+import org.springframework.web.HttpRequestMethodNotSupportedException;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -52,8 +54,12 @@ final class EvmWebSocketController {
   }
 
   @Requires(Requires.Permission.PER_OPERATION)
-  @GetMapping(path = EvmController.PATH + "/{chain}", headers = HttpHeaders.UPGRADE)
-  void connect(ApiRequest request, HttpServletResponse response, @PathVariable String chain) {
+  @GetMapping(EvmController.PATH + "/{chain}")
+  void connect(ApiRequest request, HttpServletResponse response, @PathVariable String chain)
+      throws HttpRequestMethodNotSupportedException {
+    if (!HttpMethods.isWebSocketHandshake(request)) {
+      throw new HttpRequestMethodNotSupportedException(request.getMethod(), List.of("POST"));
+    }
     EvmController.requireReader(request.caller(), shared.chain().settings(), chain);
     if (shared.connections().get() >= MAX_CONNECTIONS) {
       throw LimitErrors.tooManyRequests(

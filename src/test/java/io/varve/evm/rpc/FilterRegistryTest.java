@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.evm.model.Word;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -51,10 +52,8 @@ final class FilterRegistryTest {
             List.of(5),
             "{'fromBlock':'0x3','toBlock':'0x4'}",
             List.of(3, 4),
-            "{'fromBlock':'0x4','toBlock':'0x99','topics':[null]}",
+            "{'fromBlock':'0x4','toBlock':'0x5','topics':[null]}",
             List.of(4, 5),
-            "{'fromBlock':'0x6'}",
-            List.of(),
             "{'address':['" + TestRpc.BOB + "']}",
             List.of(),
             "{'fromBlock':'earliest','address':'%s','topics':[['%s','%s']]}"
@@ -68,6 +67,31 @@ final class FilterRegistryTest {
         .isEqualTo(receipt.get("logs"));
     rpc.assertError(
         -32602, "at most toBlock", "eth_getLogs", "{'fromBlock':'0x2','toBlock':'0x1'}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"{'fromBlock':'0x1','toBlock':'0x2'}", "{'fromBlock':'0x2'}", "{'toBlock':'0x0'}"})
+  void rangeThatCannotBeWhole_isRefused(String query) {
+    rpc.assertError(-32602, "block range", "eth_getLogs", query);
+    rpc.assertError(-32602, "block range", "eth_getFilterLogs", rpc.text("eth_newFilter", query));
+  }
+
+  @Test
+  void transaction_isReportedOnce_whetherOrNotItWaits() {
+    String id = rpc.text("eth_newPendingTransactionFilter");
+    List<String> sent = new ArrayList<>(List.of(rpc.store(contract, 1)));
+    rpc.call("evm_setAutomine", false);
+    sent.add(rpc.store(contract, 2));
+    assertThat(rpc.call("eth_getFilterChanges", id).valueStream().map(JsonNode::asString))
+        .isEqualTo(sent);
+
+    String last = rpc.store(contract, 3);
+    rpc.call("evm_mine");
+
+    assertThat(rpc.call("eth_getFilterChanges", id).valueStream().map(JsonNode::asString))
+        .containsExactly(last);
+    assertThat(rpc.call("eth_getFilterChanges", id)).isEmpty();
   }
 
   @Test
@@ -105,7 +129,7 @@ final class FilterRegistryTest {
   void filterThatIsFarBehind_catchesUp() {
     String id = rpc.text("eth_newFilter", "{}");
     store(1, TestEndpoint.MAX_LOGS + 5);
-    rpc.assertError(-32005, "fewer blocks", "eth_getLogs", "{'fromBlock':'0x0'}");
+    rpc.assertError(-38026, "fewer blocks", "eth_getLogs", "{'fromBlock':'0x0'}");
     assertThat(Stream.generate(() -> poll(id)).limit(10).flatMap(List::stream))
         .isSorted()
         .doesNotHaveDuplicates()
@@ -117,7 +141,7 @@ final class FilterRegistryTest {
     String id = rpc.text("eth_newFilter", "{}");
     store(1, 8);
     endpoint.host.freeBytes = 4000;
-    rpc.assertError(-32005, "No memory", "eth_getFilterChanges", id);
+    rpc.assertError(-32002, "No memory", "eth_getFilterChanges", id);
     endpoint.host.freeBytes = Long.MAX_VALUE;
     assertThat(poll(id)).hasSize(8);
   }
@@ -126,10 +150,10 @@ final class FilterRegistryTest {
   void filters_areBoundedAndExpireUnlessUsed() {
     String used = rpc.text("eth_newBlockFilter");
     String idle = rpc.text("eth_newBlockFilter");
-    rpc.assertError(-32005, "eth_uninstallFilter", "eth_newBlockFilter");
+    rpc.assertError(-38026, "eth_uninstallFilter", "eth_newBlockFilter");
     endpoint.host.caller = "bob";
     rpc.call("eth_newBlockFilter");
-    rpc.assertError(-32005, "eth_uninstallFilter", "eth_newBlockFilter");
+    rpc.assertError(-38026, "eth_uninstallFilter", "eth_newBlockFilter");
 
     endpoint.host.caller = "alice";
     for (int i = 0; i < 2; i++) {

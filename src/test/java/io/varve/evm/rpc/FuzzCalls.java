@@ -49,14 +49,21 @@ final class FuzzCalls {
 
   private final Random random;
   private final TestRpc rpc;
-  private final String contract;
-  private final String transaction;
+  private String contract = "";
+  private String transaction = "";
+  private int timesSet;
 
   FuzzCalls(Random random, TestRpc rpc) {
     this.random = random;
     this.rpc = rpc;
-    this.contract = rpc.deploy();
-    this.transaction = rpc.store(contract, 1);
+    resetChain();
+  }
+
+  /** Undoes what the controls have done, after which little else may succeed. */
+  void resetChain() {
+    rpc.call("hardhat_reset");
+    contract = rpc.deploy();
+    transaction = rpc.store(contract, 1);
   }
 
   String call(String method) {
@@ -67,28 +74,108 @@ final class FuzzCalls {
   private String params(String method) {
     return switch (method) {
       case "eth_call", "eth_estimateGas", "eth_createAccessList" ->
-          array(unsigned(), block(), overrides());
+          array(unsigned(), block(), overrides(), blockOverrides());
       case "debug_traceCall" -> array(unsigned(), block(), options());
       case "debug_traceTransaction" -> array(hash(), options());
-      case "eth_sendTransaction" -> array(unsigned());
+      case "debug_traceBlockByNumber" -> array(block(), options());
+      case "debug_traceBlockByHash" -> array(blockHash(), options());
+      case "eth_simulateV1" -> array(simulation(), block());
+      case "eth_getStorageValues" -> array("{'" + contract + "':" + array(number()) + "}", block());
+      case "eth_signTypedData", "eth_signTypedData_v4" -> array("'" + ALICE + "'", typedData());
+      case "eth_sendRawTransactionSync" -> "[" + signed() + ",1]";
+      case "eth_sendTransaction",
+          "eth_sendUnsignedTransaction",
+          "eth_signTransaction",
+          "eth_fillTransaction" ->
+          array(unsigned());
       case "eth_sendRawTransaction" -> array(signed());
       case "eth_getLogs", "eth_newFilter" -> array(query());
       case "eth_getFilterChanges", "eth_getFilterLogs", "eth_uninstallFilter" ->
           array(resultOf("eth_newFilter", query()));
-      case "eth_getBalance", "eth_getCode", "eth_getTransactionCount" -> array(address(), block());
+      case "txpool_contentFrom" -> array(address());
+      case "eth_getBalance", "eth_getCode", "eth_getAccountInfo", "eth_getTransactionCount" ->
+          array(address(), block());
       case "eth_getStorageAt" -> array(address(), number(), block());
       case "eth_getProof" -> array(address(), array(number()), block());
       case "varve_getStorage" -> array(address(), block(), number(), number());
       case "eth_feeHistory" -> array(number(), block(), array("0", "99.9"));
       case "eth_sign" -> array(address(), data());
       case "personal_sign" -> array(data(), address());
-      case "evm_revert" -> array(resultOf("evm_snapshot"));
-      case "evm_mine", "evm_increaseTime" -> pick(array(number()), "[]");
       default -> {
-        String first = method.matches(".*(Hash|Receipt|sha3).*") ? hash() : block();
+        if (method.matches("(evm|hardhat|anvil)_.*")) {
+          yield controlParams(method.substring(method.indexOf('_') + 1));
+        }
+        String first = method.matches(".*(Hash|Receipt|sha3|RawTransaction)") ? hash() : block();
         yield pick("[]", array(first), array(first, method.endsWith("Index") ? number() : "true"));
       }
     };
+  }
+
+  private String controlParams(String name) {
+    return switch (name) {
+      case "revert" -> array(resultOf("evm_snapshot"));
+      case "mine" -> pick("[]", array("2"), array("2", number()));
+      case "setAutomine", "autoImpersonateAccount" -> array(pick("true", "true", "false"));
+      case "setBalance", "addBalance", "setNonce" -> array(address(), number());
+      case "setCode" -> array(address(), data());
+      case "setStorageAt" -> array(address(), number(), number());
+      case "dealERC20" -> array(address(), address(), number());
+      case "setERC20Allowance" -> array(address(), address(), address(), number());
+      case "dropTransaction" -> array(hash());
+      case "setTime", "setNextBlockTimestamp" ->
+          array(pick(number(), Long.toString(4_000_000_000L + 100_000L * ++timesSet)));
+      case "impersonateAccount",
+          "stopImpersonatingAccount",
+          "setCoinbase",
+          "removePoolTransactions" ->
+          array(address());
+      default -> pick(array(number()), "[]");
+    };
+  }
+
+  private String simulation() {
+    String block =
+        object(
+            "calls",
+            array(unsigned(), unsigned()),
+            "stateOverrides",
+            overrides(),
+            "blockOverrides",
+            blockOverrides());
+    return "{'traceTransfers':true,'validation':%s,'blockStateCalls':%s}"
+        .formatted(random.nextBoolean(), array(block, block));
+  }
+
+  private String blockOverrides() {
+    return object(
+        "number",
+        seldom(number()),
+        "time",
+        seldom(number()),
+        "gasLimit",
+        seldom(number()),
+        "baseFeePerGas",
+        seldom(number()),
+        "blobBaseFee",
+        number(),
+        "feeRecipient",
+        address());
+  }
+
+  private String typedData() {
+    String type =
+        pick(
+            "uint256", "int8", "bytes32", "bytes", "string", "M[]", "uint256[2][]", "bytes99", "N");
+    return "{'types':{'M':[{'name':'a','type':'%s'}]},'primaryType':'M','domain':%s,'message':{'a':%s}}"
+        .formatted(type, object("chainId", number()), pick(number(), data(), "[]", "[{'a':[]}]"));
+  }
+
+  private String blockHash() {
+    return "'"
+        + rpc.send(TestRpc.request("eth_getBlockByNumber", "latest"))
+            .at("/result/hash")
+            .asString("")
+        + "'";
   }
 
   private String resultOf(String method, Object... params) {
@@ -152,13 +239,13 @@ final class FuzzCalls {
   private String options() {
     return object(
         "tracer",
-        "'callTracer'",
+        pick("'callTracer'", "'prestateTracer'"),
         "enableMemory",
         "true",
         "limit",
         seldom(number()),
         "tracerConfig",
-        object("withLog", "true", "onlyTopCall", "true"),
+        object("withLog", "true", "diffMode", "true", "onlyTopCall", "true"),
         "stateOverrides",
         overrides());
   }

@@ -32,7 +32,8 @@ import org.springframework.test.context.TestPropertySource;
 @DirtiesContext
 final class JsonRpcFuzzIT {
   private static final String PATH = "/v1/evm/dev";
-  private static final int REQUESTS = Integer.getInteger("varve.evm.fuzz.requests", 1000);
+  private static final int REQUESTS = Integer.getInteger("varve.evm.fuzz.requests", 2000);
+  private static final int RESET_INTERVAL = 17;
   private static final long SEED = Long.getLong("varve.fuzz.seed", 1);
 
   private final Random random = new Random(SEED);
@@ -43,10 +44,13 @@ final class JsonRpcFuzzIT {
     List<String> all = server.methodNames().stream().sorted().toList();
     List<String> rich =
         all.stream()
-            .filter(name -> name.matches(".*_(call|estimate|create|trace|send).*"))
+            .filter(name -> name.matches(".*_(call|estimate|create|trace|send|simulate).*"))
             .toList();
     Set<String> succeeded = new HashSet<>();
     for (int i = 0; i < REQUESTS; i++) {
+      if (i % RESET_INTERVAL == 0) {
+        calls.resetChain();
+      }
       String method = all.get(i % all.size());
       List<String> batch = new ArrayList<>(List.of(calls.call(method)));
       random

@@ -97,8 +97,8 @@ final class JsonRpcTest {
           -32601 | {'jsonrpc':'2.0','id':1,'method':'eth_fillTransaction'}
           -32602 | {'jsonrpc':'2.0','id':1,'method':'read','params':[1]}
           -32602 | {'jsonrpc':'2.0','id':1,'method':'read','params':{}}
-          -32005 | [1,2,3,4,5,6]
-          -32005 | [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[
+          -32600 | [1,2,3,4,5,6]
+          -32600 | [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[
           """)
   void invalidRequest_runsNothing(int code, String body) {
     assertThat(rpc.send(body).at("/error/code").asInt()).isEqualTo(code);
@@ -107,7 +107,7 @@ final class JsonRpcTest {
 
   @Test
   void manyTokens_areRefusedInAPool() {
-    rpc.assertError(-32005, "tokens", "text", "[" + "0,".repeat(250_000) + "0]");
+    rpc.assertError(-32600, "tokens", "text", "[" + "0,".repeat(250_000) + "0]");
     assertThat(host.steps).startsWith(MethodKind.SCAN);
   }
 
@@ -132,7 +132,7 @@ final class JsonRpcTest {
   @Test
   void lateCalls_areNotRun() {
     assertThat(codes(request("slow"), request("slow"), SEND, READ))
-        .containsExactly(0, 0, -32005, -32005);
+        .containsExactly(0, 0, -38026, -38026);
     assertThat(host.steps).as("long calls take turns").startsWith(MethodKind.CALL, MethodKind.CALL);
     assertThat(events).isEmpty();
   }
@@ -140,19 +140,19 @@ final class JsonRpcTest {
   @Test
   void fullResponse_stillReportsWrites() {
     assertThat(codes(request("text", 6000), request("text", 6000), SEND))
-        .containsExactly(0, -32005, 0);
+        .containsExactly(0, -38026, 0);
   }
 
   @Test
   void fullByteBudget_stillReportsWrites() {
     host.freeBytes = 10_000;
-    assertThat(codes(SEND, request("text", 6000), SEND)).containsExactly(0, -32005, 0);
+    assertThat(codes(SEND, request("text", 6000), SEND)).containsExactly(0, -32002, 0);
   }
 
   @Test
   void busyHost_refusesTheWholeRequestOnlyIfNothingHasRun() {
     host.maxSteps = 1;
-    assertThat(codes(SEND, READ, SEND)).containsExactly(0, -32005, -32005);
+    assertThat(codes(SEND, READ, SEND)).containsExactly(0, -32002, -32002);
     assertThatThrownBy(() -> rpc.send(SEND)).hasMessage("No thread.");
     assertThat(events).containsExactly("submit", "wait");
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Rlp;
+import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -61,9 +63,13 @@ final class MethodsTest {
   @Test
   void document_listsExactlyTheMethods() throws IOException {
     Matcher names =
-        Pattern.compile("`((?:eth|net|web3|evm|debug|varve|personal)_\\w+)`")
+        Pattern.compile("`((?:eth|net|web3|evm|debug|varve|personal|txpool|hardhat|anvil)_\\w+)`")
             .matcher(Files.readString(Path.of("docs", "use", "evm-rpc.md")));
-    assertThat(names.results().map(name -> name.group(1)))
+    assertThat(
+            names
+                .results()
+                .map(name -> name.group(1))
+                .flatMap(name -> Stream.of(name, name.replaceFirst("^(hardhat|evm)_", "anvil_"))))
         .hasSameElementsAs(endpoint.server.methodNames());
   }
 
@@ -229,7 +235,7 @@ final class MethodsTest {
     rpc.assertError(-32000, "out of gas", "eth_call", "{'gas':'0x5209','to':'" + contract + "'}");
     rpc.assertError(-32000, "unknown account", "eth_sign", contract, "0x");
     rpc.assertError(
-        -32005, "oversized data", "eth_sendRawTransaction", "0x" + "00".repeat(200_000));
+        -32000, "oversized data", "eth_sendRawTransaction", "0x" + "00".repeat(200_000));
     rpc.assertError(-32602, "Invalid transaction", "eth_sendRawTransaction", "0x02c0");
     rpc.assertError(-32602, "params[0] must be an address", "eth_getBalance", "0x12");
     rpc.assertError(-32602, "params[1] must be a quantity", "eth_getBalance", ALICE, "0x-1");
@@ -305,12 +311,12 @@ final class MethodsTest {
         trace.at("/structLogs/6"),
         String.format(
             Locale.ROOT,
-            "'pc':21,'op':'SLOAD','gasCost':2100,'depth':1,'storage':{'%064x':'%064x'}",
+            "'pc':21,'op':'SLOAD','gasCost':2100,'depth':1,'storage':{'0x%064x':'0x%064x'}",
             0,
             7));
     assertHas(
         trace.at("/structLogs/11"),
-        String.format(Locale.ROOT, "'stack':['0x20','0x0'],'memory':['%064x']", 7));
+        String.format(Locale.ROOT, "'stack':['0x20','0x0'],'memory':['0x%064x']", 7));
     JsonNode call =
         rpc.call(
             "debug_traceTransaction",
@@ -325,7 +331,7 @@ final class MethodsTest {
   @Test
   void traces_areBoundedInSizeButNotInDepth() {
     rpc.assertError(
-        -32005,
+        -38026,
         "trace exceeds",
         "debug_traceCall",
         read,
@@ -335,6 +341,57 @@ final class MethodsTest {
         "{'tracer':'callTracer','stateOverrides':" + override("'code':'0x5f5f5f5f305afa'") + "}";
     assertThat(rpc.exchange(TestRpc.request("debug_traceCall", read, "latest", recursion)))
         .contains("max call depth exceeded");
+  }
+
+  @Test
+  void syncSend_returnsTheReceipt_orSaysThatItIsStored() {
+    assertHas(
+        rpc.call("eth_sendRawTransactionSync", TestRpc.transfer(1).encoded()), "'status':'0x1'");
+
+    SignedTransaction late = TestRpc.transfer(5);
+    assertHas(
+        rpc.assertError(4, "is stored", "eth_sendRawTransactionSync", late.encoded(), 1),
+        "'data':'" + late.hash() + "'");
+    assertHas(rpc.call("txpool_status"), "'pending':'0x0','queued':'0x1'");
+  }
+
+  @Test
+  void rawForms_haveTheirHashes() {
+    JsonNode block = rpc.call("eth_getBlockByNumber", "0x1");
+    String transaction = block.at("/transactions/0").asString();
+
+    assertThat(rpc.call("web3_sha3", rpc.text("debug_getRawHeader", "0x1")))
+        .isEqualTo(block.get("hash"));
+    assertThat(rpc.text("web3_sha3", rpc.text("debug_getRawTransaction", transaction)))
+        .isEqualTo(transaction);
+    assertThat(Data.parse(rpc.text("debug_getRawBlock", "0x1")).length())
+        .isEqualTo(Integer.decode(block.get("size").asString()));
+  }
+
+  @Test
+  void capabilities_nameTheOldestState() {
+    rpc.call("hardhat_mine", 5);
+    assertHas(rpc.call("eth_capabilities").get("state"), "'oldestBlock':'0x0'");
+
+    endpoint.chain.prune();
+
+    assertHas(rpc.call("eth_capabilities").get("state"), "'oldestBlock':'0x6'");
+    assertHas(rpc.call("eth_capabilities").get("blocks"), "'oldestBlock':'0x0'");
+  }
+
+  @Test
+  void onlyAFullMempool_asksForARetry() {
+    rpc.assertError(
+        -32000, "nonce too high", "eth_sendRawTransaction", TestRpc.transfer(1000).encoded());
+    IntFunction<String> large =
+        nonce ->
+            "{'from':'%s','to':'%s','gas':'0x989680','nonce':%s,'data':'0x%s'}"
+                .formatted(ALICE, BOB, nonce, "00".repeat(130_500));
+    for (int nonce = 2; nonce < 130; nonce++) {
+      rpc.call("eth_sendTransaction", large.apply(nonce));
+    }
+
+    rpc.assertError(-32005, "mempool is full", "eth_sendTransaction", large.apply(130));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.varve.evm.TestChain;
 import io.varve.evm.methods.EthereumMethods;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,9 +19,14 @@ final class TestEndpoint implements AutoCloseable {
   final TestHost host = new TestHost();
   final JsonRpc server;
   final TestRpc client;
-  private final TestChain chain;
+  final TestChain chain;
+  final List<RpcMethod> methods;
 
   TestEndpoint(Path directory, long gasCap) {
+    this(directory, gasCap, true);
+  }
+
+  private TestEndpoint(Path directory, long gasCap, boolean isDev) {
     ChainSettings dev = TestChain.DEV;
     var calls = new ChainSettings.Calls(gasCap, Duration.ofMinutes(1), MAX_LOGS, 1 << 20);
     chain =
@@ -31,20 +37,20 @@ final class TestEndpoint implements AutoCloseable {
                 dev.prefix(),
                 dev.chainId(),
                 dev.fork(),
-                true,
+                isDev,
                 true,
                 Map.of(),
                 dev.blocks(),
                 dev.mempool(),
                 calls));
     var limits = new RpcLimits(100, 1 << 20, 1 << 20, Duration.ofMinutes(1), 3, 2, FILTER_EXPIRY);
-    server =
-        new JsonRpc(
-            EthereumMethods.of(chain.chain(), limits, "Varve/1.2", nanos::get, new Random(1)),
-            limits,
-            nanos::get,
-            RpcListener.NONE);
+    methods = EthereumMethods.of(chain.chain(), limits, "Varve/1.2", nanos::get, new Random(1));
+    server = new JsonRpc(methods, limits, nanos::get, RpcListener.NONE);
     client = host.client(server);
+  }
+
+  static TestEndpoint withoutDev(Path directory) {
+    return new TestEndpoint(directory, 1_000_000, false);
   }
 
   @Override

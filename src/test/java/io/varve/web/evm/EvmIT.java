@@ -5,14 +5,17 @@ import static io.varve.evm.rpc.TestRpc.json;
 import static io.varve.evm.rpc.TestRpc.request;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.FreePorts;
+import io.varve.ServerProcess;
 import io.varve.config.properties.EvmProperties;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
 import io.varve.evm.rpc.MethodKind;
 import io.varve.evm.rpc.TestRpc;
+import io.varve.evm.rpc.TestSocket;
 import io.varve.web.Api;
 import io.varve.web.TokenFixture;
 import io.varve.web.VarveServer;
@@ -143,6 +146,82 @@ final class EvmIT {
     assertStatus(415, "reader", CHAIN_ID, "Content-Type", "text/plain");
     assertThat(send("root", "POST", "/v1/evm/other", CHAIN_ID).statusCode()).isEqualTo(404);
     assertThat(send("root", "GET", PATH, "").statusCode()).isEqualTo(405);
+  }
+
+  @Test
+  void pageOnLocalhost_reachesTheChain_andNothingElse() {
+    String[] local = {"Origin", "http://localhost:5173", "Access-Control-Request-Method", "POST"};
+    assertStatus(200, "reader", CHAIN_ID, "Origin", "http://127.0.0.1:3000");
+    assertStatus(403, "reader", CHAIN_ID, "Origin", "http://localhost.example.com");
+
+    assertThat(
+            TestRpc.http("OPTIONS", ownPort, "/", "", local)
+                .headers()
+                .firstValue("Access-Control-Allow-Origin"))
+        .contains("http://localhost:5173");
+    assertThat(TestRpc.http("OPTIONS", port, "/v1/txn", "", local).statusCode()).isEqualTo(403);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "101, reader, http://localhost:5173",
+    "401, wrong, http://localhost",
+    "403, partial, http://localhost",
+    "403, writer, https://example.com"
+  })
+  void webSocket_needsAReaderAndNoForeignPage(int status, String token, String origin) {
+    String[] headers = {AUTHORIZATION, "Bearer " + token, "Origin", origin};
+
+    assertThat(
+            List.of(
+                TestSocket.statusOf(port, PATH, headers),
+                TestSocket.statusOf(ownPort, "/", headers)))
+        .containsOnly(status);
+  }
+
+  @Test
+  void webSocket_hasTheRightsAndTheLimitsOfARequest() {
+    try (var socket = new TestSocket(port, PATH, AUTHORIZATION, "Bearer reader")) {
+      assertThat(socket.rpc().text("web3_sha3", "0x" + "00".repeat(40_000))).hasSize(66);
+      assertThat(socket.rpc().assertError(-32000, "", "anvil_mine").at("/data/code").asString())
+          .isEqualTo("FORBIDDEN");
+
+      socket.send(CHAIN_ID + " ".repeat(100 << 10));
+
+      assertThat(socket.awaitClose()).isEqualTo(1009);
+    }
+  }
+
+  @Test
+  void subscription_hasEveryBlockOnce_untilItEnds() {
+    rpc.assertError(-32601, "WebSocket", "eth_subscribe", "newHeads");
+    long head = Long.decode(rpc.text("eth_blockNumber"));
+    try (var socket = new TestSocket(ownPort, "/", AUTHORIZATION, "Bearer reader")) {
+      String id = socket.rpc().text("eth_subscribe", "newHeads");
+
+      rpc.call("anvil_mine", 1100);
+
+      for (long number = head + 1; number <= head + 1100; number++) {
+        JsonNode params = socket.next().get("params");
+        assertThat(params.get("subscription").asString()).isEqualTo(id);
+        assertThat(Long.decode(params.at("/result/number").asString())).isEqualTo(number);
+      }
+      assertThat(socket.rpc().text("eth_unsubscribe", id)).isEqualTo("true");
+      as("reader").assertError(-32000, "filter not found", "eth_getFilterChanges", id);
+    }
+  }
+
+  @Test
+  void closedWebSocket_freesItsFilters() {
+    String id;
+    try (var socket = new TestSocket(port, PATH, AUTHORIZATION, "Bearer writer")) {
+      id = socket.rpc().text("eth_subscribe", "logs");
+    }
+
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(
+            () -> rpc.assertError(-32000, "filter not found", "eth_getFilterChanges", id));
   }
 
   @Test

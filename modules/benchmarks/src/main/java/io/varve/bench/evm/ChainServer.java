@@ -13,6 +13,9 @@ record ChainServer(String name, URI url, Process process) {
   /** The npm project with the other chains. */
   static final Path RIVALS = Path.of("modules/benchmarks/scripts/evm");
 
+  /** The resolution of {@link #processorNanos} on Linux. */
+  static final long TICK_NANOS = 10_000_000;
+
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   /** Starts Varve with its default settings, so each transaction is synced before its response. */
@@ -33,15 +36,31 @@ record ChainServer(String name, URI url, Process process) {
     return start("varve", URI.create("http://127.0.0.1:" + port + "/v1/evm/dev"), builder);
   }
 
-  /** Starts one of the chains of {@code serve.js}. */
+  /** Starts anvil, or one of the chains of {@code serve.js}. */
   static ChainServer rival(String name) throws IOException, InterruptedException {
     if (!Files.isDirectory(RIVALS.resolve("node_modules"))) {
       throw new IOException("Install the other chains first: npm install --prefix " + RIVALS);
     }
     int port = FreePorts.find(1).getFirst();
-    ProcessBuilder builder = new ProcessBuilder("node", "serve.js", name, Integer.toString(port));
+    ProcessBuilder builder =
+        name.equals("anvil")
+            ? new ProcessBuilder(
+                anvil().toString(),
+                "--silent",
+                "--hardfork=osaka",
+                "--accounts=20",
+                "--port=" + port)
+            : new ProcessBuilder("node", "serve.js", name, Integer.toString(port));
     return start(
         name, URI.create("http://127.0.0.1:" + port + "/"), builder.directory(RIVALS.toFile()));
+  }
+
+  /** Returns the program itself, so that the process is not that of npm's wrapper. */
+  private static Path anvil() throws IOException {
+    try (var packages =
+        Files.newDirectoryStream(RIVALS.resolve("node_modules/@foundry-rs"), "anvil-*")) {
+      return packages.iterator().next().resolve("bin/anvil").toAbsolutePath();
+    }
   }
 
   private static ChainServer start(String name, URI url, ProcessBuilder builder)
@@ -59,6 +78,11 @@ record ChainServer(String name, URI url, Process process) {
         }
       }
     }
+  }
+
+  /** Returns the processor time of all its threads so far. */
+  long processorNanos() {
+    return process.info().totalCpuDuration().orElseThrow().toNanos();
   }
 
   JsonNode call(String method, Object... parameters) throws IOException {

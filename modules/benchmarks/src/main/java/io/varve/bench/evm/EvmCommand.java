@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
     description = "Measures the EVM. Run it in the root of the repository.",
     subcommands = {
       LoopCommand.class,
+      ProcessorTimeCommand.class,
       TransfersCommand.class,
       ParallelCommand.class,
       LayoutCommand.class

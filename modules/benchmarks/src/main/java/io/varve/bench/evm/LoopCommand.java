@@ -22,7 +22,7 @@ final class LoopCommand implements Callable<Integer> {
   private static final String CONTRACT = Address.of(0x1000).toString();
 
   /** Enough for millions of gas in a call, beside which HTTP takes little time. */
-  private static final int TURNS = 30_000;
+  static final int TURNS = 30_000;
 
   @Mixin private AlternatingRounds comparison = new AlternatingRounds();
 
@@ -70,7 +70,7 @@ final class LoopCommand implements Callable<Integer> {
         });
   }
 
-  private static String compile() throws IOException {
+  static String compile() throws IOException {
     Process compiler =
         new ProcessBuilder("node", ChainServer.RIVALS.resolve("compile.js").toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -12,8 +12,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import org.bouncycastle.util.BigIntegers;
 
 /**
@@ -53,6 +55,8 @@ public final class BlsGroup {
   private final Call add;
   private final Call multiply;
   private final Call map;
+  private final Call pippenger;
+  private final Call pippengerScratchBytes;
 
   BlsGroup(NativeLibrary blst, int degree) {
     this.degree = degree;
@@ -68,6 +72,11 @@ public final class BlsGroup {
     toAffine = blst.procedure(prefix + "_to_affine", ADDRESS, ADDRESS);
     add = blst.procedure(prefix + "_add_or_double_affine", ADDRESS, ADDRESS, ADDRESS);
     multiply = blst.procedure(prefix + "_mult", ADDRESS, ADDRESS, ADDRESS, JAVA_LONG);
+    pippenger =
+        blst.procedure(
+            prefix + "s_mult_pippenger", ADDRESS, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS);
+    pippengerScratchBytes =
+        blst.function(JAVA_LONG, prefix + "s_mult_pippenger_scratch_sizeof", JAVA_LONG);
     map = blst.procedure("blst_map_to_g" + degree, ADDRESS, ADDRESS, ADDRESS);
   }
 
@@ -90,7 +99,7 @@ public final class BlsGroup {
   /**
    * Returns the sum of one or more products, each given as a point and a scalar.
    *
-   * @param checkDeadline called before each product
+   * @param checkDeadline called before each point is checked
    * @throws MalformedInputException if the length is wrong, or a point is not in the subgroup
    */
   public byte[] sumOfProducts(byte[] input, Runnable checkDeadline) throws MalformedInputException {
@@ -99,14 +108,49 @@ public final class BlsGroup {
         "The input is not a list of points and scalars.");
     ByteBuffer products = ByteBuffer.wrap(input);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment sum = allocate(arena, 2);
+      List<MemorySegment> points = new ArrayList<>();
+      List<MemorySegment> scalars = new ArrayList<>();
       while (products.hasRemaining()) {
         checkDeadline.run();
-        addProduct(
-            sum, readMember(arena, products), new BigInteger(1, take(products, SCALAR_BYTES)));
+        MemorySegment point = readMember(arena, products);
+        BigInteger scalar = new BigInteger(1, take(products, SCALAR_BYTES));
+        if (!isInfinity(point)) {
+          points.add(point);
+          scalars.add(littleEndian(arena, scalar));
+        }
       }
-      return encode(arena, sum);
+      return encode(
+          arena, points.isEmpty() ? allocate(arena, 2) : sumByPippenger(arena, points, scalars));
     }
+  }
+
+  /** Uses Pippenger's bucket method. There must be a point, and none may be infinity. */
+  private MemorySegment sumByPippenger(
+      Arena arena, List<MemorySegment> points, List<MemorySegment> scalars) {
+    long count = points.size();
+    MemorySegment sum = allocate(arena, 3);
+    MemorySegment scratch = arena.allocate(pippengerScratchBytes.size(count), Long.BYTES);
+    pippenger.run(
+        sum,
+        pointersTo(arena, points),
+        count,
+        pointersTo(arena, scalars),
+        (long) ORDER.bitLength(),
+        scratch);
+    return affine(arena, sum);
+  }
+
+  private static MemorySegment pointersTo(Arena arena, List<MemorySegment> segments) {
+    MemorySegment pointers = arena.allocate(ADDRESS, segments.size());
+    for (int i = 0; i < segments.size(); i++) {
+      pointers.setAtIndex(ADDRESS, i, segments.get(i));
+    }
+    return pointers;
+  }
+
+  private static MemorySegment littleEndian(Arena arena, BigInteger scalar) {
+    byte[] bytes = BigIntegers.asUnsignedByteArray(SCALAR_BYTES, scalar.mod(ORDER));
+    return arena.allocateFrom(JAVA_BYTE, org.bouncycastle.util.Arrays.reverse(bytes));
   }
 
   /**
@@ -134,14 +178,11 @@ public final class BlsGroup {
 
   /** Adds a multiple of a member of the subgroup to {@code sum}. The scalar may be negative. */
   void addProduct(MemorySegment sum, MemorySegment member, BigInteger scalar) {
-    byte[] littleEndian =
-        org.bouncycastle.util.Arrays.reverse(
-            BigIntegers.asUnsignedByteArray(SCALAR_BYTES, scalar.mod(ORDER)));
+
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment product = allocate(arena, 3);
       fromAffine.run(product, member);
-      multiply.run(
-          product, product, arena.allocateFrom(JAVA_BYTE, littleEndian), (long) ORDER.bitLength());
+      multiply.run(product, product, littleEndian(arena, scalar), (long) ORDER.bitLength());
       add.run(product, product, sum);
       toAffine.run(sum, product);
     }

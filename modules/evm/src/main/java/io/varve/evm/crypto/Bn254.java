@@ -3,7 +3,9 @@ package io.varve.evm.crypto;
 import static io.varve.evm.crypto.MalformedInputException.require;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.bouncycastle.util.BigIntegers;
 
 /**
@@ -15,7 +17,6 @@ public final class Bn254 {
   public static final int PAIR_BYTES = 192;
 
   private static final Fp B = Fp.of(3);
-  private static final Fp2 TWIST_B = Fp2.XI.inverse().times(B);
 
   private Bn254() {}
 
@@ -43,18 +44,22 @@ public final class Bn254 {
   /**
    * Whether the product of the pairings of any number of pairs is one.
    *
-   * @param checkDeadline called before each pair
+   * @param checkDeadline called before each pair, and while they are multiplied
    * @throws MalformedInputException if the length is wrong, or a point is not in its group
    */
   public static boolean pairsToOne(byte[] input, Runnable checkDeadline)
       throws MalformedInputException {
     require(input.length % PAIR_BYTES == 0, "The input is not a list of pairs.");
-    Fp12 product = Fp12.ONE;
+    List<AtePairing.Pair> pairs = new ArrayList<>();
     for (int at = 0; at < input.length; at += PAIR_BYTES) {
       checkDeadline.run();
-      product = product.times(AtePairing.millerLoop(g1(input, at), g2(input, at + 64)));
+      var pair = new AtePairing.Pair(g1(input, at), g2(input, at + 64));
+      if (!pair.p().isInfinity() && !pair.q().isInfinity()) {
+        pairs.add(pair);
+      }
     }
-    return AtePairing.finalExponentiation(product).equals(Fp12.ONE);
+    return AtePairing.finalExponentiation(AtePairing.millerLoop(pairs, checkDeadline))
+        .equals(Fp12.ONE);
   }
 
   private static Point<Fp> g1(byte[] input, int offset) throws MalformedInputException {
@@ -65,7 +70,7 @@ public final class Bn254 {
   private static Point<Fp2> g2(byte[] input, int offset) throws MalformedInputException {
     Fp2 x = new Fp2(element(input, offset + 32), element(input, offset));
     Fp2 y = new Fp2(element(input, offset + 96), element(input, offset + 64));
-    Point<Fp2> point = point(x, y, TWIST_B, Fp2.ONE);
+    Point<Fp2> point = point(x, y, AtePairing.TWIST_B, Fp2.ONE);
     require(AtePairing.isInG2(point), "A point is not in the subgroup.");
     return point;
   }

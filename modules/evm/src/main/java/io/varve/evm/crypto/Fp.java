@@ -82,6 +82,44 @@ record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<F
     return reduced(t0 - P.l0, t1 - P.l1, t2 - P.l2, t3 - P.l3, t4 - P.l4);
   }
 
+  /** Returns {@code a * b + c * d} as {@link #times} would, but with one reduction for both. */
+  static Fp sumOfProducts(Fp a, Fp b, Fp c, Fp d) {
+    long t0 = 0;
+    long t1 = 0;
+    long t2 = 0;
+    long t3 = 0;
+    long t4 = 0;
+    for (int i = 0; i < 5; i++) {
+      long x = b.limb(i);
+      long y = d.limb(i);
+      long lowest = t0 + low(a.l0, x) + low(c.l0, y);
+      long m = low(lowest, MINUS_P_INVERSE);
+      t0 =
+          t1
+              + column(a.l0, a.l1, x)
+              + column(c.l0, c.l1, y)
+              + column(P.l0, P.l1, m)
+              + ((lowest + MASK) >>> BITS);
+      t1 = t2 + column(a.l1, a.l2, x) + column(c.l1, c.l2, y) + column(P.l1, P.l2, m);
+      t2 = t3 + column(a.l2, a.l3, x) + column(c.l2, c.l3, y) + column(P.l2, P.l3, m);
+      t3 = t4 + column(a.l3, a.l4, x) + column(c.l3, c.l4, y) + column(P.l3, P.l4, m);
+      t4 = high(a.l4, x) + high(c.l4, y) + high(P.l4, m);
+    }
+    return reduced(t0 - P.l0, t1 - P.l1, t2 - P.l2, t3 - P.l3, t4 - P.l4);
+  }
+
+  /** Returns nine times this plus or minus {@code b}, for a {@code sign} of 1 or -1. */
+  Fp timesNinePlus(int sign, Fp b) {
+    // The top limbs give the quotient by p or one less, and one more p is subtracted.
+    long multiple = (9 * l4 + sign * b.l4 + P.l4 - 2) / (P.l4 + 1);
+    return reduced(
+        9 * l0 + sign * b.l0 - multiple * P.l0,
+        9 * l1 + sign * b.l1 - multiple * P.l1,
+        9 * l2 + sign * b.l2 - multiple * P.l2,
+        9 * l3 + sign * b.l3 - multiple * P.l3,
+        9 * l4 + sign * b.l4 - multiple * P.l4);
+  }
+
   @Override
   public Fp twice() {
     return plus(this);
@@ -114,6 +152,11 @@ record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<F
       case 3 -> l3;
       default -> l4;
     };
+  }
+
+  /** Returns what two neighboring limbs times {@code factor} add to the place of the upper one. */
+  private static long column(long lower, long upper, long factor) {
+    return high(lower, factor) + low(upper, factor);
   }
 
   private static long low(long a, long b) {

@@ -24,13 +24,9 @@ record Fp2(Fp re, Fp im) implements FieldElement<Fp2> {
 
   @Override
   public Fp2 times(Fp2 other) {
-    if (other.isZero()) {
-      return ZERO; // Half of the coefficients of a line in the Miller loop are zero.
-    }
-    Fp reals = re.times(other.re);
-    Fp imaginaries = im.times(other.im);
-    Fp all = re.plus(im).times(other.re.plus(other.im));
-    return new Fp2(reals.minus(imaginaries), all.minus(reals).minus(imaginaries));
+    return new Fp2(
+        Fp.sumOfProducts(re, other.re, im.negated(), other.im),
+        Fp.sumOfProducts(re, other.im, im, other.re));
   }
 
   Fp2 times(Fp factor) {
@@ -38,7 +34,7 @@ record Fp2(Fp re, Fp im) implements FieldElement<Fp2> {
   }
 
   Fp2 timesXi() {
-    return new Fp2(re.times(XI.re).minus(im), im.times(XI.re).plus(re));
+    return new Fp2(re.timesNinePlus(-1, im), im.timesNinePlus(1, re));
   }
 
   @Override

@@ -30,6 +30,16 @@ record Fp6(Fp2 c0, Fp2 c1, Fp2 c2) {
     return new Fp6(c0.times(factor), c1.times(factor), c2.times(factor));
   }
 
+  /** Multiplies by {@code b0 + b1 * v}. */
+  Fp6 timesSparse(Fp2 b0, Fp2 b1) {
+    Fp2 p0 = c0.times(b0);
+    Fp2 p1 = c1.times(b1);
+    return new Fp6(
+        c2.times(b1).timesXi().plus(p0),
+        c0.plus(c1).times(b0.plus(b1)).minus(p0).minus(p1),
+        c2.times(b0).plus(p1));
+  }
+
   Fp6 timesV() {
     return new Fp6(c2.timesXi(), c0, c1);
   }

@@ -47,6 +47,11 @@ final class NativeLibrary {
       return (int) invoke(arguments);
     }
 
+    /** Calls a function that returns {@code size_t}. */
+    long size(Object... arguments) {
+      return (long) invoke(arguments);
+    }
+
     private Object invoke(Object[] arguments) {
       try {
         return handle.invokeExact(arguments);

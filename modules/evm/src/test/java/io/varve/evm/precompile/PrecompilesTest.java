@@ -113,19 +113,19 @@ final class PrecompilesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0x08, '', 576",
-    "0x09, 00030000, 213",
-    "0x0c, '', 480",
-    "0x0e, '', 864",
-    "0x0f, '', 1152"
+    "0x08, '', 576, 68", // three pairs, and the 65 bits of the loop that they share
+    "0x09, 00030000, 213, 3",
+    "0x0c, '', 480, 3",
+    "0x0e, '', 864, 3",
+    "0x0f, '', 1152, 3"
   })
-  void run_checksTheDeadlineAtEachStep(int address, String start, int bytes) {
+  void run_checksTheDeadlineAtEachStep(int address, String start, int bytes, int steps) {
     AtomicInteger checks = new AtomicInteger();
     assertThat(
             at(address)
                 .run(view(Arrays.copyOf(HEX.parseHex(start), bytes)), checks::incrementAndGet))
         .isNotNull();
-    assertThat(checks).hasValue(3);
+    assertThat(checks).hasValue(steps);
   }
 
   @ParameterizedTest

@@ -22,11 +22,11 @@ final class HardhatDifferentialIT {
 
   @Test
   void randomTransactions_haveEqualResults() throws IOException {
-    NodeProject.prepare();
+    NodeProject.CLIENTS.prepare();
     try (ServerProcess server =
         ServerProcess.start(
             temp, "server", List.of("-Xmx1g"), "--spring.profiles.active=evm-dev")) {
-      assertThat(NodeProject.run(server.port(), "node", "differential.js", COUNT, SEED))
+      assertThat(NodeProject.CLIENTS.run(server.port(), "node", "differential.js", COUNT, SEED))
           .contains("token succeeded", "create succeeded", "call succeeded", "precompile succeeded")
           .contains("token failed", "create failed", "call failed")
           .contains(COUNT + " transactions and ");

@@ -25,14 +25,14 @@ final class NodeClientsIT {
 
   @BeforeAll
   static void prepare() {
-    NodeProject.prepare();
+    NodeProject.CLIENTS.prepare();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"ethers.js", "viem.js"})
   void library_passesItsTests(String script) {
     assertThat(
-            NodeProject.run(
+            NodeProject.CLIENTS.run(
                 port, "node", "--test", "--test-timeout=300000", "--test-reporter=tap", script))
         .contains("# fail 0");
   }
@@ -40,14 +40,14 @@ final class NodeClientsIT {
   @Test
   void hardhat_runsAScript() {
     assertThat(
-            NodeProject.run(
+            NodeProject.CLIENTS.run(
                 port, NodeProject.HARDHAT, "run", "--network", "varve", "hardhat-script.js"))
         .contains("Ben has 11 coins.");
   }
 
   @Test
   void token_hasTheBytecodeOfItsSource() throws IOException {
-    String compiled = NodeProject.bytecode("Token");
+    String compiled = NodeProject.CLIENTS.bytecode("Token");
     if (Boolean.getBoolean("varve.documents.write")) {
       Files.writeString(Token.BYTECODE, compiled.substring("0x".length()) + "\n");
     }

@@ -56,7 +56,7 @@ final class Web3jIT {
 
   @BeforeAll
   static void prepare() {
-    NodeProject.prepare();
+    NodeProject.CLIENTS.prepare();
   }
 
   @BeforeEach
@@ -128,7 +128,8 @@ final class Web3jIT {
 
   private String deploy(String contract, Type<?>... arguments) throws IOException {
     String data =
-        NodeProject.bytecode(contract) + FunctionEncoder.encodeConstructor(List.of(arguments));
+        NodeProject.CLIENTS.bytecode(contract)
+            + FunctionEncoder.encodeConstructor(List.of(arguments));
     return send(null, data).getContractAddress();
   }
 
