@@ -74,7 +74,7 @@ final class BlockBuilder {
     this.nowMs = nowMs;
     this.timestamp = chain.nextTimestamp();
     this.isTimestampChosen =
-        chain.headerOverrides().get(HeaderOverrides.Field.TIMESTAMP).isPresent();
+        chain.nextBlockSettings().get(NextBlockSettings.Field.TIMESTAMP).isPresent();
   }
 
   ChainView chain() {
@@ -127,6 +127,11 @@ final class BlockBuilder {
             "nonce too low: the next nonce of the account is %d, not %d.", account.nonce(), nonce);
       }
       return Next.NOTHING;
+    }
+    if (chain.settings().dev() && chain.receipt(signed.hash()) != null) {
+      throw REFUSED.because(
+          "already known: it was mined before the nonce of its sender was lowered. Change its"
+              + " gas.");
     }
     MiningMode mode = chain.miningMode();
     Mempool.PendingTransaction sameNonce = mempool.find(signed.sender(), nonce);
@@ -249,8 +254,8 @@ final class BlockBuilder {
   }
 
   private BlockHeader seal(BlockWriter block, StateChanges changes) {
-    if (chain.headerOverrides().endWithABlock()) {
-      setHeaderOverrides(chain.headerOverrides().afterBlock());
+    if (chain.nextBlockSettings().endWithABlock()) {
+      setNextBlockSettings(chain.nextBlockSettings().afterBlock());
     }
     long offsetSeconds =
         isTimestampChosen ? timestamp - chain.clockSeconds() : chain.chainHead().offsetSeconds();
@@ -275,8 +280,8 @@ final class BlockBuilder {
     writes.set(layout.keys().head(), changed.encoded(chain.settings()));
   }
 
-  void setHeaderOverrides(HeaderOverrides overrides) {
-    writes.set(layout.keys().headerOverrides(), overrides.encoded());
+  void setNextBlockSettings(NextBlockSettings settings) {
+    writes.set(layout.keys().nextBlockSettings(), settings.encoded());
   }
 
   /** Changes an account without a block. */

@@ -1,6 +1,6 @@
 package io.varve.evm;
 
-import io.varve.evm.block.BlockBody;
+import io.varve.evm.block.BlockAssembler;
 import io.varve.evm.block.Receipt;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.ExecutionResult;
@@ -24,14 +24,14 @@ final class BlockWriter {
   private final ChainView chain;
   private final ChainWriteBatch writes;
   private final ChainKeys keys;
-  private final BlockBody body;
+  private final BlockAssembler body;
   private int failed;
 
   BlockWriter(ChainView chain, BlockContext context, ChainWriteBatch writes) {
     this.chain = chain;
     this.writes = writes;
     this.keys = chain.storage().keys();
-    this.body = new BlockBody(context);
+    this.body = new BlockAssembler(context);
   }
 
   /** Adds the next transaction. */

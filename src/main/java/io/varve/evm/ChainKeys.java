@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * m path             node of a trie      r position        transaction with its receipt
  * p address nonce    waiting transaction t hash            key r or p of a transaction
  * q                  size of the mempool l term position   entry of the log index
- * o                  header overrides    d m               mining mode
+ * o                  next-block settings d m               mining mode
  * d i [address]      impersonation       d s id            snapshot
  * </pre>
  *
@@ -100,7 +100,7 @@ record ChainKeys(Key prefix) {
     return key('q');
   }
 
-  Key headerOverrides() {
+  Key nextBlockSettings() {
     return key('o');
   }
 

@@ -62,7 +62,7 @@ public final class ChainView {
   private final long clockSeconds;
 
   /** Read on first use. */
-  private @Nullable HeaderOverrides headerOverrides;
+  private @Nullable NextBlockSettings nextBlockSettings;
 
   /** What all views of a chain have in common. */
   record Shared(
@@ -417,24 +417,24 @@ public final class ChainView {
 
   BlockContext nextContext(long timestamp) {
     ChainSettings.Blocks blocks = settings.blocks();
-    HeaderOverrides chosen = headerOverrides();
+    NextBlockSettings chosen = nextBlockSettings();
     return new BlockContext(
         settings.fork(),
         settings.chainId(),
         head.number() + 1,
         timestamp,
-        chosen.get(HeaderOverrides.Field.COINBASE).map(Address::of).orElse(blocks.coinbase()),
-        chosen.get(HeaderOverrides.Field.GAS_LIMIT).map(Word::u0).orElse(blocks.gasLimit()),
+        chosen.get(NextBlockSettings.Field.COINBASE).map(Address::of).orElse(blocks.coinbase()),
+        chosen.get(NextBlockSettings.Field.GAS_LIMIT).map(Word::u0).orElse(blocks.gasLimit()),
         nextBaseFee(),
-        chosen.get(HeaderOverrides.Field.PREV_RANDAO).orElse(head.hash()),
+        chosen.get(NextBlockSettings.Field.PREV_RANDAO).orElse(head.hash()),
         0,
         new BlockHashes());
   }
 
   /** Returns the base fee of the next block, in wei. */
   public BigInteger nextBaseFee() {
-    return headerOverrides()
-        .get(HeaderOverrides.Field.BASE_FEE)
+    return nextBlockSettings()
+        .get(NextBlockSettings.Field.BASE_FEE)
         .map(Word::toBigInteger)
         .orElse(settings.blocks().baseFee());
   }
@@ -446,15 +446,15 @@ public final class ChainView {
 
   /** Returns the time of the next block, in seconds, if it were mined now. */
   long nextTimestamp() {
-    HeaderOverrides chosen = headerOverrides();
+    NextBlockSettings chosen = nextBlockSettings();
     long timestamp =
         chosen
-            .get(HeaderOverrides.Field.TIMESTAMP)
+            .get(NextBlockSettings.Field.TIMESTAMP)
             .map(Word::u0)
             .or(
                 () ->
                     chosen
-                        .get(HeaderOverrides.Field.TIMESTAMP_INTERVAL)
+                        .get(NextBlockSettings.Field.TIMESTAMP_INTERVAL)
                         .map(seconds -> head.timestamp() + seconds.u0()))
             .orElseGet(this::now);
     return Math.max(head.timestamp(), timestamp);
@@ -463,16 +463,16 @@ public final class ChainView {
   /** Returns the time of the next block if {@code seconds} passed first, unless it was chosen. */
   public long nextTimestampAfter(long seconds) {
     return nextTimestamp()
-        + (headerOverrides().get(HeaderOverrides.Field.TIMESTAMP).isPresent() ? 0 : seconds);
+        + (nextBlockSettings().get(NextBlockSettings.Field.TIMESTAMP).isPresent() ? 0 : seconds);
   }
 
-  HeaderOverrides headerOverrides() {
-    if (headerOverrides == null) {
-      HeaderOverrides stored =
-          settings.dev() ? storage.get(keys.headerOverrides(), HeaderOverrides::decode) : null;
-      headerOverrides = stored == null ? HeaderOverrides.NONE : stored;
+  NextBlockSettings nextBlockSettings() {
+    if (nextBlockSettings == null) {
+      NextBlockSettings stored =
+          settings.dev() ? storage.get(keys.nextBlockSettings(), NextBlockSettings::decode) : null;
+      nextBlockSettings = stored == null ? NextBlockSettings.NONE : stored;
     }
-    return headerOverrides;
+    return nextBlockSettings;
   }
 
   /** Returns when the chain makes blocks. */

@@ -162,15 +162,15 @@ public final class DevControls {
    * Chooses a value for later blocks, or ends that choice if {@code value} is null. Returns whether
    * there was one. Throws REFUSED for a time before the head.
    */
-  public boolean override(HeaderOverrides.Field field, @Nullable Word value) {
+  public boolean override(NextBlockSettings.Field field, @Nullable Word value) {
     return sequencer
         .write(
             builder -> {
-              if (value != null && field == HeaderOverrides.Field.TIMESTAMP) {
+              if (value != null && field == NextBlockSettings.Field.TIMESTAMP) {
                 requireNotPast(builder, value.u0());
               }
-              HeaderOverrides before = builder.chain().headerOverrides();
-              builder.setHeaderOverrides(before.with(field, value));
+              NextBlockSettings before = builder.chain().nextBlockSettings();
+              builder.setNextBlockSettings(before.with(field, value));
               return before.get(field).isPresent();
             })
         .await();

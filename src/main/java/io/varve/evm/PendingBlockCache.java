@@ -1,7 +1,7 @@
 package io.varve.evm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.evm.block.BlockBody;
+import io.varve.evm.block.BlockAssembler;
 import io.varve.evm.block.ParallelExecutor;
 import io.varve.evm.block.Receipt;
 import io.varve.evm.block.StateOverlay;
@@ -60,7 +60,7 @@ final class PendingBlockCache {
     StateOverlay state = SystemContract.beginBlock(chain.accounts(), context);
     ParallelExecutor.Result result = ParallelExecutor.executeSerially(state, context, transactions);
     state.apply(result.changes());
-    BlockBody body = new BlockBody(context);
+    BlockAssembler body = new BlockAssembler(context);
     for (int i = 0; i < result.executions().size(); i++) {
       if (result.executions().get(i) instanceof ExecutionResult.Done done) {
         var _ = body.add(transactions.get(i), done);

@@ -13,6 +13,7 @@ import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Transaction;
 import io.varve.evm.model.Word;
+import io.varve.evm.rpc.MethodKind;
 import io.varve.evm.rpc.Param;
 import io.varve.evm.rpc.Params;
 import io.varve.evm.rpc.RpcException;
@@ -49,10 +50,7 @@ final class AccountControlMethods {
                 2,
                 p -> set(p, new StateOverride(p.at(1).number(), null, null, false, Map.of()))),
             DevMethod.ofCommand("setCode", 2, this::setCode),
-            DevMethod.ofCommand(
-                "setStorageAt",
-                3,
-                p -> set(p, StateOverride.ofSlot(p.at(1).word(), p.at(2).word()))),
+            DevMethod.of("setStorageAt", MethodKind.DEV, 3, this::setSlot),
             DevMethod.ofCommand(
                 "dealERC20", 3, p -> setResult(p.at(1), BALANCE_OF, p.at(2), p.at(0))),
             DevMethod.ofCommand(
@@ -73,6 +71,12 @@ final class AccountControlMethods {
 
   private void set(Params params, StateOverride change) {
     chain.dev().changeAccount(params.at(0).address(), _ -> change);
+  }
+
+  /** For this control, anvil too says true. */
+  private boolean setSlot(Params params) {
+    set(params, StateOverride.ofSlot(params.at(1).word(), params.at(2).word()));
+    return true;
   }
 
   private void addBalance(Params params) {

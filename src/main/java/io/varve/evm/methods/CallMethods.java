@@ -82,6 +82,6 @@ final class CallMethods {
 
   private List<JsonObject> simulate(Params params) {
     return BlockId.of(params.at(1))
-        .read(chain, state -> new SimulateCall(chain.settings(), params.at(0), state).run());
+        .read(chain, state -> new SimulateRequest(chain.settings(), params.at(0), state).run());
   }
 }

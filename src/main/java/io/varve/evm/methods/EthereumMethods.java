@@ -33,7 +33,7 @@ public final class EthereumMethods {
             new TraceMethods(chain, limits.maxAnswerBytes()).methods(),
             new LogMethods(chain, new FilterRegistry(limits, nanoTime, random)).methods(),
             new MempoolMethods(chain).methods(),
-            new SendMethods(chain, limits.timeout()).methods(),
+            new SendMethods(chain).methods(),
             new MiningMethods(chain).methods(),
             new AccountControlMethods(chain).methods())
         .flatMap(List::stream)

@@ -4,8 +4,9 @@ import io.varve.evm.Chain;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.ChainView;
 import io.varve.evm.DevControls;
-import io.varve.evm.HeaderOverrides;
 import io.varve.evm.MiningMode;
+import io.varve.evm.NextBlockSettings;
+import io.varve.evm.model.Fork;
 import io.varve.evm.model.Word;
 import io.varve.evm.rpc.JsonObject;
 import io.varve.evm.rpc.MethodKind;
@@ -54,7 +55,9 @@ final class MiningMethods {
                 DevMethod.command("anvil_setIntervalMining", 1, p -> setInterval(p.at(0), false)),
                 new RpcMethod(
                     "anvil_getIntervalMining", MethodKind.LOOKUP, 0, _ -> intervalSeconds())),
-            DevMethod.of("getAutomine", MethodKind.LOOKUP, 0, _ -> mode().automine()))
+            DevMethod.of("getAutomine", MethodKind.LOOKUP, 0, _ -> mode().automine()),
+            // Test suites turn the log of calls off. Varve has none.
+            DevMethod.ofCommand("setLoggingEnabled", 1, _ -> chain.requireDev()))
         .flatMap(Function.identity());
   }
 
@@ -76,12 +79,13 @@ final class MiningMethods {
                     DevMethod.command(
                         prefix + "setNextBlockTimestamp",
                         1,
-                        p -> override(HeaderOverrides.Field.TIMESTAMP, Word.of(seconds(p.at(0))))),
+                        p ->
+                            override(NextBlockSettings.Field.TIMESTAMP, Word.of(seconds(p.at(0))))),
                     DevMethod.command(prefix + "setBlockGasLimit", 1, this::setGasLimit)));
   }
 
   private Stream<RpcMethod> headers() {
-    var interval = HeaderOverrides.Field.TIMESTAMP_INTERVAL;
+    var interval = NextBlockSettings.Field.TIMESTAMP_INTERVAL;
     return Stream.of(
             Stream.of(
                 DevMethod.command(
@@ -96,15 +100,15 @@ final class MiningMethods {
             DevMethod.ofCommand(
                 "setNextBlockBaseFeePerGas",
                 1,
-                p -> override(HeaderOverrides.Field.BASE_FEE, Word.of(p.at(0).number()))),
+                p -> override(NextBlockSettings.Field.BASE_FEE, Word.of(p.at(0).number()))),
             DevMethod.ofCommand(
                 "setCoinbase",
                 1,
-                p -> override(HeaderOverrides.Field.COINBASE, p.at(0).address().toWord())),
+                p -> override(NextBlockSettings.Field.COINBASE, p.at(0).address().toWord())),
             DevMethod.ofCommand(
                 "setPrevRandao",
                 1,
-                p -> override(HeaderOverrides.Field.PREV_RANDAO, p.at(0).word())))
+                p -> override(NextBlockSettings.Field.PREV_RANDAO, p.at(0).word())))
         .flatMap(Function.identity());
   }
 
@@ -193,13 +197,18 @@ final class MiningMethods {
 
   private void setGasLimit(Params params) {
     long gas = params.at(0).number();
-    if (gas < MIN_GAS_LIMIT || gas > ChainSettings.MAX_GAS) {
-      throw params.at(0).mustBe("from " + MIN_GAS_LIMIT + " to " + ChainSettings.MAX_GAS);
+    // Before Osaka, only this limit bounds the heap of a transaction.
+    long most =
+        chain.settings().fork().isAtLeast(Fork.OSAKA)
+            ? ChainSettings.MAX_GAS
+            : chain.settings().blocks().gasLimit();
+    if (gas < MIN_GAS_LIMIT || gas > most) {
+      throw params.at(0).mustBe("from " + MIN_GAS_LIMIT + " to " + most);
     }
-    override(HeaderOverrides.Field.GAS_LIMIT, Word.of(gas));
+    override(NextBlockSettings.Field.GAS_LIMIT, Word.of(gas));
   }
 
-  private void override(HeaderOverrides.Field field, Word value) {
+  private void override(NextBlockSettings.Field field, Word value) {
     var _ = chain.dev().override(field, value);
   }
 

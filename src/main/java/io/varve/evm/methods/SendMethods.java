@@ -30,12 +30,9 @@ final class SendMethods {
   private static final int FIRST_V = 27;
 
   private final Chain chain;
-  private final Duration maxWait;
 
-  /** {@code maxWait} bounds the wait for a receipt. */
-  SendMethods(Chain chain, Duration maxWait) {
+  SendMethods(Chain chain) {
     this.chain = chain;
-    this.maxWait = maxWait;
   }
 
   List<RpcMethod> methods() {
@@ -66,12 +63,14 @@ final class SendMethods {
   private RpcMethod.Submitted submitAndWait(Params params) {
     SignedTransaction transaction = decode(params.at(0));
     long wantedMs = params.at(1).orElse(Param::number, 0L);
-    Duration wait =
-        wantedMs == 0 || wantedMs > maxWait.toMillis() ? maxWait : Duration.ofMillis(wantedMs);
+
     return new RpcMethod.Submitted(
         transaction.hash(),
         chain.submit(transaction),
-        () -> awaitReceipt(transaction.hash(), wait));
+        left ->
+            awaitReceipt(
+                transaction.hash(),
+                wantedMs == 0 || wantedMs > left.toMillis() ? left : Duration.ofMillis(wantedMs)));
   }
 
   private JsonObject awaitReceipt(Word hash, Duration wait) {

@@ -46,7 +46,7 @@ final class TraceMethods {
     var request = new TransactionRequest(params.at(0), chain.settings().chainId());
     Param options = params.at(2);
     options.get("txIndex").refuse();
-    var traces = new TraceJson(options, maxResponseBytes);
+    var traces = new TraceRunner(options, maxResponseBytes);
     return BlockId.of(params.at(1))
         .read(
             chain,
@@ -61,7 +61,7 @@ final class TraceMethods {
 
   private JsonObject traceTransaction(Params params) {
     Word hash = params.at(0).hash();
-    var traces = new TraceJson(params.at(1), maxResponseBytes);
+    var traces = new TraceRunner(params.at(1), maxResponseBytes);
     return chain.read(
         view -> {
           Receipt receipt = view.receipt(hash);
@@ -74,7 +74,7 @@ final class TraceMethods {
   }
 
   private List<JsonObject> traceBlock(BlockId id, Param options) {
-    var traces = new TraceJson(options, maxResponseBytes);
+    var traces = new TraceRunner(options, maxResponseBytes);
     return chain.read(
         view -> {
           Block block = id.require(view);
@@ -93,7 +93,7 @@ final class TraceMethods {
 
   /** Returns the traces of the transactions from the index {@code first} to {@code last}. */
   private static List<JsonObject> replay(
-      ChainView view, Block block, int first, int last, TraceJson traces) {
+      ChainView view, Block block, int first, int last, TraceRunner traces) {
     List<JsonObject> results = new ArrayList<>();
     view.replay(
         block,
@@ -102,7 +102,7 @@ final class TraceMethods {
           if (receipt.index() < first) {
             return execution.run(null);
           }
-          TraceJson.Trace trace = traces.record(execution, receipt.firstLogIndex());
+          TraceRunner.Trace trace = traces.record(execution, receipt.firstLogIndex());
           results.add(trace.json());
           return trace.result();
         });

@@ -47,9 +47,7 @@ final class TypedData {
   /** Reads the data, given as an object or as its JSON in a string. */
   TypedData(Param param) {
     this.data = param.objectOrItsText();
-    this.types =
-        data.get("types")
-            .map(TypedData::name, members -> members.list(TypedData::member, MAX_MEMBERS));
+    this.types = data.get("types").map(TypedData::name, TypedData::members);
     if (types.size() > MAX_TYPES) {
       throw data.get("types").mustBe("at most " + MAX_TYPES + " types");
     }
@@ -58,6 +56,15 @@ final class TypedData {
         DOMAIN_MEMBERS.stream()
             .filter(member -> !data.get("domain").get(member.name).isAbsent())
             .toList());
+  }
+
+  /** A name that came twice would have its value hashed twice, at each level of nesting. */
+  private static List<Member> members(Param param) {
+    List<Member> members = param.list(TypedData::member, MAX_MEMBERS);
+    if (members.stream().map(Member::name).distinct().count() < members.size()) {
+      throw param.mustBe("members with different names");
+    }
+    return members;
   }
 
   private static Member member(Param param) {

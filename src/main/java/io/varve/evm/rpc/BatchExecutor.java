@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -210,10 +210,11 @@ final class BatchExecutor {
 
   /** Waits for a result other than the hash. If that fails, the error says that all is stored. */
   private void complete(RpcCall call, Unconfirmed durable) {
-    Supplier<Object> awaitResult = durable.transaction().awaitResult();
+    Function<Duration, Object> awaitResult = durable.transaction().awaitResult();
     try {
       if (awaitResult != null) {
-        responses.set(durable.index(), json.result(call.id(), awaitResult.get()));
+        Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - nanoTime.getAsLong()));
+        responses.set(durable.index(), json.result(call.id(), awaitResult.apply(left)));
       }
       report(call, 0, durable.beganNanos());
     } catch (RuntimeException e) {

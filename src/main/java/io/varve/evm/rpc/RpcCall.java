@@ -41,7 +41,18 @@ record RpcCall(JsonNode id, RpcMethod method, JsonNode params) {
           RpcException.INVALID_PARAMS,
           "Invalid params: %s takes an array of at most %s.".formatted(name, method.maxParams()));
     }
-    return new RpcCall(id, method, params);
+    return new RpcCall(
+        id, mayRunPendingBlock(method, params) ? method.as(MethodKind.CALL) : method, params);
+  }
+
+  /** A read at "pending" first executes the waiting transactions. A nonce only counts them. */
+  private static boolean mayRunPendingBlock(RpcMethod method, JsonNode params) {
+    return !method.kind().writes()
+        && !method.name().equals("eth_getTransactionCount")
+        && params
+            .valueStream()
+            .map(param -> param.isObject() ? param.path("blockNumber") : param)
+            .anyMatch(block -> "pending".equals(block.stringValue("")));
   }
 
   /** Returns the call that stands for a request whose id cannot be read. */

@@ -58,15 +58,23 @@ public final class RpcConnection implements AutoCloseable {
    * Polls each subscription once, and sends its results. Returns whether some are left. If it
    * throws a {@link StoreException}, none is lost, and it may be called again. After an {@link
    * RpcException}, the connection must be closed: results are lost or exceed a limit.
+   *
+   * @param afterSend runs once a notification is sent, whose heap {@code host} then need not hold
    */
-  public boolean publish(RpcRequestContext host) {
+  public boolean publish(RpcRequestContext host, Runnable afterSend) {
     publishing.lock();
     try {
       boolean hasMore = false;
       for (Subscriptions.Subscription subscription : subscriptions.values()) {
         RpcMethod.Consumed polled = poll(subscription, host);
         if (polled != null) {
-          polled.items().forEachOrdered(item -> send(subscription, item, host));
+          polled
+              .items()
+              .forEachOrdered(
+                  item -> {
+                    send(subscription, item, host);
+                    afterSend.run();
+                  });
           hasMore |= polled.hasMore();
         }
       }
@@ -80,7 +88,7 @@ public final class RpcConnection implements AutoCloseable {
   private RpcMethod.@Nullable Consumed poll(
       Subscriptions.Subscription subscription, RpcRequestContext host) {
     try {
-      return host.run(MethodKind.SCAN, subscription.poll());
+      return host.run(MethodKind.CALL, subscription.poll());
     } catch (RpcException | ChainException e) {
       if (subscriptions.containsKey(subscription.id())) {
         throw RpcException.of(e, false);

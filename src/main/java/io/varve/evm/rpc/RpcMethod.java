@@ -1,7 +1,8 @@
 package io.varve.evm.rpc;
 
 import io.varve.evm.model.Word;
-import java.util.function.Supplier;
+import java.time.Duration;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,11 @@ public record RpcMethod(String name, MethodKind kind, int maxParams, Body body) 
   /**
    * A transaction that may be reported once {@code awaitDurable} has returned.
    *
-   * @param awaitResult waits for the result of the call; null if that is the hash
+   * @param awaitResult waits for the result of the call, at most as long as its argument says; null
+   *     if the result is the hash
    */
   public record Submitted(
-      Word hash, Runnable awaitDurable, @Nullable Supplier<Object> awaitResult) {
+      Word hash, Runnable awaitDurable, @Nullable Function<Duration, Object> awaitResult) {
     public Submitted(Word hash, Runnable awaitDurable) {
       this(hash, awaitDurable, null);
     }
@@ -37,6 +39,10 @@ public record RpcMethod(String name, MethodKind kind, int maxParams, Body body) 
    * @param putBack runs if it does not fit the response
    */
   public record Consumed(Stream<?> items, boolean hasMore, Runnable putBack) {}
+
+  RpcMethod as(MethodKind otherKind) {
+    return new RpcMethod(name, otherKind, maxParams, body);
+  }
 
   /** Returns a method without parameters, whose result never changes. */
   public static RpcMethod constant(String name, Object result) {

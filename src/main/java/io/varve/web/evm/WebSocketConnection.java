@@ -81,6 +81,9 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
   @GuardedBy("this")
   private ByteBudget.Share messageShare;
 
+  @GuardedBy("this")
+  private long messageBeganNanos;
+
   private volatile @Nullable WebSocketSession session;
 
   /** What all connections have in common; {@code connections} counts the open ones. */
@@ -174,6 +177,9 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
           ErrorCode.REQUEST_TOO_LARGE, "A message may have " + maxBytes + " bytes.");
     }
     messageShare.add(2L * part.length); // the buffer, and its copy
+    if (message.size() == 0) {
+      messageBeganNanos = System.nanoTime();
+    }
     message.writeBytes(part);
     if (!isLast) {
       return null;
@@ -218,7 +224,11 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
       } catch (StoreException _) {
         Thread.sleep(CHECK_INTERVAL); // the store is being opened again
       }
-      if (System.nanoTime() - pingedNanos > PING_INTERVAL.toNanos()) {
+      if (hasOverdueMessage()) {
+        close(
+            CloseStatus.POLICY_VIOLATION,
+            "A message was not finished within varve.evm.rpc.timeout.");
+      } else if (System.nanoTime() - pingedNanos > PING_INTERVAL.toNanos()) {
         pingedNanos = System.nanoTime();
         send(new PingMessage());
       }
@@ -229,7 +239,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
   private boolean publish() {
     ByteBudget.Share share = shared.budget().open();
     try {
-      return rpc.publish(hostOf(new Caller(principal, null), share));
+      return rpc.publish(hostOf(new Caller(principal, null), share), share::release);
     } catch (StoreException _) {
       return true;
     } finally {
@@ -253,6 +263,12 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
       return false;
     }
     return true;
+  }
+
+  /** Whether an unfinished message has held its heap for as long as a whole request may take. */
+  private synchronized boolean hasOverdueMessage() {
+    return message.size() > 0
+        && System.nanoTime() - messageBeganNanos > shared.rpc().limits().timeout().toNanos();
   }
 
   private synchronized boolean hasSameRights() {

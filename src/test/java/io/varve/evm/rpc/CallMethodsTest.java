@@ -2,6 +2,7 @@ package io.varve.evm.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.evm.block.SystemContract;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Word;
 import java.nio.file.Path;
@@ -148,6 +149,18 @@ final class CallMethodsTest {
         "",
         "eth_simulateV1",
         payload("'validation':true,", block.replace("ALICE", TestRpc.ALICE)));
+  }
+
+  @Test
+  void overriddenSystemContract_getsNoFreeCall() {
+    String history = SystemContract.HISTORY_STORAGE.address().toString();
+    String counts =
+        "{'stateOverrides':{'%s':{'state':{},'code':'0x5f546001015f555f545f5260205ff3'}},'calls':[{'to':'%s'}]}"
+            .formatted(history, history);
+
+    assertThat(
+            rpc.call("eth_simulateV1", payload("", counts)).at("/0/calls/0/returnData").asString())
+        .isEqualTo(word(1));
   }
 
   @Test

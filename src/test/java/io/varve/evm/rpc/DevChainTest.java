@@ -84,6 +84,27 @@ final class DevChainTest {
   }
 
   @Test
+  void minedTransaction_doesNotRunAgainAfterItsNonceIsLowered() {
+    String hash = rpc.text("eth_sendRawTransaction", TestRpc.transfer(0).encoded());
+    rpc.call("anvil_setNonce", TestRpc.ALICE, 0);
+
+    rpc.assertError(
+        -32000, "already known", "eth_sendRawTransaction", TestRpc.transfer(0).encoded());
+    assertThat(rpc.call("eth_getTransactionReceipt", hash).get("blockNumber").asString())
+        .isEqualTo("0x1");
+  }
+
+  @Test
+  void readAtPending_runsWhereContractsRun() {
+    rpc.call("eth_getBalance", STRANGER, "latest");
+    rpc.call("eth_getBalance", STRANGER, "pending");
+    rpc.call("eth_getCode", STRANGER, "{'blockNumber':'pending'}");
+
+    assertThat(endpoint.host.steps)
+        .containsExactly(MethodKind.LOOKUP, MethodKind.CALL, MethodKind.CALL);
+  }
+
+  @Test
   void richestCoinbase_doesNotStopTheChain() {
     rpc.call("anvil_setBalance", STRANGER, "0x" + "f".repeat(64));
     rpc.call("anvil_setCoinbase", STRANGER);
@@ -312,6 +333,12 @@ final class DevChainTest {
         "eth_signTypedData_v4",
         TestRpc.BOB,
         mail.replace("'Hello, Bob!'", "1"));
+    rpc.assertError(
+        -32602,
+        "different names",
+        "eth_signTypedData_v4",
+        TestRpc.BOB,
+        mail.replace("'name':'to'", "'name':'from'"));
   }
 
   @Test

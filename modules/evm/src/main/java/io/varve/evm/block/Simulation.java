@@ -67,7 +67,7 @@ public final class Simulation {
    * @param timestamp in seconds, unless it is overridden
    * @param baseFee in wei, unless it is overridden
    */
-  public BlockBody begin(long timestamp, BigInteger baseFee, Overrides overrides) {
+  public BlockAssembler begin(long timestamp, BigInteger baseFee, Overrides overrides) {
     checkDeadline.run();
     BlockContext context =
         overrides.applyTo(
@@ -83,13 +83,13 @@ public final class Simulation {
                 0,
                 number -> hashes.computeIfAbsent(number, base.blockHashes()::apply)));
     overrides.applyTo(state);
-    SystemContract.call(state, context, Word.ZERO);
-    return new BlockBody(context);
+    SystemContract.callUnlessOverridden(state, context);
+    return new BlockAssembler(context);
   }
 
   /** Runs a transaction, and adds it to {@code block} unless it is invalid. */
   public ExecutionResult execute(
-      BlockBody block, Transaction transaction, Address sender, Evm.Mode mode, Tracer tracer) {
+      BlockAssembler block, Transaction transaction, Address sender, Evm.Mode mode, Tracer tracer) {
     ExecutionResult result =
         new Execution(state, block.context(), transaction, sender, mode, checkDeadline).run(tracer);
     if (result instanceof ExecutionResult.Done done) {
@@ -101,7 +101,7 @@ public final class Simulation {
   }
 
   /** Ends a block, and returns its header. */
-  public BlockHeader end(BlockBody block) {
+  public BlockHeader end(BlockAssembler block) {
     parent = block.header(parent.hash(), Word.ZERO);
     hashes.put(parent.number(), parent.hash());
     return parent;

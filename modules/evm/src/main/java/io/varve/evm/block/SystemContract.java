@@ -70,13 +70,30 @@ public enum SystemContract {
 
   /** Makes the calls that begin a block above block 0. A call that fails changes nothing. */
   public static void call(StateOverlay state, BlockContext block, Word parentBeaconBlockRoot) {
-    for (SystemContract contract : of(block.fork())) {
-      Word input =
-          switch (contract) {
-            case BEACON_ROOTS -> parentBeaconBlockRoot;
-            case HISTORY_STORAGE -> block.blockHashes().apply(block.number() - 1);
-          };
-      state.apply(Evm.systemCall(state, block, contract.address(), Data.wrap(input.toBytes())));
-    }
+    of(block.fork()).forEach(contract -> contract.callOnce(state, block, parentBeaconBlockRoot));
+  }
+
+  /**
+   * Does the same for a simulation. It leaves out a contract whose code was overridden: nobody pays
+   * for the gas of these calls, so that code would escape the cap.
+   */
+  static void callUnlessOverridden(StateOverlay state, BlockContext block) {
+    of(block.fork()).stream()
+        .filter(
+            contract ->
+                state
+                    .accountOrEmpty(contract.address())
+                    .codeHash()
+                    .equals(Word.keccak(Data.parse(contract.code).array())))
+        .forEach(contract -> contract.callOnce(state, block, Word.ZERO));
+  }
+
+  private void callOnce(StateOverlay state, BlockContext block, Word parentBeaconBlockRoot) {
+    Word input =
+        switch (this) {
+          case BEACON_ROOTS -> parentBeaconBlockRoot;
+          case HISTORY_STORAGE -> block.blockHashes().apply(block.number() - 1);
+        };
+    state.apply(Evm.systemCall(state, block, address(), Data.wrap(input.toBytes())));
   }
 }

@@ -3,7 +3,7 @@ package io.varve.evm.methods;
 import io.varve.evm.Block;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.HistoricalState;
-import io.varve.evm.block.BlockBody;
+import io.varve.evm.block.BlockAssembler;
 import io.varve.evm.block.LogEntry;
 import io.varve.evm.block.Overrides;
 import io.varve.evm.block.Simulation;
@@ -23,8 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@code eth_simulateV1}. Not thread-safe. */
-final class SimulateCall {
+/** Runs one request of {@code eth_simulateV1}. Not thread-safe. */
+final class SimulateRequest {
   /** Empty blocks that fill a gap count too. */
   private static final int MAX_BLOCKS = 256;
 
@@ -42,7 +42,7 @@ final class SimulateCall {
 
   private record Result(ExecutionResult.Done done, List<Log> logs) {}
 
-  SimulateCall(ChainSettings settings, Param payload, HistoricalState state) {
+  SimulateRequest(ChainSettings settings, Param payload, HistoricalState state) {
     this.settings = settings;
     this.payload = payload.object();
     this.validates = payload.get("validation").flag();
@@ -88,7 +88,7 @@ final class SimulateCall {
           RpcException.LIMIT_EXCEEDED, "too many blocks: a simulation may have " + MAX_BLOCKS);
     }
     BlockHeader parent = simulation.parent();
-    BlockBody body =
+    BlockAssembler body =
         simulation.begin(
             parent.timestamp() + BLOCK_SECONDS,
             validates ? parent.baseFee() : BigInteger.ZERO,
@@ -106,7 +106,7 @@ final class SimulateCall {
             .put("calls", callsOf(block, results)));
   }
 
-  private Result execute(BlockBody body, TransactionRequest call) {
+  private Result execute(BlockAssembler body, TransactionRequest call) {
     Transaction transaction =
         call.toSimulate(
             simulation.account(call.from()).nonce(), body.context().baseFee(), call.accessList());
@@ -119,7 +119,7 @@ final class SimulateCall {
     };
   }
 
-  private long gasOf(long requested, BlockBody body) {
+  private long gasOf(long requested, BlockAssembler body) {
     if (Long.compareUnsigned(requested, body.gasLeft()) > 0) {
       throw new RpcException(
           SimulationErrors.BLOCK_GAS_EXCEEDED,

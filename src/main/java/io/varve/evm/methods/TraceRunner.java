@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * Records the traces of one call, in the JSON that Ethereum's debuggers read. They share one limit
  * on their size. Not thread-safe.
  */
-final class TraceJson {
+final class TraceRunner {
   private final Param options;
   private final Param config;
   private final TraceSizeLimit limit;
@@ -37,7 +37,7 @@ final class TraceJson {
 
   record Trace(ExecutionResult.Done result, JsonObject json) {}
 
-  TraceJson(Param options, long maxResponseBytes) {
+  TraceRunner(Param options, long maxResponseBytes) {
     this.options = options;
     this.config = options.get("tracerConfig");
     this.limit = new TraceSizeLimit(maxResponseBytes / 2); // hex doubles them
@@ -84,7 +84,7 @@ final class TraceJson {
             .put("gas", done.gasUsed())
             .put("failed", !done.succeeded())
             .put("returnValue", done.output())
-            .put("structLogs", tracer.logs().stream().map(TraceJson::step)));
+            .put("structLogs", tracer.logs().stream().map(TraceRunner::step)));
   }
 
   private static JsonObject step(StructLogTracer.StructLog step) {

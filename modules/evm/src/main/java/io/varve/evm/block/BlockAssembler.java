@@ -13,7 +13,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** Collects the executed transactions of one block, and computes its header. Not thread-safe. */
-public final class BlockBody {
+public final class BlockAssembler {
   private final BlockContext context;
   private final List<Receipt> receipts = new ArrayList<>();
   private final List<byte[]> encodedReceipts = new ArrayList<>();
@@ -22,7 +22,7 @@ public final class BlockBody {
   private long blobGasUsed;
   private int logs;
 
-  public BlockBody(BlockContext context) {
+  public BlockAssembler(BlockContext context) {
     this.context = context;
   }
 

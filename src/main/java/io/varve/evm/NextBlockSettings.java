@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The values that the controls of a dev chain have chosen for later blocks, each as a word.
  * Immutable.
  */
-public final class HeaderOverrides {
-  static final HeaderOverrides NONE = new HeaderOverrides(Map.of());
+public final class NextBlockSettings {
+  static final NextBlockSettings NONE = new NextBlockSettings(Map.of());
 
   /** What can be chosen. The names are stored. */
   public enum Field {
@@ -32,7 +32,7 @@ public final class HeaderOverrides {
 
   private final Map<Field, Word> values;
 
-  private HeaderOverrides(Map<Field, Word> values) {
+  private NextBlockSettings(Map<Field, Word> values) {
     this.values = values;
   }
 
@@ -40,12 +40,12 @@ public final class HeaderOverrides {
     return Optional.ofNullable(values.get(field));
   }
 
-  /** Returns these overrides with a value for {@code field}, or with none if it is null. */
-  HeaderOverrides with(Field field, @Nullable Word value) {
+  /** Returns these settings with a value for {@code field}, or with none if it is null. */
+  NextBlockSettings with(Field field, @Nullable Word value) {
     Map<Field, Word> changed = new EnumMap<>(Field.class);
     changed.putAll(values);
     changed.compute(field, (_, _) -> value);
-    return new HeaderOverrides(changed);
+    return new NextBlockSettings(changed);
   }
 
   /** Whether a block uses up some of them. */
@@ -53,7 +53,7 @@ public final class HeaderOverrides {
     return values.containsKey(Field.TIMESTAMP) || values.containsKey(Field.PREV_RANDAO);
   }
 
-  HeaderOverrides afterBlock() {
+  NextBlockSettings afterBlock() {
     return with(Field.TIMESTAMP, null).with(Field.PREV_RANDAO, null);
   }
 
@@ -69,13 +69,13 @@ public final class HeaderOverrides {
                     Rlp.word(entry.getValue())));
   }
 
-  static HeaderOverrides decode(Rlp item) {
+  static NextBlockSettings decode(Rlp item) {
     Map<Field, Word> values = new EnumMap<>(Field.class);
     for (Rlp entry : item.items()) {
       List<Rlp> pair = entry.items(2);
       String name = new String(pair.get(0).asBytes(), StandardCharsets.US_ASCII);
       values.put(Field.valueOf(name), pair.get(1).asWord());
     }
-    return new HeaderOverrides(values);
+    return new NextBlockSettings(values);
   }
 }
