@@ -7,8 +7,8 @@ import org.bouncycastle.util.BigIntegers;
 
 /**
  * An element of the base field of {@link Bn254} in Montgomery form: the number times 2^260, fully
- * reduced. The limbs have 52 bits, least significant first. Java has no addition with carry, and
- * the spare bits let carries wait until the end of an operation.
+ * reduced unless it is only a factor. The limbs have 52 bits, least significant first. Java has no
+ * addition with carry, and the spare bits let carries wait until the end of an operation.
  */
 record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<Fp> {
   static final BigInteger MODULUS =
@@ -108,6 +108,31 @@ record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<F
     return reduced(t0 - P.l0, t1 - P.l1, t2 - P.l2, t3 - P.l3, t4 - P.l4);
   }
 
+  /** Returns this minus both numbers. */
+  Fp minus(Fp b, Fp c) {
+    // The difference is above -2p. If its top limb is negative, so is it; if not, it is above -p.
+    long p = (l4 - b.l4 - c.l4) >> 63;
+    return reduced(
+        l0 - b.l0 - c.l0 + (P.l0 & p),
+        l1 - b.l1 - c.l1 + (P.l1 & p),
+        l2 - b.l2 - c.l2 + (P.l2 & p),
+        l3 - b.l3 - c.l3 + (P.l3 & p),
+        l4 - b.l4 - c.l4 + (P.l4 & p));
+  }
+
+  /**
+   * Returns a sum that is not reduced, so it may only be a factor. The 260 bits of a product's
+   * reduction leave room for factors up to 4p.
+   */
+  Fp plusAsFactor(Fp b) {
+    return carried(l0 + b.l0, l1 + b.l1, l2 + b.l2, l3 + b.l3, l4 + b.l4);
+  }
+
+  /** Returns 2p minus this, which may be a sum below 2p. Like that, it may only be a factor. */
+  Fp negatedAsFactor() {
+    return carried(2 * P.l0 - l0, 2 * P.l1 - l1, 2 * P.l2 - l2, 2 * P.l3 - l3, 2 * P.l4 - l4);
+  }
+
   /** Returns nine times this plus or minus {@code b}, for a {@code sign} of 1 or -1. */
   Fp timesNinePlus(int sign, Fp b) {
     // The top limbs give the quotient by p or one less, and one more p is subtracted.
@@ -170,12 +195,20 @@ record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<F
   /** Propagates the carries of a number from -p to below p, and adds p if it is negative. */
   private static Fp reduced(long t0, long t1, long t2, long t3, long t4) {
     long negative = (t4 + ((t3 + ((t2 + ((t1 + (t0 >> BITS)) >> BITS)) >> BITS)) >> BITS)) >> 63;
-    long r0 = t0 + (P.l0 & negative);
-    long r1 = t1 + (P.l1 & negative) + (r0 >> BITS);
-    long r2 = t2 + (P.l2 & negative) + (r1 >> BITS);
-    long r3 = t3 + (P.l3 & negative) + (r2 >> BITS);
-    long r4 = t4 + (P.l4 & negative) + (r3 >> BITS);
-    return new Fp(r0 & MASK, r1 & MASK, r2 & MASK, r3 & MASK, r4);
+    return carried(
+        t0 + (P.l0 & negative),
+        t1 + (P.l1 & negative),
+        t2 + (P.l2 & negative),
+        t3 + (P.l3 & negative),
+        t4 + (P.l4 & negative));
+  }
+
+  /** Propagates the carries of a number that is not negative. */
+  private static Fp carried(long t0, long t1, long t2, long t3, long t4) {
+    long r1 = t1 + (t0 >> BITS);
+    long r2 = t2 + (r1 >> BITS);
+    long r3 = t3 + (r2 >> BITS);
+    return new Fp(t0 & MASK, r1 & MASK, r2 & MASK, r3 & MASK, t4 + (r3 >> BITS));
   }
 
   private static Fp limbs(BigInteger number) {

@@ -25,8 +25,18 @@ record Fp2(Fp re, Fp im) implements FieldElement<Fp2> {
   @Override
   public Fp2 times(Fp2 other) {
     return new Fp2(
-        Fp.sumOfProducts(re, other.re, im.negated(), other.im),
+        Fp.sumOfProducts(re, other.re, im.negatedAsFactor(), other.im),
         Fp.sumOfProducts(re, other.im, im, other.re));
+  }
+
+  /** Returns {@code a * d + b * c} by Karatsuba's method, given {@code a * c} and {@code b * d}. */
+  static Fp2 crossProducts(Fp2 a, Fp2 b, Fp2 c, Fp2 d, Fp2 ac, Fp2 bd) {
+    Fp2 all = a.plusAsFactor(b).times(c.plusAsFactor(d));
+    return new Fp2(all.re.minus(ac.re, bd.re), all.im.minus(ac.im, bd.im));
+  }
+
+  private Fp2 plusAsFactor(Fp2 other) {
+    return new Fp2(re.plusAsFactor(other.re), im.plusAsFactor(other.im));
   }
 
   Fp2 times(Fp factor) {
@@ -44,7 +54,9 @@ record Fp2(Fp re, Fp im) implements FieldElement<Fp2> {
 
   @Override
   public Fp2 squared() {
-    return new Fp2(re.plus(im).times(re.minus(im)), re.times(im).twice());
+    return new Fp2(
+        re.plusAsFactor(im).times(re.plusAsFactor(im.negatedAsFactor())),
+        re.plusAsFactor(re).times(im));
   }
 
   @Override

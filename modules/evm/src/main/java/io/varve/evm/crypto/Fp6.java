@@ -21,9 +21,9 @@ record Fp6(Fp2 c0, Fp2 c1, Fp2 c2) {
     Fp2 p1 = c1.times(b.c1);
     Fp2 p2 = c2.times(b.c2);
     return new Fp6(
-        c1.plus(c2).times(b.c1.plus(b.c2)).minus(p1).minus(p2).timesXi().plus(p0),
-        c0.plus(c1).times(b.c0.plus(b.c1)).minus(p0).minus(p1).plus(p2.timesXi()),
-        c0.plus(c2).times(b.c0.plus(b.c2)).minus(p0).minus(p2).plus(p1));
+        Fp2.crossProducts(c1, c2, b.c1, b.c2, p1, p2).timesXi().plus(p0),
+        Fp2.crossProducts(c0, c1, b.c0, b.c1, p0, p1).plus(p2.timesXi()),
+        Fp2.crossProducts(c0, c2, b.c0, b.c2, p0, p2).plus(p1));
   }
 
   Fp6 times(Fp2 factor) {
@@ -36,7 +36,7 @@ record Fp6(Fp2 c0, Fp2 c1, Fp2 c2) {
     Fp2 p1 = c1.times(b1);
     return new Fp6(
         c2.times(b1).timesXi().plus(p0),
-        c0.plus(c1).times(b0.plus(b1)).minus(p0).minus(p1),
+        Fp2.crossProducts(c0, c1, b0, b1, p0, p1),
         c2.times(b0).plus(p1));
   }
 

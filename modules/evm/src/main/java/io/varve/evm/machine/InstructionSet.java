@@ -73,6 +73,11 @@ final class InstructionSet {
     return (rule >>> 13) & 0x7fff;
   }
 
+  /** Returns the fixed gas of an instruction that is the same in all forks. */
+  static int fixedGasOf(int opcode) {
+    return fixedGas(of(Fork.SHANGHAI).rules[opcode]);
+  }
+
   private void define(int opcode, String name, int gas, int inputs, int outputs) {
     define(opcode, opcode, name, gas, inputs, outputs);
   }

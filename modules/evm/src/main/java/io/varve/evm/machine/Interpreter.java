@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * single switch would spend that budget on rare instructions.
  */
 final class Interpreter {
-  /** The most instructions in one call of {@link #compute}. */
+  /** The most steps in one call of {@link #compute}. */
   private static final int BURST_STEPS = 4096;
 
   private static final long GAS_BETWEEN_DEADLINE_CHECKS = 50_000;
@@ -24,6 +24,9 @@ final class Interpreter {
   private static final int NONE = -1;
 
   private static final int WORD = Limbs.WORD;
+  private static final int JUMP_GAS = InstructionSet.fixedGasOf(Opcodes.JUMP);
+  private static final int JUMPI_GAS = InstructionSet.fixedGasOf(Opcodes.JUMPI);
+  private static final int JUMPDEST_GAS = InstructionSet.fixedGasOf(Opcodes.JUMPDEST);
 
   private final int[] rules;
   private final JournaledState world;
@@ -86,9 +89,9 @@ final class Interpreter {
   }
 
   /**
-   * Runs up to {@code maxSteps} instructions. If it meets one of the second tier, it checks the
-   * stack, charges the fixed gas, and returns the instruction's family. The method is long because
-   * its parts share the registers.
+   * Runs up to {@code maxSteps} steps; if that is 1, exactly one instruction. If it meets one of
+   * the second tier, it checks the stack, charges the fixed gas, and returns the instruction's
+   * family. The method is long because its parts share the registers.
    */
   private int compute(Frame frame, int maxSteps) {
     int[] rules = this.rules;
@@ -127,11 +130,29 @@ final class Interpreter {
       } else if (family == Opcodes.PUSH1) {
         Limbs.set(s, top, byteAt(code, pc++));
       } else if (family == Opcodes.PUSH2) {
-        Limbs.set(s, top, (byteAt(code, pc++) << 8) | byteAt(code, pc++));
+        int value = (byteAt(code, pc++) << 8) | byteAt(code, pc++);
+        int next = steps > 1 && gas > JUMPI_GAS ? byteAt(code, pc) : NONE;
+        // Compilers push a destination just before the jump. Both run as one, with the JUMPDEST.
+        if (next == Opcodes.JUMP) {
+          pc = destination(destinations, value) + 1;
+          gas -= JUMP_GAS + JUMPDEST_GAS;
+          nextTop = top;
+        } else if (next == Opcodes.JUMPI && top > 0) {
+          boolean jumps = !Limbs.isZero(s, a);
+          pc = (jumps ? destination(destinations, value) : pc) + 1;
+          gas -= jumps ? JUMPI_GAS + JUMPDEST_GAS : JUMPI_GAS;
+          nextTop = a;
+        } else {
+          Limbs.set(s, top, value);
+        }
       } else if (family == Opcodes.JUMP) {
-        pc = destination(destinations, s, a);
+        pc = destination(destinations, Limbs.toInt(s, a));
+        if (steps > 1 && gas > 0) {
+          gas -= JUMPDEST_GAS;
+          pc++;
+        }
       } else if (family == Opcodes.JUMPI) {
-        pc = Limbs.isZero(s, b) ? pc : destination(destinations, s, a);
+        pc = Limbs.isZero(s, b) ? pc : destination(destinations, Limbs.toInt(s, a));
       } else if (family != Opcodes.POP && family != Opcodes.JUMPDEST) {
         switch (family) {
           case Opcodes.ADD -> Arithmetic.add(s, a, b);
@@ -178,8 +199,7 @@ final class Interpreter {
     return pc < code.length ? code[pc] & 0xff : 0;
   }
 
-  private static int destination(long[] destinations, long[] s, int a) {
-    int target = Limbs.toInt(s, a);
+  private static int destination(long[] destinations, int target) {
     int index = target >>> 6;
     if (index >= destinations.length || ((destinations[index] >>> target) & 1) == 0) {
       throw new ExceptionalHalt(Status.INVALID_JUMP);

@@ -42,6 +42,10 @@ final class Bn254Test {
         assertThat(Fp.of(a).times(Fp.of(b))).isEqualTo(Fp.of(a.multiply(b).mod(P)));
         assertThat(Fp.sumOfProducts(Fp.of(a), Fp.of(b), Fp.of(b), Fp.of(b)))
             .isEqualTo(Fp.of(a.add(b).multiply(b).mod(P)));
+        assertThat(Fp.of(a).minus(Fp.of(b), Fp.of(b)))
+            .isEqualTo(Fp.of(a.subtract(b).subtract(b).mod(P)));
+        Fp sum = Fp.of(a).plusAsFactor(Fp.of(b));
+        assertThat(Fp.sumOfProducts(sum, sum, sum.negatedAsFactor(), sum)).isEqualTo(Fp.ZERO);
         BigInteger nineA = a.multiply(BigInteger.valueOf(9));
         assertThat(Fp.of(a).timesNinePlus(1, Fp.of(b))).isEqualTo(Fp.of(nineA.add(b).mod(P)));
         assertThat(Fp.of(a).timesNinePlus(-1, Fp.of(b))).isEqualTo(Fp.of(nineA.subtract(b).mod(P)));
