@@ -11,5 +11,5 @@ export default {
     version: '0.8.39',
     path: fileURLToPath(import.meta.resolve('solc/soljson.js')),
   },
-  networks: { dev: { type: 'http', url: process.env.VARVE_RPC_URL ?? 'http://127.0.0.1:8545' } },
+  networks: { dev: { type: 'http', url: process.env.VARVE_RPC_URL || 'http://127.0.0.1:8545' } },
 };
