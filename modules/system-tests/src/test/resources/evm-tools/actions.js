@@ -74,12 +74,12 @@ show('estimates', [
   await fails(client.estimateContractGas({ ...burn, blockTag: 'latest' })),
   await fails(client.estimateContractGas({ ...burn, blockTag: 'pending' })),
 ]);
-const queued = await client.sendTransaction({ account: ben, to: ann, nonce: 9, gas: 21_000n });
+await client.sendTransaction({ account: ben, to: ann, nonce: 9, gas: 21_000n });
 show('pool', [await client.getTxpoolStatus(), Object.keys((await client.getTxpoolContent()).queued)]);
 show('pending block', (await client.getBlock({ blockTag: 'pending' })).transactions.length);
-await client.dropTransaction({ hash: queued });
+await client.dropTransaction({ hash: await client.sendTransaction({ account: ben, to: ann, nonce: 0, gas: 21_000n }) });
 await client.mine({ blocks: 1 });
-show('mined', [await client.getTxpoolStatus(), await read('balanceOf', ben)]);
+show('mined', [await client.getTxpoolStatus(), await read('balanceOf', ben), await client.getTransactionCount({ address: ben })]);
 await client.revert({ id });
 show('reverted', [await client.getBlockNumber(), await read('balanceOf', ben), await client.getAutomine()]);
 

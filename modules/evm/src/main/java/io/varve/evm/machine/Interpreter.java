@@ -3,6 +3,7 @@ package io.varve.evm.machine;
 import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.machine.uint256.Arithmetic;
 import io.varve.evm.machine.uint256.BitOperations;
+import io.varve.evm.machine.uint256.Divider;
 import io.varve.evm.machine.uint256.Limbs;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,10 @@ final class Interpreter {
   private final SlowPathInstructions instructions;
   private final @Nullable Tracer stepTracer;
   private final Runnable checkDeadline;
+  // Each keeps the reciprocal of its last divisor, and a loop seldom has the same one for both.
+  private final Divider quotients = new Divider();
+  private final Divider remainders = new Divider();
+
   private long gasSinceDeadlineCheck;
 
   Interpreter(JournaledState world, ExecutionEnvironment environment, Evm.Options options) {
@@ -157,6 +162,8 @@ final class Interpreter {
         switch (family) {
           case Opcodes.ADD -> Arithmetic.add(s, a, b);
           case Opcodes.MUL -> Arithmetic.multiply(s, a, b);
+          case Opcodes.DIV -> quotients.divide(s, a, b);
+          case Opcodes.MOD -> remainders.remainder(s, a, b);
           case Opcodes.SUB -> Arithmetic.subtract(s, a, b);
           case Opcodes.LT -> Limbs.set(s, b, Arithmetic.less(s, a, b));
           case Opcodes.GT -> Limbs.set(s, b, Arithmetic.less(s, b, a));

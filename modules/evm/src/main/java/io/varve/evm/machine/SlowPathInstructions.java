@@ -49,9 +49,7 @@ final class SlowPathInstructions {
     int a = stack.pop();
     int b = a - Limbs.WORD;
     switch (opcode) {
-      case Opcodes.DIV -> divider.divide(s, a, b);
       case Opcodes.SDIV -> divider.divideSigned(s, a, b);
-      case Opcodes.MOD -> divider.remainder(s, a, b);
       case Opcodes.SMOD -> divider.remainderSigned(s, a, b);
       case Opcodes.ADDMOD -> divider.addModulo(s, a, stack.pop(), b - Limbs.WORD);
       case Opcodes.MULMOD -> divider.multiplyModulo(s, a, stack.pop(), b - Limbs.WORD);

@@ -108,11 +108,16 @@ final class DevToolsIT {
   void testsWithHardhatsHelpers_pass() {
     String summary =
         onBoth(
-            url ->
-                linesWith(
-                        "passing",
-                        TOOLS.run(url, NodeProject.HARDHAT, "test", "nodejs", "--network", "dev"))
-                    .replaceAll(" \\(.*", ""));
+            url -> {
+              TOOLS.run(
+                  url,
+                  "rm",
+                  "-rf",
+                  "ignition/deployments"); // in a test, Ignition would trust those of another chain
+              String output =
+                  TOOLS.run(url, NodeProject.HARDHAT, "test", "nodejs", "--network", "dev");
+              return linesWith("passing", output).replaceAll(" \\(.*", "");
+            });
 
     assertThat(summary).contains("7 passing");
   }
