@@ -260,6 +260,7 @@ final class ArchitectureTest {
               Set.of(
                   "model",
                   "session",
+                  "security",
                   "web.filter",
                   "security.access",
                   "evm",

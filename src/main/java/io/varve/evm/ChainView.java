@@ -462,8 +462,14 @@ public final class ChainView {
 
   /** Returns the time of the next block if {@code seconds} passed first, unless it was chosen. */
   public long nextTimestampAfter(long seconds) {
-    return nextTimestamp()
-        + (nextBlockSettings().get(NextBlockSettings.Field.TIMESTAMP).isPresent() ? 0 : seconds);
+    NextBlockSettings chosen = nextBlockSettings();
+    if (chosen.get(NextBlockSettings.Field.TIMESTAMP).isPresent()) {
+      return nextTimestamp();
+    }
+    return (chosen.get(NextBlockSettings.Field.TIMESTAMP_INTERVAL).isPresent()
+            ? head.timestamp()
+            : now())
+        + seconds;
   }
 
   NextBlockSettings nextBlockSettings() {

@@ -81,7 +81,10 @@ final class LogMethods {
     PollingFilter.Events events =
         switch (params.at(0).text()) {
           case "newHeads" -> new PollingFilter.Events.Blocks(true);
-          case "logs" -> new PollingFilter.Events.Logs(options.orElse(LogQuery::of, LogQuery.ALL));
+          case "logs" -> {
+            options.get("blockHash").refuse();
+            yield new PollingFilter.Events.Logs(options.orElse(LogQuery::of, LogQuery.ALL));
+          }
           case "newPendingTransactions" -> new PollingFilter.Events.Transactions(options.flag());
           default -> throw params.at(0).mustBe("newHeads, logs or newPendingTransactions");
         };

@@ -29,7 +29,8 @@ record LogQuery(BlockId from, BlockId to, Set<Address> addresses, List<Set<Word>
   private static final int MAX_TERMS = 1000;
 
   static LogQuery of(Param param) {
-    Param from = param.object().get("fromBlock");
+    param.object().requireOnly("fromBlock", "toBlock", "blockHash", "address", "topics");
+    Param from = param.get("fromBlock");
     Param to = param.get("toBlock");
     Param hash = param.get("blockHash");
     if (!hash.isAbsent() && !(from.isAbsent() && to.isAbsent())) {
@@ -69,6 +70,11 @@ record LogQuery(BlockId from, BlockId to, Set<Address> addresses, List<Set<Word>
 
   /** Returns the logs of the whole range. Throws unless all of its blocks exist. */
   List<LogEntry> all(ChainView view) {
+    if (from == BlockId.Tag.PENDING || to == BlockId.Tag.PENDING) {
+      throw new RpcException(
+          RpcException.INVALID_PARAMS,
+          "pending logs are not supported: end the block range at latest");
+    }
     long head = view.headNumber();
     long first = number(from, view, head);
     long last = number(to, view, head);

@@ -221,6 +221,10 @@ final class MiningMethods {
   }
 
   private static long seconds(Param param) {
-    return param.quantity(TIME_BITS).longValue();
+    long seconds = param.number();
+    if (seconds >>> TIME_BITS != 0) {
+      throw param.mustBe("in seconds, and below 2^" + TIME_BITS);
+    }
+    return seconds;
   }
 }

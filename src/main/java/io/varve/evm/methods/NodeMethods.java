@@ -94,8 +94,7 @@ final class NodeMethods {
                   "instanceId",
                   Word.keccak(Rlp.list(Rlp.word(first.hash()), Rlp.number(first.revision()))))
               .put("latestBlockNumber", view.head().number())
-              .put("latestBlockHash", view.head().hash())
-              .put("snapshots", new JsonObject());
+              .put("latestBlockHash", view.head().hash());
         });
   }
 

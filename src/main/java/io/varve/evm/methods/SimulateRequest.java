@@ -54,6 +54,8 @@ final class SimulateRequest {
 
   /** Returns the blocks. An invalid transaction fails the whole call. */
   List<JsonObject> run() {
+    payload.requireOnly(
+        "blockStateCalls", "validation", "traceTransfers", "returnFullTransactions");
     List<Param> requested = payload.get("blockStateCalls").list(Param::object);
     if (requested.isEmpty()) {
       throw payload.get("blockStateCalls").mustBe("an array of at least one block");

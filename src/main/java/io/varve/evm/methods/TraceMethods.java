@@ -46,6 +46,7 @@ final class TraceMethods {
     var request = new TransactionRequest(params.at(0), chain.settings().chainId());
     Param options = params.at(2);
     options.get("txIndex").refuse();
+    options.get("stateOverride").refuse(); // the name that viem has for stateOverrides
     var traces = new TraceRunner(options, maxResponseBytes);
     return BlockId.of(params.at(1))
         .read(
@@ -74,6 +75,10 @@ final class TraceMethods {
   }
 
   private List<JsonObject> traceBlock(BlockId id, Param options) {
+    if (id == BlockId.Tag.PENDING) {
+      throw new RpcException(
+          RpcException.INVALID_PARAMS, "The pending block cannot be traced. Use debug_traceCall.");
+    }
     var traces = new TraceRunner(options, maxResponseBytes);
     return chain.read(
         view -> {

@@ -83,7 +83,13 @@ final class TransactionRequest {
 
   /** Returns the transaction to sign. Its gas limit is 0 if the request has none. */
   Transaction toSend(long nextNonce, BigInteger baseFee) {
-    return complete(nextNonce, baseFee, BigInteger.ONE, accessList());
+    Transaction transaction = complete(nextNonce, baseFee, BigInteger.ONE, accessList());
+    if (has("type") && param.get("type").number() != transaction.type().id()) {
+      throw param
+          .get("type")
+          .mustBe(quantity(transaction.type().id()) + ", as the other members say");
+    }
+    return transaction;
   }
 
   private Transaction complete(

@@ -94,6 +94,41 @@ final class DevChainTest {
         .isEqualTo("0x1");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          debug_traceBlockByNumber | ['pending']
+          debug_traceCall          | [{},'latest',{'stateOverride':{}}]
+          eth_getLogs              | [{'toBlock':'pending'}]
+          eth_getLogs              | [{'fromblock':'0x0'}]
+          eth_simulateV1           | [{'blockStateCalls':[{}],'validate':true}]
+          eth_sendTransaction      | [{'from':'ALICE','to':'ALICE','type':'0x4'}]
+          eth_sendTransaction      | [{'from':'ALICE','to':'ALICE','blobs':[]}]
+          eth_signTransaction      | [{'from':'ALICE','type':'0x0','maxFeePerGas':'0x3b9aca00'}]
+          evm_setTime              | [2000009000000]
+          """)
+  void requestThatWouldBeMisread_isRefused(String method, String params) {
+    String call =
+        "{'jsonrpc':'2.0','id':1,'method':'%s','params':%s}"
+            .formatted(method, params.replace("ALICE", TestRpc.ALICE));
+
+    assertThat(rpc.send(call).at("/error/code").asInt(0)).isEqualTo(-32602);
+  }
+
+  @Test
+  void intervalOfACall_replacesTheFixedOne() {
+    long start = headField("timestamp");
+    rpc.call("anvil_setBlockTimestampInterval", 10);
+
+    rpc.call("anvil_mine", 3, 100);
+    rpc.call("anvil_mine", 2);
+
+    assertThat(headField("timestamp")).isEqualTo(start + 320);
+  }
+
   @Test
   void readAtPending_runsWhereContractsRun() {
     rpc.call("eth_getBalance", STRANGER, "latest");

@@ -182,6 +182,10 @@ final class EvmIT {
   @Test
   void webSocket_hasTheRightsAndTheLimitsOfARequest() {
     try (var socket = new TestSocket(port, PATH, AUTHORIZATION, "Bearer reader")) {
+      socket
+          .rpc()
+          .assertError(
+              -32602, "blockHash", "eth_subscribe", "logs", "{'blockHash':'" + Word.ZERO + "'}");
       assertThat(socket.rpc().text("web3_sha3", "0x" + "00".repeat(40_000))).hasSize(66);
       assertThat(socket.rpc().assertError(-32000, "", "anvil_mine").at("/data/code").asString())
           .isEqualTo("FORBIDDEN");
