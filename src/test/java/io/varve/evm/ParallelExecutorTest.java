@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.evm.block.ParallelExecutor;
 import io.varve.evm.block.Receipt;
+import io.varve.evm.block.SystemContract;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Code;
 import io.varve.evm.machine.Evm;
@@ -40,6 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ParallelExecutorTest {
   private static final int SENDERS = 20;
   private static final Address COUNTER = Address.of(0xc0de);
+  private static final Address CREATE2_DEPLOYER =
+      Address.parse("0x4e59b44847b379578588920ca78fbf26c0b4956c");
 
   private final MemoryState model = new MemoryState();
 
@@ -103,6 +106,7 @@ final class ParallelExecutorTest {
     return view.state(
         block,
         state -> {
+          beginBlock(state, block);
           for (Receipt receipt : view.receipts(block)) {
             SignedTransaction signed = receipt.transaction();
             var serial =
@@ -127,6 +131,26 @@ final class ParallelExecutorTest {
           }
           return block.transactions().size();
         });
+  }
+
+  /** Writes what EIP-4788 and EIP-2935 prescribe. Only the code is taken from the chain. */
+  private void beginBlock(HistoricalState state, Block block) {
+    BlockContext context = state.context();
+    install(state, CREATE2_DEPLOYER);
+    if (context.fork().isAtLeast(Fork.CANCUN)) {
+      Address roots = SystemContract.BEACON_ROOTS.address();
+      install(state, roots);
+      model.putSlot(roots, Word.of(context.timestamp() % 8191), Word.of(context.timestamp()));
+    }
+    if (context.fork().isAtLeast(Fork.PRAGUE)) {
+      Address hashes = SystemContract.HISTORY_STORAGE.address();
+      install(state, hashes);
+      model.putSlot(hashes, Word.of((context.number() - 1) % 8191), block.header().parentHash());
+    }
+  }
+
+  private void install(HistoricalState state, Address address) {
+    model.put(address, 1, ZERO, state.code(address).array());
   }
 
   @Test
