@@ -2,7 +2,7 @@ package io.varve.storage;
 
 /**
  * An iterator that adds up the sizes of the values that it moves to. The engine reads a value from
- * the disk with its key, whether or not anybody asks for it; so this sum, not the number of rows,
+ * the disk with its key, whether or not a caller reads it; so this total, not the number of rows,
  * tells how long a pass takes. Closes the iterator that it wraps. Used by one thread.
  */
 public final class MeteredIterator implements StorageIterator {
