@@ -4,8 +4,8 @@ import static io.varve.evm.ChainException.Kind.LIMIT;
 import static io.varve.evm.ChainException.Kind.MISSING_STATE;
 
 import io.varve.evm.block.Execution;
-import io.varve.evm.block.LogEntry;
 import io.varve.evm.block.LogFilter;
+import io.varve.evm.block.MinedLog;
 import io.varve.evm.block.Receipt;
 import io.varve.evm.block.StateOverlay;
 import io.varve.evm.block.SystemContract;
@@ -207,7 +207,7 @@ public final class ChainView {
   }
 
   /** Returns the logs that match, in order. Throws LIMIT if they are too many, or take too long. */
-  public List<LogEntry> logs(LogFilter filter) {
+  public List<MinedLog> logs(LogFilter filter) {
     long last = Math.min(filter.toBlock(), head.number());
     LogSearch search =
         new LogSearch(new LogFilter(filter.fromBlock(), last, filter.addresses(), filter.topics()));
@@ -219,7 +219,7 @@ public final class ChainView {
 
   private final class LogSearch {
     private final LogFilter filter;
-    private final List<LogEntry> found = new ArrayList<>();
+    private final List<MinedLog> found = new ArrayList<>();
     private long bytes;
     private Block block = head();
 
@@ -237,7 +237,7 @@ public final class ChainView {
         if (filter.matches(log)) {
           bytes += LOG_OVERHEAD_BYTES + log.data().length();
           found.add(
-              new LogEntry(
+              new MinedLog(
                   log,
                   block.number(),
                   block.hash(),

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.evm.block.LogEntry;
 import io.varve.evm.block.LogFilter;
+import io.varve.evm.block.MinedLog;
 import io.varve.evm.block.Receipt;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
@@ -53,12 +53,12 @@ final class LogIndexTest {
         test.store().flush();
       }
     }
-    List<LogEntry> all = test.chain().read(LogIndexTest::readAll);
+    List<MinedLog> all = test.chain().read(LogIndexTest::readAll);
     assertThat(all).hasSizeGreaterThan(250);
 
     for (int i = 0; i < 300; i++) {
       LogFilter filter = randomFilter();
-      List<LogEntry> found = test.chain().read(view -> view.logs(filter));
+      List<MinedLog> found = test.chain().read(view -> view.logs(filter));
 
       assertThat(found)
           .as("%s", filter)
@@ -130,14 +130,14 @@ final class LogIndexTest {
         topics);
   }
 
-  private static List<LogEntry> readAll(ChainView view) {
-    List<LogEntry> all = new ArrayList<>();
+  private static List<MinedLog> readAll(ChainView view) {
+    List<MinedLog> all = new ArrayList<>();
     for (Block block = view.block(0); block != null; block = view.block(block.number() + 1)) {
       int index = 0;
       for (Receipt receipt : view.receipts(block)) {
         for (Log log : receipt.logs()) {
           all.add(
-              new LogEntry(
+              new MinedLog(
                   log,
                   block.number(),
                   block.hash(),

@@ -3,7 +3,7 @@ package io.varve.evm.methods;
 import static io.varve.evm.rpc.JsonObject.quantity;
 
 import io.varve.evm.Block;
-import io.varve.evm.block.LogEntry;
+import io.varve.evm.block.MinedLog;
 import io.varve.evm.block.Receipt;
 import io.varve.evm.model.Authorization;
 import io.varve.evm.model.BlockHeader;
@@ -183,8 +183,8 @@ final class ChainJson {
     return json;
   }
 
-  private static LogEntry entry(Block block, Receipt receipt, int index) {
-    return new LogEntry(
+  private static MinedLog entry(Block block, Receipt receipt, int index) {
+    return new MinedLog(
         receipt.logs().get(index),
         block.number(),
         block.hash(),
@@ -194,7 +194,7 @@ final class ChainJson {
         receipt.firstLogIndex() + index);
   }
 
-  static JsonObject log(LogEntry entry) {
+  static JsonObject log(MinedLog entry) {
     return event(entry.log())
         .put("blockNumber", quantity(entry.blockNumber()))
         .put("blockHash", entry.blockHash())

@@ -1,8 +1,8 @@
 package io.varve.evm.methods;
 
 import io.varve.evm.ChainView;
-import io.varve.evm.block.LogEntry;
 import io.varve.evm.block.LogFilter;
+import io.varve.evm.block.MinedLog;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Word;
 import io.varve.evm.rpc.Param;
@@ -69,7 +69,7 @@ record LogQuery(BlockId from, BlockId to, Set<Address> addresses, List<Set<Word>
   }
 
   /** Returns the logs of the whole range. Throws unless all of its blocks exist. */
-  List<LogEntry> all(ChainView view) {
+  List<MinedLog> all(ChainView view) {
     if (from == BlockId.Tag.PENDING || to == BlockId.Tag.PENDING) {
       throw new RpcException(
           RpcException.INVALID_PARAMS,
@@ -94,12 +94,12 @@ record LogQuery(BlockId from, BlockId to, Set<Address> addresses, List<Set<Word>
   /**
    * Returns the logs of some new blocks. A tag does not limit them, since it moves with the head.
    */
-  List<LogEntry> within(ChainView view, long first, long last) {
+  List<MinedLog> within(ChainView view, long first, long last) {
     return logs(
         view, Math.max(first, number(from, view, first)), Math.min(last, number(to, view, last)));
   }
 
-  private List<LogEntry> logs(ChainView view, long first, long last) {
+  private List<MinedLog> logs(ChainView view, long first, long last) {
     return first > last ? List.of() : view.logs(new LogFilter(first, last, addresses, topics));
   }
 

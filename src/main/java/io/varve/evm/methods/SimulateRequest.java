@@ -4,7 +4,7 @@ import io.varve.evm.Block;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.HistoricalState;
 import io.varve.evm.block.BlockAssembler;
-import io.varve.evm.block.LogEntry;
+import io.varve.evm.block.MinedLog;
 import io.varve.evm.block.Overrides;
 import io.varve.evm.block.Simulation;
 import io.varve.evm.machine.Evm;
@@ -137,11 +137,11 @@ final class SimulateRequest {
     List<JsonObject> calls = new ArrayList<>();
     int logIndex = 0;
     for (Result result : results) {
-      List<LogEntry> logs = new ArrayList<>();
+      List<MinedLog> logs = new ArrayList<>();
       Word transaction = block.transactions().get(calls.size());
       for (Log log : result.logs) {
         logs.add(
-            new LogEntry(
+            new MinedLog(
                 log,
                 block.number(),
                 block.hash(),

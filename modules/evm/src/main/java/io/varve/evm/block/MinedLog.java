@@ -4,7 +4,7 @@ import io.varve.evm.model.Log;
 import io.varve.evm.model.Word;
 
 /** A log with its place in the chain; {@code logIndex} counts within the block. */
-public record LogEntry(
+public record MinedLog(
     Log log,
     long blockNumber,
     Word blockHash,
