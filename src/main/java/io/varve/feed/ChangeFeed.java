@@ -6,6 +6,8 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.LogPins;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,13 +26,13 @@ public final class ChangeFeed {
    * again, reads the log up to the point at which it joined, and continues with its mailbox. So
    * there are no gaps or repeats, and a slow watcher delays neither commits nor other watchers.
    *
+   * The commits of one step that changed the same range are routed together, as an EventGroup. The
+   * busier the store, the larger the groups, and the less a commit costs for each watcher.
+   *
    * The thread sleeps while there is nothing to route, and commits wake it only if it sleeps. So
    * the feed costs a busy store next to nothing, and a store without watchers nothing.
    */
   private static final long STEP_BYTES = 1 << 20;
-
-  /** The heap that a mailbox takes for an event, with the spare room of its list. */
-  private static final int REFERENCE_BYTES = 16;
 
   /** A watcher joins the index once it is within this distance of the newest routed revision. */
   private static final long NEAR_REVISIONS = 10_000;
@@ -137,27 +139,43 @@ public final class ChangeFeed {
   }
 
   private synchronized void route(CommitReader.Batch next) {
+    IdentityHashMap<List<Watcher>, List<FeedEvent>> byRange = new IdentityHashMap<>();
     for (Commit commit : next.commits()) {
       if (commit.revision() > routed) {
-        route(new FeedEvent(commit));
+        FeedEvent event = new FeedEvent(commit);
+        forEachRangeOf(
+            event,
+            ofRange -> addOnce(byRange.computeIfAbsent(ofRange, _ -> new ArrayList<>()), event));
       }
+    }
+    for (var range : byRange.entrySet()) {
+      deliver(range.getKey(), EventGroup.split(range.getValue()));
     }
     routed = Math.max(routed, next.upTo());
   }
 
-  @GuardedBy("this")
-  private void route(FeedEvent event) {
-    Consumer<Watcher> offer =
-        watcher -> {
-          if (!watcher.offer(event)) {
-            index = index.without(watcher.range(), watcher);
-          }
-        };
+  /** Passes {@code action} the watchers of each range that has changed, once for each change. */
+  private void forEachRangeOf(FeedEvent event, Consumer<List<Watcher>> action) {
     for (KeyRange deleted : event.deletedRanges()) {
-      index.forEachOverlapping(deleted, offer);
+      index.forEachOverlapping(deleted, action);
     }
     for (int i = 0; i < event.size(); i++) {
-      index.forEachHolding(event.key(i), offer);
+      index.forEachHolding(event.key(i), action);
+    }
+  }
+
+  private static void addOnce(List<FeedEvent> events, FeedEvent event) {
+    if (events.isEmpty() || events.getLast().revision() < event.revision()) {
+      events.add(event);
+    }
+  }
+
+  @GuardedBy("this")
+  private void deliver(List<Watcher> ofRange, List<EventGroup> groups) {
+    for (Watcher watcher : ofRange) {
+      if (!watcher.offer(groups)) {
+        index = index.without(watcher.range(), watcher);
+      }
     }
   }
 
@@ -206,26 +224,24 @@ public final class ChangeFeed {
     return routed;
   }
 
-  /** Reserves capacity for an event in the mailbox of a watcher; returns false if there is none. */
-  boolean tryReserve(int events, long watcherBytes, FeedEvent event) {
-    if (events >= limits.watcherEvents()
-        || (events > 0 && watcherBytes + event.bytes() > limits.watcherBytes())) {
-      return false;
-    }
-    long more = REFERENCE_BYTES + (event.retain() ? event.bytes() : 0);
-    if (waitingBytes.addAndGet(more) > limits.allBytes()) {
-      release(List.of(event));
+  FeedLimits limits() {
+    return limits;
+  }
+
+  /** Reserves heap for a group in the mailbox of a watcher; returns false if there is none. */
+  boolean tryReserve(EventGroup group) {
+    if (waitingBytes.addAndGet(group.retain()) > limits.allBytes()) {
+      release(List.of(group));
       return false;
     }
     return true;
   }
 
-  /** Gives back what {@link #tryReserve} has reserved for these events of one watcher. */
-  void release(List<FeedEvent> events) {
+  /** Gives back what {@link #tryReserve} has reserved for these groups of one watcher. */
+  void release(List<EventGroup> groups) {
     long bytes = 0;
-    for (int i = 0; i < events.size(); i++) {
-      FeedEvent event = events.get(i);
-      bytes += REFERENCE_BYTES + (event.release() ? event.bytes() : 0);
+    for (int i = 0; i < groups.size(); i++) {
+      bytes += groups.get(i).release();
     }
     waitingBytes.addAndGet(-bytes);
   }

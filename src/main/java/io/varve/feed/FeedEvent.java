@@ -21,7 +21,7 @@ public final class FeedEvent {
   private final Commit commit;
   private final long bytes;
 
-  /** The watchers that have it in their mailboxes, or have not sent it yet. */
+  /** The groups that have it, and that a watcher holds. */
   private final AtomicInteger holders = new AtomicInteger();
 
   /** Encoded events by form. */

@@ -65,12 +65,15 @@ final class IntervalTree<T> {
             : replace(root, range, items));
   }
 
-  /** Passes {@code found} every item whose range holds {@code key}. */
-  void forEachHolding(Key key, Consumer<T> found) {
+  /**
+   * Passes {@code found} the items of each range that holds {@code key}. In one index, a range has
+   * the same list each time.
+   */
+  void forEachHolding(Key key, Consumer<List<T>> found) {
     visit(root, key, found);
   }
 
-  private static <T> void visit(@Nullable Node<T> node, Key key, Consumer<T> found) {
+  private static <T> void visit(@Nullable Node<T> node, Key key, Consumer<List<T>> found) {
     if (node == null || (node.highestEnd != null && node.highestEnd.compareTo(key) <= 0)) {
       return;
     }
@@ -78,18 +81,18 @@ final class IntervalTree<T> {
     Key start = node.range.start();
     if (start == null || start.compareTo(key) <= 0) {
       if (node.range.contains(key)) {
-        node.items.forEach(found);
+        found.accept(node.items);
       }
       visit(node.right, key, found);
     }
   }
 
-  /** Passes {@code found} every item whose range overlaps with {@code range}. */
-  void forEachOverlapping(KeyRange range, Consumer<T> found) {
+  /** Passes {@code found} the items of each range that overlaps with {@code range}. */
+  void forEachOverlapping(KeyRange range, Consumer<List<T>> found) {
     visit(root, range, found);
   }
 
-  private static <T> void visit(@Nullable Node<T> node, KeyRange range, Consumer<T> found) {
+  private static <T> void visit(@Nullable Node<T> node, KeyRange range, Consumer<List<T>> found) {
     if (node == null
         || (node.highestEnd != null && node.highestEnd.compareTo(range.first()) <= 0)) {
       return;
@@ -98,7 +101,7 @@ final class IntervalTree<T> {
     Key start = node.range.start();
     if (start == null || range.end() == null || start.compareTo(range.end()) < 0) {
       if (node.range.overlaps(range)) {
-        node.items.forEach(found);
+        found.accept(node.items);
       }
       visit(node.right, range, found);
     }

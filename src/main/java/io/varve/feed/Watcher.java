@@ -42,14 +42,17 @@ public final class Watcher implements AutoCloseable {
   private volatile long oldestMs;
 
   @GuardedBy("this")
-  private List<FeedEvent> mailbox = new ArrayList<>(0);
+  private List<EventGroup> mailbox = new ArrayList<>(0);
+
+  @GuardedBy("this")
+  private int mailboxEvents;
 
   @GuardedBy("this")
   private long mailboxBytes;
 
-  /** The events last taken from the mailbox, which count until they are sent. */
+  /** The groups last taken from the mailbox, which count until they are sent. */
   @GuardedBy("this")
-  private List<FeedEvent> taken = List.of();
+  private List<EventGroup> taken = List.of();
 
   /** Whether the mailbox overflowed: then it is empty and accepts no more events. */
   @GuardedBy("this")
@@ -73,11 +76,18 @@ public final class Watcher implements AutoCloseable {
   /**
    * The commits that a watcher takes at a time.
    *
-   * @param events commits that changed keys of the range, oldest first; may be empty
+   * @param groups commits that changed keys of the range, oldest first; may be empty
    * @param upTo with these events, all commits up to this revision were delivered
    * @param logBytes heap bytes of the commits that were read from the log for it
    */
-  public record Batch(List<FeedEvent> events, long upTo, long logBytes) {}
+  public record Batch(List<EventGroup> groups, long upTo, long logBytes) {
+    /** Returns the commits of all groups. */
+    public List<FeedEvent> events() {
+      List<FeedEvent> events = new ArrayList<>();
+      groups.forEach(group -> events.addAll(group.events()));
+      return events;
+    }
+  }
 
   /**
    * Keeps commits that it has not taken in the log until it has caught up once. This holds for an
@@ -122,7 +132,11 @@ public final class Watcher implements AutoCloseable {
     if (needsCatchUp()) {
       return oldestMs;
     }
-    return mailbox.isEmpty() ? 0 : mailbox.getFirst().timeMs();
+    return mailbox.isEmpty() ? 0 : timeMsOf(mailbox.getFirst());
+  }
+
+  private static long timeMsOf(EventGroup group) {
+    return group.events().getFirst().timeMs();
   }
 
   /** Whether {@link #take} reads the log, which may take a while. */
@@ -171,16 +185,18 @@ public final class Watcher implements AutoCloseable {
     unpinLog();
     reader.close();
     long routed = feed.routed(); // read before the mailbox, which has all up to there
-    List<FeedEvent> events = drainMailbox(maxRevision);
-    if (events == null) {
+    List<EventGroup> drained = drainMailbox(maxRevision);
+    if (drained == null) {
       joinedAt = NOT_JOINED;
       return readLog(hasCapacity, maxRevision);
     }
-    long before = position;
-    events.removeIf(event -> event.revision() <= before); // it was already ahead when it joined
-    long last = events.isEmpty() ? before : events.getLast().revision();
+    List<EventGroup> groups = new ArrayList<>(drained.size());
+    for (EventGroup group : drained) {
+      groups.addAll(group.between(position, maxRevision)); // it may have some of them already
+    }
+    long last = groups.isEmpty() ? position : groups.getLast().lastRevision();
     position = Math.max(last, Math.min(routed, maxRevision));
-    return new Batch(events, position, 0);
+    return new Batch(groups, position, 0);
   }
 
   private Batch readLog(LongPredicate hasCapacity, long maxRevision) {
@@ -203,29 +219,44 @@ public final class Watcher implements AutoCloseable {
       return new Batch(List.of(), position, bytes);
     }
     position = Math.min(next.upTo(), limit);
-    return new Batch(events, position, bytes);
+    return new Batch(EventGroup.split(events), position, bytes);
   }
 
   /**
-   * Takes the events up to {@code maxRevision} from the mailbox. Returns null if it had overflowed,
-   * and resets it so that the watcher can join again.
+   * Returns the groups in the mailbox, and leaves only those there that reach beyond {@code
+   * maxRevision}. Returns null if it had overflowed, and resets it so that the watcher can join
+   * again.
    */
-  private synchronized @Nullable List<FeedEvent> drainMailbox(long maxRevision) {
+  private synchronized @Nullable List<EventGroup> drainMailbox(long maxRevision) {
     if (isOverflowed) {
       isOverflowed = false;
       return null;
     }
-    List<FeedEvent> events = mailbox;
-    mailbox = new ArrayList<>(0);
-
-    mailboxBytes = 0;
-    while (!events.isEmpty() && events.getLast().revision() > maxRevision) {
-      FeedEvent left = events.removeLast();
-      mailbox.addFirst(left);
-      mailboxBytes += left.bytes();
+    List<EventGroup> groups = mailbox;
+    clearMailbox();
+    int whole = groups.size();
+    while (whole > 0 && groups.get(whole - 1).lastRevision() > maxRevision) {
+      whole--;
     }
-    taken = List.copyOf(events);
-    return events;
+    taken = groups.subList(0, whole);
+    for (EventGroup left : groups.subList(whole, groups.size())) {
+      addToMailbox(left);
+    }
+    return groups;
+  }
+
+  @GuardedBy("this")
+  private void addToMailbox(EventGroup group) {
+    mailbox.add(group);
+    mailboxEvents += group.events().size();
+    mailboxBytes += group.bytes();
+  }
+
+  @GuardedBy("this")
+  private void clearMailbox() {
+    mailbox = new ArrayList<>(0);
+    mailboxEvents = 0;
+    mailboxBytes = 0;
   }
 
   private synchronized void releaseTaken() {
@@ -233,34 +264,35 @@ public final class Watcher implements AutoCloseable {
     taken = List.of();
   }
 
-  /**
-   * Puts an event into the mailbox, only once. Returns false if it has overflowed: then no more
-   * events are wanted.
-   */
-  synchronized boolean offer(FeedEvent event) {
+  /** Puts groups into the mailbox. Returns false if it has overflowed: then no more are wanted. */
+  synchronized boolean offer(List<EventGroup> groups) {
     if (isOverflowed) {
       return false;
     }
-    if (!mailbox.isEmpty() && mailbox.getLast() == event) {
-      return true; // it changes several keys of the range
+    for (EventGroup group : groups) {
+      if (!fits(group) || !feed.tryReserve(group)) {
+        oldestMs = timeMsOf(mailbox.isEmpty() ? group : mailbox.getFirst());
+        overflow();
+        return false;
+      }
+      addToMailbox(group);
     }
-    int factor = listener == null ? 1 : SHARED_THREAD_FACTOR;
-    if (!feed.tryReserve(mailbox.size() / factor, mailboxBytes / factor, event)) {
-      oldestMs = (mailbox.isEmpty() ? event : mailbox.getFirst()).timeMs();
-      overflow();
-      return false;
-    }
-    mailboxBytes += event.bytes();
-    mailbox.add(event);
     wake();
     return true;
+  }
+
+  @GuardedBy("this")
+  private boolean fits(EventGroup group) {
+    int factor = listener == null ? 1 : SHARED_THREAD_FACTOR;
+    return mailbox.isEmpty()
+        || (mailboxEvents + group.events().size() <= factor * feed.limits().watcherEvents()
+            && mailboxBytes + group.bytes() <= factor * feed.limits().watcherBytes());
   }
 
   synchronized void overflow() {
     isOverflowed = true;
     feed.release(mailbox);
-    mailboxBytes = 0;
-    mailbox = new ArrayList<>(0);
+    clearMailbox();
     wake();
   }
 

@@ -32,13 +32,13 @@ final class IntervalTreeTest {
       }
       Key key = someKey(random);
       List<Item> found = new ArrayList<>();
-      index.forEachHolding(key, found::add);
+      index.forEachHolding(key, found::addAll);
       assertThat(found)
           .containsExactlyInAnyOrderElementsOf(
               all.stream().filter(item -> item.range().contains(key)).toList());
       KeyRange range = someRange(random);
       found.clear();
-      index.forEachOverlapping(range, found::add);
+      index.forEachOverlapping(range, found::addAll);
       assertThat(found)
           .containsExactlyInAnyOrderElementsOf(
               all.stream().filter(item -> item.range().overlaps(range)).toList());
@@ -57,7 +57,7 @@ final class IntervalTreeTest {
     index
         .without(KeyRange.ALL, "b")
         .without(KeyRange.single(Key.of("k")), "a")
-        .forEachHolding(Key.of("k"), found::add);
+        .forEachHolding(Key.of("k"), found::addAll);
     assertThat(found).containsExactly("a");
   }
 

@@ -7,9 +7,9 @@ import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.backend.Snapshot;
 import io.varve.etcd.backend.Subscription;
+import io.varve.feed.EventGroup;
 import io.varve.feed.FeedEvent;
 import io.varve.feed.Watcher;
-import io.varve.log.Commit;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Watcher} whose commits are events of the etcd API. */
@@ -33,17 +34,16 @@ record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLa
   }
 
   @Override
-  public List<Commit> take(long maxRevision, LongConsumer reserve) {
+  public List<CommitGroup> take(long maxRevision, LongConsumer reserve) {
     LongPredicate hasCapacity =
         bytes -> {
           reserve.accept(bytes);
           return true;
         };
-    List<FeedEvent> events =
-        EtcdErrors.translating(() -> watcher.take(hasCapacity, maxRevision)).events();
-    List<Commit> commits = new ArrayList<>(events.size());
-    events.forEach(event -> commits.add(new RowCommit(this, event)));
-    return commits;
+    Watcher.Batch batch = EtcdErrors.translating(() -> watcher.take(hasCapacity, maxRevision));
+    List<CommitGroup> groups = new ArrayList<>(batch.groups().size());
+    batch.groups().forEach(group -> groups.add(new RowGroup(this, group)));
+    return groups;
   }
 
   @Override
@@ -69,6 +69,23 @@ record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLa
   @Override
   public void close() {
     watcher.close();
+  }
+
+  private record RowGroup(RowSubscription owner, EventGroup group) implements CommitGroup {
+    @Override
+    public long firstRevision() {
+      return group.firstRevision();
+    }
+
+    @Override
+    public List<Commit> commits() {
+      return group.events().stream().<Commit>map(event -> new RowCommit(owner, event)).toList();
+    }
+
+    @Override
+    public <T> T shared(Object form, Supplier<T> encoder) {
+      return group.shared(form, encoder);
+    }
   }
 
   private record RowCommit(RowSubscription owner, FeedEvent commit) implements Commit {

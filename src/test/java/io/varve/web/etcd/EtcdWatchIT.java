@@ -4,7 +4,9 @@ import static io.varve.web.etcd.EtcdClient.below;
 import static io.varve.web.etcd.EtcdClient.bytes;
 import static io.varve.web.etcd.EtcdClient.errorOf;
 import static io.varve.web.etcd.EtcdClient.watchOf;
+import static java.lang.Math.max;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.Gauge;
@@ -13,6 +15,7 @@ import io.varve.ServerProcess;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.WatchCreateRequest;
+import io.varve.etcd.api.WatchCreateRequest.FilterType;
 import io.varve.etcd.api.WatchResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,9 +24,11 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,6 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 final class EtcdWatchIT {
+  private static final Executor THREADS = Thread::startVirtualThread;
+
   private EtcdNode node;
   private EtcdClient etcd;
 
@@ -235,6 +242,58 @@ final class EtcdWatchIT {
     }
   }
 
+  /** Watches that keep up share encoded events, unless these are large. Later ones read the log. */
+  @Test
+  void watchesOfTheSameKeys_getWhatEachWouldGetFromTheLog() {
+    long start = etcd.revision() + 1;
+    List<WatchCreateRequest.Builder> requests =
+        List.of(
+            watchOf("same"),
+            watchOf("same"),
+            watchOf("same").setPrevKv(true),
+            watchOf("same").addFilters(FilterType.NOPUT),
+            watchOf("same").addFilters(FilterType.NODELETE).setPrevKv(true),
+            watchOf("same").setStartRevision(start + 30));
+    try (Watches live = etcd.watches();
+        Watches later = etcd.watches()) {
+      requests.forEach(live::create);
+      IntStream.range(0, 8)
+          .mapToObj(
+              writer -> CompletableFuture.runAsync(() -> putAndDelete("same/" + writer), THREADS))
+          .toList()
+          .forEach(CompletableFuture::join);
+      requests.forEach(
+          request ->
+              later.request(request.setStartRevision(max(start, request.getStartRevision()))));
+
+      Map<Long, List<Event>> expected = eventsUntilProgress(later);
+
+      assertThat(expected).hasSize(6).extractingByKey(0L, LIST).hasSize(8 * 30);
+      assertThat(eventsUntilProgress(live)).isEqualTo(expected);
+    }
+  }
+
+  private void putAndDelete(String folder) {
+    for (int i = 0; i < 10; i++) {
+      var _ = etcd.put(folder + "/key", "small");
+      var _ = etcd.put(folder + "/key", "v".repeat(i == 5 ? 300_000 : i));
+      var _ = etcd.deleteBelow(folder);
+    }
+  }
+
+  private static Map<Long, List<Event>> eventsUntilProgress(Watches stream) {
+    stream.requestProgress();
+    Map<Long, List<Event>> byWatch = new HashMap<>();
+    for (var response = stream.next(); response.getWatchId() != -1; response = stream.next()) {
+      List<Event> events = response.getEventsList();
+      if (!response.getCreated()) {
+        assertThat(response.getHeader().getRevision()).isEqualTo(revisionsOf(events).getLast());
+        byWatch.computeIfAbsent(response.getWatchId(), _ -> new ArrayList<>()).addAll(events);
+      }
+    }
+    return byWatch;
+  }
+
   @Test
   void tenThousandWatches_shareAStream() {
     try (Watches stream = etcd.watches()) {
@@ -265,11 +324,13 @@ final class EtcdWatchIT {
 
     try (HttpClient http = HttpClient.newHttpClient();
         Stream<String> lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
-      assertThat(lines.limit(2))
-          .satisfiesExactly(
-              created ->
-                  assertThat(created).startsWith("{\"result\":").contains("\"created\":true"),
-              event -> assertThat(event).contains("\"events\":[{\"kv\":{\"key\":\"anNvbg==\""));
+      Iterator<String> chunks = lines.iterator();
+      assertThat(chunks.next()).startsWith("{\"result\":").contains("\"created\":true");
+      assertThat(chunks.next()).contains("\"events\":[{\"kv\":{\"key\":\"anNvbg==\"");
+
+      long live = etcd.put("json", "new");
+
+      assertThat(chunks.next()).contains("\"revision\":\"" + live + "\"", "\"value\":\"bmV3\"");
     }
 
     awaitNoWatches();

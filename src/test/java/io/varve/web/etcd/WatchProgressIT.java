@@ -3,6 +3,8 @@ package io.varve.web.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchProgressRequest;
 import io.varve.etcd.api.WatchRequest;
@@ -100,6 +102,15 @@ final class WatchProgressIT {
     @Override
     public void sendReserved(WatchResponse response) {
       send(response);
+    }
+
+    @Override
+    public void sendEncoded(ByteString response) {
+      try {
+        send(WatchResponse.parseFrom(response));
+      } catch (InvalidProtocolBufferException e) {
+        throw new AssertionError(e);
+      }
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.varve.etcd.api.Event;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** The changes of some keys, in order and once each. Used by one thread at a time. */
 public interface Subscription extends AutoCloseable {
@@ -14,7 +15,7 @@ public interface Subscription extends AutoCloseable {
    * @param reserve gets the heap of commits that are read from the log. If it throws, the next call
    *     reads them again.
    */
-  List<Commit> take(long maxRevision, LongConsumer reserve);
+  List<CommitGroup> take(long maxRevision, LongConsumer reserve);
 
   /** All commits up to this revision were taken. */
   long position();
@@ -30,6 +31,19 @@ public interface Subscription extends AutoCloseable {
 
   @Override
   void close();
+
+  /** Consecutive commits, at least one, which subscriptions of the same keys may share. */
+  interface CommitGroup {
+    long firstRevision();
+
+    List<Commit> commits();
+
+    /**
+     * Returns the result of {@code encoder}, or that of an earlier call with an equal {@code form}
+     * by any subscription.
+     */
+    <T> T shared(Object form, Supplier<T> encoder);
+  }
 
   /** A commit that has changed keys of the subscription. */
   interface Commit {

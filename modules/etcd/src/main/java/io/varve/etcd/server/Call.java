@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.backend.Backend;
@@ -138,8 +139,18 @@ final class Call implements RequestContext {
   /** Sends a response of a stream at once. Its heap must be counted, unless it is small. */
   void sendNow(Message response) {
     exchange.send(response);
+    countSent(response.getSerializedSize());
+  }
+
+  /** Sends an encoded response as {@link #sendNow} does. */
+  void sendEncoded(ByteString response) {
+    exchange.sendEncoded(response);
+    countSent(response.size());
+  }
+
+  private void countSent(int bytes) {
     if (caller != null) {
-      caller.countBytes(response.getSerializedSize());
+      caller.countBytes(bytes);
     }
   }
 

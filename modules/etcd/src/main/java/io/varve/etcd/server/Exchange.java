@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Credentials;
@@ -37,6 +38,9 @@ interface Exchange {
   boolean isReady();
 
   void send(Message response);
+
+  /** Sends a response that is in the binary format of Protocol Buffers. */
+  void sendEncoded(ByteString response);
 
   boolean isCanceled();
 }

@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Credentials;
@@ -40,6 +41,11 @@ record ForwardedExchange(Credentials credentials, Allocation allocation, Signal 
 
   @Override
   public void send(Message response) {
+    throw new IllegalStateException("A forwarded call returns its response.");
+  }
+
+  @Override
+  public void sendEncoded(ByteString response) {
     throw new IllegalStateException("A forwarded call returns its response.");
   }
 

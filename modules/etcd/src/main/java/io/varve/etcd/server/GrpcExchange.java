@@ -13,6 +13,7 @@ import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Queue;
@@ -39,7 +40,7 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
 
   private final EtcdService service;
   private final Method method;
-  private final ServerCall<ByteString, Message> call;
+  private final ServerCall<ByteString, InputStream> call;
   private final Metadata headers;
   private final InboundBytes inbound;
   private final Queue<ByteString> requests = new ConcurrentLinkedQueue<>();
@@ -58,7 +59,7 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   GrpcExchange(
       EtcdService service,
       Method method,
-      ServerCall<ByteString, Message> call,
+      ServerCall<ByteString, InputStream> call,
       Metadata headers,
       InboundBytes inbound) {
     this.service = service;
@@ -226,7 +227,16 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   }
 
   @Override
-  public synchronized void send(Message response) {
+  public void send(Message response) {
+    write(method.streamResponse(response));
+  }
+
+  @Override
+  public void sendEncoded(ByteString response) {
+    write(new EncodedMessage(response));
+  }
+
+  private synchronized void write(InputStream response) {
     if (isClosed) {
       throw EtcdError.CANCELED.exception();
     }

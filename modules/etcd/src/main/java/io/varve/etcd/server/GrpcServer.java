@@ -1,7 +1,6 @@
 package io.varve.etcd.server;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -143,7 +142,7 @@ public final class GrpcServer implements AutoCloseable {
               Objects.requireNonNull(method.descriptor().getServiceName()),
               ServerServiceDefinition::builder)
           .addMethod(
-              withRawRequests(method),
+              withRawMessages(method),
               (call, headers) ->
                   new GrpcExchange(service, method, call, headers, InboundBytes.KEY.get()).start());
     }
@@ -151,11 +150,21 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /** Requests are parsed later: gRPC would do it on Netty's thread, and fail with INTERNAL. */
-  @SuppressWarnings("unchecked") // each method sends only its own type of response
-  private static MethodDescriptor<ByteString, Message> withRawRequests(Method method) {
-    var responses =
-        (MethodDescriptor.Marshaller<Message>) method.descriptor().getResponseMarshaller();
-    return method.descriptor().toBuilder(new RawMarshaller(), responses).build();
+  private static MethodDescriptor<ByteString, InputStream> withRawMessages(Method method) {
+    return method.descriptor().toBuilder(new RawMarshaller(), new StreamMarshaller()).build();
+  }
+
+  /** The exchange encodes its responses, since watches share some encodings. */
+  private static final class StreamMarshaller implements MethodDescriptor.Marshaller<InputStream> {
+    @Override
+    public InputStream stream(InputStream message) {
+      return message;
+    }
+
+    @Override
+    public InputStream parse(InputStream message) {
+      return message;
+    }
   }
 
   private static final class RawMarshaller implements MethodDescriptor.Marshaller<ByteString> {

@@ -2,6 +2,7 @@ package io.varve.etcd.server;
 
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonStreamParser;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -136,6 +137,11 @@ final class JsonExchange implements Exchange {
       hasFailed = true;
       throw EtcdError.CANCELED.exception();
     }
+  }
+
+  @Override
+  public void sendEncoded(ByteString response) {
+    send(method.parseResponse(response));
   }
 
   @Override

@@ -234,9 +234,9 @@ final class LocksAndElections {
     Store store = router.localStore(call);
     try (Subscription changes = store.subscribe(keys, afterRevision, call::wake)) {
       while (!store.isClosed()) {
-        List<Subscription.Commit> commits = changes.take(Long.MAX_VALUE, _ -> {});
+        List<Subscription.CommitGroup> commits = changes.take(Long.MAX_VALUE, _ -> {});
         if (!commits.isEmpty()) {
-          return commits.getFirst().revision();
+          return commits.getFirst().firstRevision();
         }
         call.await(changes.hasMore() ? 0 : Long.MAX_VALUE);
       }

@@ -15,6 +15,7 @@ import io.varve.etcd.api.MaintenanceGrpc;
 import io.varve.etcd.api.MigrationGrpc;
 import io.varve.etcd.api.WatchGrpc;
 import io.varve.etcd.backend.EtcdException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -118,6 +119,12 @@ enum Method {
 
   Message parseResponse(ByteString bytes) {
     return parse(prototype(descriptor.getResponseMarshaller()), bytes);
+  }
+
+  /** Returns a stream that encodes a response of this method as gRPC reads it. */
+  @SuppressWarnings("unchecked") // each method sends only its own type of response
+  InputStream streamResponse(Message response) {
+    return ((MethodDescriptor<?, Message>) descriptor).streamResponse(response);
   }
 
   private static Message prototype(MethodDescriptor.Marshaller<? extends Message> marshaller) {

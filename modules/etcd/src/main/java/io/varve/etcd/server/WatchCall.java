@@ -1,5 +1,6 @@
 package io.varve.etcd.server;
 
+import com.google.protobuf.ByteString;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
@@ -36,6 +37,11 @@ record WatchCall(Call call, Node node) implements WatchChannel {
   @Override
   public void sendReserved(WatchResponse response) {
     call.sendNow(response);
+  }
+
+  @Override
+  public void sendEncoded(ByteString response) {
+    call.sendEncoded(response);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.varve.etcd.watch;
 
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.Event;
-import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchResponse;
 import io.varve.etcd.backend.EtcdError;
@@ -10,8 +9,10 @@ import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.backend.KeyInterval;
 import io.varve.etcd.backend.Store;
 import io.varve.etcd.backend.Subscription;
+import io.varve.etcd.watch.EventFilter.EncodedEvents;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,8 +28,7 @@ final class Watch {
 
   private final long id;
   private final WatchCreateRequest request;
-  private final boolean wantsPuts;
-  private final boolean wantsDeletes;
+  private final EventFilter filter;
   private final Store store;
   private final WatchChannel channel;
 
@@ -46,8 +46,7 @@ final class Watch {
   Watch(long id, WatchCreateRequest request, Store store, WatchChannel channel) {
     this.id = id;
     this.request = request;
-    this.wantsPuts = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT);
-    this.wantsDeletes = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
+    this.filter = EventFilter.of(request);
     this.store = store;
     this.channel = channel;
   }
@@ -128,13 +127,19 @@ final class Watch {
     long needed = open.position() + 1;
     try {
       boolean isCatchingUp = open.isCatchingUp();
-      List<Subscription.Commit> commits =
+      List<Subscription.CommitGroup> groups =
           responses.withHeap(() -> open.take(maxRevision, channel::reserve));
-      long floor = isCatchingUp && !commits.isEmpty() ? store.floor() : 0;
-      for (Subscription.Commit commit : commits) {
-        needed = commit.revision();
-        if (needed >= request.getStartRevision()) {
-          responses.add(needed, responses.withHeap(() -> eventsOf(commit, floor)));
+      long floor = isCatchingUp && !groups.isEmpty() ? store.floor() : 0;
+      for (Subscription.CommitGroup group : groups) {
+        needed = group.firstRevision();
+        if (floor == 0 && needed >= request.getStartRevision() && responses.tryAddEncoded(group)) {
+          continue;
+        }
+        for (Subscription.Commit commit : group.commits()) {
+          needed = commit.revision();
+          if (needed >= request.getStartRevision()) {
+            responses.add(commit, floor);
+          }
         }
       }
       responses.flush();
@@ -145,35 +150,6 @@ final class Watch {
       cancelIfCompacted(e, needed);
     }
     return responses.sent;
-  }
-
-  /** A watch that keeps up gets its events even if a compaction has just overtaken it. */
-  private List<Event> eventsOf(Subscription.Commit commit, long floor) {
-    if (commit.revision() < floor) {
-      throw EtcdError.COMPACTED.exception();
-    }
-    boolean withPrevious = request.getPrevKv() && commit.revision() > floor;
-    List<Event> events = new ArrayList<>(1);
-    commit.forEachEvent(
-        withPrevious,
-        event -> {
-          boolean isPut = event.getType() == Event.EventType.PUT;
-          if (isPut ? wantsPuts : wantsDeletes) {
-            if (withPrevious && lacksPrevious(event)) {
-              throw EtcdError.COMPACTED.exception();
-            }
-            channel.reserve(event.getSerializedSize());
-            events.add(event);
-          }
-        });
-    return events;
-  }
-
-  private boolean lacksPrevious(Event event) {
-    KeyValue entry = event.getKv();
-    return !event.hasPrevKv()
-        && entry.getCreateRevision() != entry.getModRevision()
-        && entry.getModRevision() != store.floor();
   }
 
   /** Tells the client the first revision above {@code lacking} that it may watch from. */
@@ -220,7 +196,13 @@ final class Watch {
 
   /** Collects the events of whole revisions into responses. */
   private final class Responses {
+    /** The next response has either these, or {@link #encoded}. */
     private final List<Event> events = new ArrayList<>();
+
+    /** Encoded messages in a row are one message with all their fields. */
+    private ByteString encoded = ByteString.EMPTY;
+
+    private int count;
     private long bytes;
     private long revision;
     private int sent;
@@ -249,23 +231,55 @@ final class Watch {
       unreadBytes = 0;
     }
 
-    void add(long itsRevision, List<Event> ofRevision) {
+    /** Returns false if the commits of the group must be added one by one. */
+    boolean tryAddEncoded(Subscription.CommitGroup group) {
+      Optional<EncodedEvents> found =
+          withHeap(
+              () -> {
+                Optional<EncodedEvents> ofGroup = filter.encodedEventsOf(group, store);
+                ofGroup.ifPresent(its -> channel.reserve(its.bytes().size()));
+                return ofGroup;
+              });
+      found.filter(its -> its.count() > 0).ifPresent(this::add);
+      return found.isPresent();
+    }
+
+    private void add(EncodedEvents more) {
+      int itsBytes = more.bytes().size();
+      if (!events.isEmpty() || bytes + itsBytes > RESPONSE_BYTES) {
+        flush();
+      }
+      encoded = encoded.concat(more.bytes());
+      revision = more.lastRevision();
+      count += more.count();
+      bytes += itsBytes;
+      countUnread(itsBytes);
+    }
+
+    void add(Subscription.Commit commit, long floor) {
+      List<Event> ofRevision =
+          withHeap(() -> filter.eventsOf(commit, store, floor, channel::reserve));
       long itsBytes = 0;
       for (Event event : ofRevision) {
         itsBytes += event.getSerializedSize();
       }
-      if (bytes + itsBytes > RESPONSE_BYTES) {
+      if (!encoded.isEmpty() || bytes + itsBytes > RESPONSE_BYTES) {
         flush();
       }
       for (Event event : ofRevision) {
         if (request.getFragment() && bytes + event.getSerializedSize() > RESPONSE_BYTES) {
           send(true);
         }
-        revision = itsRevision;
+        revision = commit.revision();
         events.add(event);
+        count++;
         bytes += event.getSerializedSize();
       }
-      unreadBytes += itsBytes;
+      countUnread(itsBytes);
+    }
+
+    private void countUnread(long more) {
+      unreadBytes += more;
       if (unreadBytes > RESPONSE_BYTES) {
         drain();
       }
@@ -277,15 +291,23 @@ final class Watch {
 
     /** The header has the revision of the last event, since some clients resume above it. */
     private void send(boolean isFragment) {
-      if (!events.isEmpty()) {
-        channel.sendReserved(
-            response(revision).addAllEvents(events).setFragment(isFragment).build());
-        sent += events.size();
-        lastSent = revision;
-        isIdle = false;
-        events.clear();
-        bytes = 0;
+      if (count == 0) {
+        return;
       }
+      WatchResponse response =
+          response(revision).addAllEvents(events).setFragment(isFragment).build();
+      if (encoded.isEmpty()) {
+        channel.sendReserved(response);
+      } else {
+        channel.sendEncoded(response.toByteString().concat(encoded));
+      }
+      sent += count;
+      lastSent = revision;
+      isIdle = false;
+      events.clear();
+      encoded = ByteString.EMPTY;
+      count = 0;
+      bytes = 0;
     }
   }
 }

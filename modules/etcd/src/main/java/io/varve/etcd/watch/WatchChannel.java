@@ -1,5 +1,6 @@
 package io.varve.etcd.watch;
 
+import com.google.protobuf.ByteString;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
@@ -30,6 +31,9 @@ public interface WatchChannel {
 
   /** Sends a response whose heap is reserved, without waiting. */
   void sendReserved(WatchResponse response);
+
+  /** Sends an encoded {@link WatchResponse} whose heap is reserved, without waiting. */
+  void sendEncoded(ByteString response);
 
   /** Waits for a request or for {@link #wake}, at most so long. May return early. */
   void await(long nanos);

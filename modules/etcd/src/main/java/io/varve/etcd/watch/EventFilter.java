@@ -1,0 +1,99 @@
+package io.varve.etcd.watch;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.Event;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.api.WatchCreateRequest;
+import io.varve.etcd.api.WatchResponse;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.backend.Store;
+import io.varve.etcd.backend.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/** What a watch gets of a commit. Watches of the same keys with equal filters get equal events. */
+record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPrevious) {
+  /** Events that exceed it together are not worth a copy, and need heap reserved for each. */
+  private static final int MAX_ENCODED_BYTES = 256 << 10;
+
+  /**
+   * The events of some commits.
+   *
+   * @param bytes a {@link WatchResponse} that has only these events
+   * @param lastRevision that of the last event; 0 if there is none
+   */
+  record EncodedEvents(ByteString bytes, int count, long lastRevision) {}
+
+  static EventFilter of(WatchCreateRequest request) {
+    List<WatchCreateRequest.FilterType> filters = request.getFiltersList();
+    return new EventFilter(
+        !filters.contains(WatchCreateRequest.FilterType.NOPUT),
+        !filters.contains(WatchCreateRequest.FilterType.NODELETE),
+        request.getPrevKv());
+  }
+
+  /**
+   * Returns the events of a commit. Throws {@link EtcdError#COMPACTED}.
+   *
+   * @param floor of the store, or 0 for a watch that keeps up: that gets its events even if a
+   *     compaction has just overtaken it
+   * @param reserve gets the size of each event
+   */
+  List<Event> eventsOf(Subscription.Commit commit, Store store, long floor, LongConsumer reserve) {
+    if (commit.revision() < floor) {
+      throw EtcdError.COMPACTED.exception();
+    }
+    boolean withPrevious = wantsPrevious && commit.revision() > floor;
+    List<Event> events = new ArrayList<>(1);
+    commit.forEachEvent(
+        withPrevious,
+        event -> {
+          if (event.getType() == Event.EventType.PUT ? wantsPuts : wantsDeletes) {
+            if (withPrevious && lacksPrevious(event, store)) {
+              throw EtcdError.COMPACTED.exception();
+            }
+            reserve.accept(event.getSerializedSize());
+            events.add(event);
+          }
+        });
+    return events;
+  }
+
+  private static boolean lacksPrevious(Event event, Store store) {
+    KeyValue entry = event.getKv();
+    return !event.hasPrevKv()
+        && entry.getCreateRevision() != entry.getModRevision()
+        && entry.getModRevision() != store.floor();
+  }
+
+  /**
+   * Returns the events of a group for a watch that keeps up, encoded once for all equal watches.
+   * Returns nothing if they are large or a commit fails; then {@link #eventsOf} tells which.
+   */
+  Optional<EncodedEvents> encodedEventsOf(Subscription.CommitGroup group, Store store) {
+    return group.shared(this, () -> encode(group.commits(), store));
+  }
+
+  private Optional<EncodedEvents> encode(List<Subscription.Commit> commits, Store store) {
+    AtomicLong bytes = new AtomicLong();
+    LongConsumer limit =
+        more -> {
+          if (bytes.addAndGet(more) > MAX_ENCODED_BYTES) {
+            throw EtcdError.RESPONSE_TOO_LARGE.exception();
+          }
+        };
+    List<Event> events = new ArrayList<>();
+    try {
+      commits.forEach(commit -> events.addAll(eventsOf(commit, store, 0, limit)));
+    } catch (EtcdException _) {
+      return Optional.empty();
+    }
+    ByteString encoded = WatchResponse.newBuilder().addAllEvents(events).build().toByteString();
+    long lastRevision = events.isEmpty() ? 0 : events.getLast().getKv().getModRevision();
+    return Optional.of(new EncodedEvents(encoded, events.size(), lastRevision));
+  }
+}

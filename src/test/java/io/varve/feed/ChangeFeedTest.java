@@ -1,0 +1,129 @@
+package io.varve.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.model.Durability;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.txn.TestManager;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests for the groups in which {@link ChangeFeed} routes commits. */
+@Timeout(120)
+@SuppressWarnings("NullAway.Init") // open() sets the fields
+final class ChangeFeedTest {
+  private static final KeyRange RANGE = KeyRange.prefix(Key.of("a/"));
+
+  private TestManager store;
+  private ChangeFeed feed;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    store =
+        TestManager.open(
+            directory, TestManager.smallSettings(directory, Durability.SYNC_ON_COMMIT));
+    var limits = new FeedLimits(20, 1 << 20, 1 << 24);
+    feed = new ChangeFeed(store.store().commitReader(), limits, new SplittableRandom(1));
+  }
+
+  @AfterEach
+  void close() {
+    feed.end(FeedEndReason.SHUTTING_DOWN);
+    store.close();
+  }
+
+  private Watcher joined(KeyRange range) {
+    Watcher watcher = feed.watch(range, feed.newest());
+    var _ = watcher.take();
+    return watcher;
+  }
+
+  /** The feed cannot route meanwhile, so it finds all commits in two steps at most. */
+  private List<Long> commitTogether(int count, String value) {
+    List<Long> revisions = new ArrayList<>();
+    synchronized (feed) {
+      for (int i = 0; i < count; i++) {
+        store.put(Key.of("a/" + i), value);
+        revisions.add(store.store().visible().value());
+      }
+    }
+    await().atMost(Duration.ofMinutes(1)).until(() -> feed.routed() >= revisions.getLast());
+    return revisions;
+  }
+
+  private static List<Long> revisionsOf(Watcher.Batch batch) {
+    return batch.events().stream().map(FeedEvent::revision).toList();
+  }
+
+  @Test
+  void watchersOfEqualRanges_shareGroupsAndTheirEncodings() {
+    try (Watcher one = joined(RANGE);
+        Watcher equal = joined(KeyRange.prefix(Key.of("a/")));
+        Watcher narrower = joined(KeyRange.single(Key.of("a/1")))) {
+      List<Long> revisions = commitTogether(5, "value");
+
+      Watcher.Batch batch = one.take();
+      String encoded = batch.groups().getFirst().shared("form", () -> "first");
+
+      assertThat(revisionsOf(batch)).isEqualTo(revisions);
+      assertThat(batch.groups()).hasSizeLessThanOrEqualTo(2);
+      assertThat(equal.take().groups().getFirst())
+          .returns(encoded, group -> group.shared("form", () -> "second"))
+          .returns("other", group -> group.shared("other form", () -> "other"));
+      assertThat(revisionsOf(narrower.take())).containsExactly(revisions.get(1));
+    }
+  }
+
+  @Test
+  void take_limitWithinAGroup_leavesTheRestOnce() {
+    try (Watcher watcher = joined(RANGE)) {
+      for (long revision : commitTogether(5, "value")) {
+        assertThat(watcher.hasMore()).isTrue();
+
+        Watcher.Batch batch = watcher.take(_ -> true, revision);
+
+        assertThat(revisionsOf(batch)).containsExactly(revision);
+        assertThat(batch.upTo()).isEqualTo(revision);
+      }
+      assertThat(watcher.hasMore()).isFalse();
+    }
+    assertThat(feed.stats().waitingBytes()).isZero();
+  }
+
+  @Test
+  void largeCommits_areGroupsOfTheirOwnAndCountOnce() {
+    try (Watcher one = joined(RANGE);
+        Watcher _ = joined(RANGE);
+        Watcher _ = joined(KeyRange.ALL)) {
+      var _ = commitTogether(4, "v".repeat(40_000));
+
+      assertThat(feed.stats().waitingBytes()).isBetween(160_000L, 170_000L);
+      assertThat(one.take().groups()).hasSize(4);
+    }
+    assertThat(feed.stats().waitingBytes()).isZero();
+  }
+
+  @Test
+  void fullMailbox_isDiscardedAndItsWatcherReadsTheLog() {
+    try (Watcher watcher = joined(RANGE)) {
+      List<Long> revisions = new ArrayList<>(commitTogether(15, "value"));
+      assertThat(watcher.needsCatchUp()).isFalse();
+
+      revisions.addAll(commitTogether(15, "value"));
+
+      assertThat(watcher.needsCatchUp()).isTrue();
+      assertThat(feed.stats().waitingBytes()).isZero();
+      assertThat(revisionsOf(watcher.take())).isEqualTo(revisions);
+    }
+  }
+}
