@@ -1,19 +1,15 @@
 package io.varve.feed;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.Commit;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.LogPins;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -139,39 +135,21 @@ public final class ChangeFeed {
   }
 
   private synchronized void route(CommitReader.Batch next) {
-    IdentityHashMap<List<Watcher>, List<FeedEvent>> byRange = new IdentityHashMap<>();
+    EventsByRange pending = new EventsByRange(index);
     for (Commit commit : next.commits()) {
       if (commit.revision() > routed) {
-        FeedEvent event = new FeedEvent(commit);
-        forEachRangeOf(
-            event,
-            ofRange -> addOnce(byRange.computeIfAbsent(ofRange, _ -> new ArrayList<>()), event));
+        pending.add(new FeedEvent(commit));
+      }
+      if (pending.isFull()) {
+        pending.forEach(this::deliver);
+        pending = new EventsByRange(index);
       }
     }
-    for (var range : byRange.entrySet()) {
-      deliver(range.getKey(), EventGroup.split(range.getValue()));
-    }
+    pending.forEach(this::deliver);
     routed = Math.max(routed, next.upTo());
   }
 
-  /** Passes {@code action} the watchers of each range that has changed, once for each change. */
-  private void forEachRangeOf(FeedEvent event, Consumer<List<Watcher>> action) {
-    for (KeyRange deleted : event.deletedRanges()) {
-      index.forEachOverlapping(deleted, action);
-    }
-    for (int i = 0; i < event.size(); i++) {
-      index.forEachHolding(event.key(i), action);
-    }
-  }
-
-  private static void addOnce(List<FeedEvent> events, FeedEvent event) {
-    if (events.isEmpty() || events.getLast().revision() < event.revision()) {
-      events.add(event);
-    }
-  }
-
-  @GuardedBy("this")
-  private void deliver(List<Watcher> ofRange, List<EventGroup> groups) {
+  private synchronized void deliver(List<Watcher> ofRange, List<EventGroup> groups) {
     for (Watcher watcher : ofRange) {
       if (!watcher.offer(groups)) {
         index = index.without(watcher.range(), watcher);
@@ -210,7 +188,9 @@ public final class ChangeFeed {
     if (index.isEmpty()) {
       routed = Math.max(routed, commits.newest()); // there were no watchers to route to
     }
-    index = index.with(watcher.range(), watcher, random.nextInt());
+    // It is still there if it overflowed before it had joined, and no commit has come since.
+    index =
+        index.without(watcher.range(), watcher).with(watcher.range(), watcher, random.nextInt());
     LockSupport.unpark(router);
     return routed;
   }

@@ -16,8 +16,8 @@ public final class EventGroup {
   /** The heap of the events of a group, unless it has only one. */
   private static final long MAX_BYTES = 64 << 10;
 
-  /** The heap of a group without its events. */
-  private static final int OVERHEAD_BYTES = 160;
+  /** The heap of a group without its events, with the entry of one encoding. */
+  private static final int OVERHEAD_BYTES = 256;
 
   /** The heap of an element of a list, with the spare room. */
   private static final int REFERENCE_BYTES = 16;

@@ -105,12 +105,47 @@ final class ChangeFeedTest {
     try (Watcher one = joined(RANGE);
         Watcher _ = joined(RANGE);
         Watcher _ = joined(KeyRange.ALL)) {
-      var _ = commitTogether(4, "v".repeat(40_000));
+      var _ = commitTogether(10, "v".repeat(40_000));
 
-      assertThat(feed.stats().waitingBytes()).isBetween(160_000L, 170_000L);
-      assertThat(one.take().groups()).hasSize(4);
+      assertThat(feed.stats().waitingBytes()).isBetween(400_000L, 420_000L);
+      assertThat(one.take().groups()).hasSize(10);
     }
     assertThat(feed.stats().waitingBytes()).isZero();
+  }
+
+  /** All watchers overflow if the feed fails to read the log. */
+  @Test
+  void overflowBeforeJoining_repeatsNoCommit() {
+    try (Watcher watcher = feed.watch(RANGE, feed.newest())) {
+      watcher.overflow();
+      while (watcher.hasMore()) {
+        var _ = watcher.take();
+      }
+
+      List<Long> revisions = commitTogether(1, "value");
+
+      assertThat(revisionsOf(watcher.take())).isEqualTo(revisions);
+    }
+  }
+
+  @Test
+  void manyOverlappingRanges_fillAPortionWithFewCommits() {
+    IntervalTree<Watcher> index = IntervalTree.empty();
+    SplittableRandom random = new SplittableRandom(1);
+    try (Watcher watcher = joined(RANGE)) {
+      for (int i = 0; i < 10_000; i++) {
+        index = index.with(new KeyRange(null, Key.of("z" + i)), watcher, random.nextInt());
+      }
+      EventsByRange pending = new EventsByRange(index);
+      var _ = commitTogether(7, "");
+
+      for (FeedEvent event : watcher.take().events()) {
+        assertThat(pending.isFull()).isFalse();
+        pending.add(event);
+      }
+
+      assertThat(pending.isFull()).isTrue();
+    }
   }
 
   @Test

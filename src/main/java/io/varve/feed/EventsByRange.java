@@ -1,0 +1,57 @@
+package io.varve.feed;
+
+import io.varve.model.KeyRange;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Commits on their way to the mailboxes, by the ranges that they changed. Used by one thread. */
+final class EventsByRange {
+  /** Well below the size of a mailbox, so that its watcher can take some before more arrive. */
+  private static final long MAX_BYTES = 256 << 10;
+
+  /** One commit may be in the lists of very many ranges, and no other limit counts these. */
+  private static final int MAX_REFERENCES = 1 << 16;
+
+  private final IntervalTree<Watcher> index;
+  private final IdentityHashMap<List<Watcher>, List<FeedEvent>> events = new IdentityHashMap<>();
+  private long bytes;
+  private int references;
+
+  EventsByRange(IntervalTree<Watcher> index) {
+    this.index = index;
+  }
+
+  /** Adds a commit that is newer than all that it has. */
+  void add(FeedEvent event) {
+    int referencesBefore = references;
+    Consumer<List<Watcher>> add = watchers -> add(watchers, event);
+    for (KeyRange deleted : event.deletedRanges()) {
+      index.forEachOverlapping(deleted, add);
+    }
+    for (int i = 0; i < event.size(); i++) {
+      index.forEachHolding(event.key(i), add);
+    }
+    bytes += references > referencesBefore ? event.bytes() : 0;
+  }
+
+  private void add(List<Watcher> watchers, FeedEvent event) {
+    List<FeedEvent> ofRange = events.computeIfAbsent(watchers, _ -> new ArrayList<>(1));
+    // A commit may change several keys of the range.
+    if (ofRange.isEmpty() || ofRange.getLast().revision() < event.revision()) {
+      ofRange.add(event);
+      references++;
+    }
+  }
+
+  boolean isFull() {
+    return bytes >= MAX_BYTES || references >= MAX_REFERENCES;
+  }
+
+  /** Passes {@code action} the watchers of each range that has changed, and their commits. */
+  void forEach(BiConsumer<List<Watcher>, List<EventGroup>> action) {
+    events.forEach((watchers, ofRange) -> action.accept(watchers, EventGroup.split(ofRange)));
+  }
+}
