@@ -400,8 +400,12 @@ final class KubernetesLabIT {
                   .untilAsserted(
                       () -> assertThat(namespace.pod("varve-1").restarts()).isPositive());
               assertThat(namespace.pod("varve-1").isReady()).isFalse();
-              assertThat(namespace.run("kubectl logs varve-1 --previous"))
-                  .contains("lists only [varve-0]");
+              // At each crash, the kubelet deletes the previous container with its log.
+              await()
+                  .untilAsserted(
+                      () ->
+                          assertThat(namespace.run("kubectl logs varve-1 --previous"))
+                              .contains("lists only [varve-0]"));
               namespace.run(
                   """
                   helm upgrade varve helm/varve --reset-then-reuse-values --force-conflicts
