@@ -97,11 +97,10 @@ final class Production {
     writeValues(replicas);
     String output = namespace.run(GUIDE.block(block));
     namespace.run(
-        """
-        sed 's|IMAGE|%s|' manifests/client.yaml | kubectl create -f -
-        kubectl wait pod/client --for=condition=Ready --timeout=5m
-        """
+        "sed 's|IMAGE|%s|' manifests/client.yaml | kubectl create -f -"
             .formatted(Kubernetes.IMAGE));
+    // "kubectl wait" fails if the API server's watch cache does not have the pod yet.
+    await().until(() -> namespace.pod("client").isReady());
     awaitMembers(replicas);
     return output;
   }
