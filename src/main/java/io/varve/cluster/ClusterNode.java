@@ -357,15 +357,17 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   private void propose(Proposal proposal) {
+    Running now = running();
     var _ =
-        running()
-            .node
+        now.node
             .submit(RaftClientRequest.writeRequestType(), proposal)
             .whenComplete(
                 (reply, error) -> {
                   if (reply == null || !reply.isSuccess()) {
                     log.debug("Ratis has refused a proposal; this node steps down", error);
                     store.proposalFailed(proposal.log()); // it is unknown which members have it
+                  } else {
+                    now.reads.onCommit(reply.getLogIndex());
                   }
                 });
   }

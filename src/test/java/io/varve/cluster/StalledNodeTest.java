@@ -7,11 +7,13 @@ import static org.awaitility.Awaitility.await;
 import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -142,6 +144,30 @@ final class StalledNodeTest {
                 return isCurrent;
               });
     }
+  }
+
+  /** A watcher asks for no read index. Heartbeats come every 2 s here, so they would take 80 s. */
+  @Test
+  void followersOfAQuietCluster_applyEachWrite_withoutWaitingForTheNextHeartbeat() {
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
+      Node leader = cluster.leader();
+      AtomicInteger writes = new AtomicInteger();
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .pollInterval(Duration.ofMillis(10))
+          .until(
+              () -> {
+                if (cluster.nodes().stream().map(StalledNodeTest::visibleAt).distinct().count()
+                    == 1) {
+                  leader.put("x", "value " + writes.incrementAndGet());
+                }
+                return writes.get() > 40;
+              });
+    }
+  }
+
+  private static Revision visibleAt(Node node) {
+    return node.sessions().store().visible();
   }
 
   /**

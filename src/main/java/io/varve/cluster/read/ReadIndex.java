@@ -11,7 +11,6 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
@@ -33,7 +32,7 @@ public final class ReadIndex {
   private final LongSupplier appliedTerm;
   private final LeaderLease lease;
   private final CommitIndexAdvancer followerCommit;
-  private final AtomicLong announcedIndex = new AtomicLong(NONE);
+  private final CommitIndexAnnouncer announcer;
   private final CallCoalescer<Long> fromLeader = new CallCoalescer<>(this::askLeader);
 
   /** {@code appliedTerm} returns the term of the last entry that this node has applied. */
@@ -46,6 +45,7 @@ public final class ReadIndex {
     this.node = node;
     this.peers = peers;
     this.appliedTerm = appliedTerm;
+    this.announcer = new CommitIndexAnnouncer(node);
     this.followerCommit = new CommitIndexAdvancer(peers);
     this.lease = new LeaderLease(this::askMajority, usesLease, wallClock, System::nanoTime);
   }
@@ -69,10 +69,13 @@ public final class ReadIndex {
 
   /** The follower applies an entry only when Ratis tells it that the entry is committed. */
   private long announce(long index) {
-    if (announcedIndex.getAndAccumulate(index, Math::max) < index) {
-      node.announceCommitIndex();
-    }
+    announcer.announce(index);
     return index;
+  }
+
+  /** Notes a commit of this leader, which followers must apply also if none of them reads. */
+  public void onCommit(long index) {
+    announcer.announceIfLast(index);
   }
 
   private CompletableFuture<Long> asLeader(RaftServer.Division division) {
