@@ -51,7 +51,8 @@ final class ChangeFeedTest {
   /** The feed cannot route meanwhile, so it finds all commits in two steps at most. */
   private List<Long> commitTogether(int count, String value) {
     List<Long> revisions = new ArrayList<>();
-    synchronized (feed) {
+    ChangeFeed lock = feed;
+    synchronized (lock) {
       for (int i = 0; i < count; i++) {
         store.put(Key.of("a/" + i), value);
         revisions.add(store.store().visible().value());
