@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /** Commits on their way to the mailboxes, by the ranges that they changed. Used by one thread. */
 final class EventsByRange {
-  /** Well below the size of a mailbox, so that its watcher can take some before more arrive. */
+  /** A portion fits into an empty mailbox, and its watcher is woken before the next arrives. */
   private static final long MAX_BYTES = 256 << 10;
 
   /** One commit may be in the lists of very many ranges, and no other limit counts these. */

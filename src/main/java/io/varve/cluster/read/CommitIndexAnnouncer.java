@@ -11,17 +11,24 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells the followers of this leader that an entry is committed, so that they apply it. Ratis tells
  * them only with the next entry or heartbeat, and their watchers would wait for that. Thread-safe.
  */
 final class CommitIndexAnnouncer {
+  private static final Logger log = LoggerFactory.getLogger(CommitIndexAnnouncer.class);
+
   /** In a busy cluster the next entry follows within this time, and nothing is sent. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   /** Ratis announces an index once, and a follower that has not synced the entry ignores that. */
   private static final long MAX_WAIT_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** A follower that is further behind is probably down, and the others do not wait for it. */
+  private static final int MAX_LAG_ENTRIES = 8;
 
   private final LocalRaftServer node;
   private final AtomicLong announcedIndex = new AtomicLong(PeerCall.NONE);
@@ -55,19 +62,20 @@ final class CommitIndexAnnouncer {
 
   private void awaitFollowersAndAnnounce(long index) {
     long startedNanos = System.nanoTime();
-    long[] matched;
-    do {
-      try {
+    try {
+      long[] matched;
+      do {
         Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        return;
+        matched = matchIndexesIfLast(index);
+      } while (Arrays.stream(matched).anyMatch(its -> its < index && its >= index - MAX_LAG_ENTRIES)
+          && System.nanoTime() - startedNanos < MAX_WAIT_NANOS);
+      if (matched.length > 0) {
+        announce(index);
       }
-      matched = matchIndexesIfLast(index);
-    } while (Arrays.stream(matched).anyMatch(its -> its < index)
-        && System.nanoTime() - startedNanos < MAX_WAIT_NANOS);
-    if (matched.length > 0) {
-      announce(index);
+    } catch (RuntimeException e) {
+      log.debug("Commit index {} is not announced; the Raft server may be closed", index, e);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
