@@ -35,6 +35,8 @@ public final class ServerProcess implements AutoCloseable {
 
   private static final Pattern PORT = Pattern.compile("Tomcat started on ports? (\\d+)");
 
+  private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+
   /** What it logs last before it can be told to stop. */
   private static final String STARTED = "Started VarveApplication";
 
@@ -198,15 +200,17 @@ public final class ServerProcess implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** Has its virtual machine collect all garbage. */
-  public void collectGarbage() throws IOException, InterruptedException {
+  /** Returns the bytes of its heap that are reachable, counted in the pause of a collection. */
+  public long liveHeapBytes() throws IOException, InterruptedException {
     Process command =
-        new ProcessBuilder(javaTool("jcmd"), Long.toString(process.pid()), "GC.run")
+        new ProcessBuilder(javaTool("jcmd"), Long.toString(process.pid()), "GC.class_histogram")
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
-    assertThat(command.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    assertThat(command.exitValue()).isZero();
+    String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(command.waitFor()).as(output).isZero();
+    Matcher total = HISTOGRAM_TOTAL.matcher(output);
+    assertThat(total.find()).as(output).isTrue();
+    return Long.parseLong(total.group(1));
   }
 
   /** Kills it if it has not ended. */

@@ -100,9 +100,9 @@ final class StreamsHeapIT {
     try (Socket socket = connect(server)) {
       OutputStream out = beginLoad(socket);
       send(out, 0, ENTRIES / 2);
-      assertThat(liveHeap(server)).as("in the middle of a load").isLessThan(STORE_BYTES);
+      assertThat(server.liveHeapBytes()).as("in the middle of a load").isLessThan(STORE_BYTES);
       send(out, ENTRIES / 2, ENTRIES);
-      assertThat(liveHeap(server)).as("towards the end of a load").isLessThan(STORE_BYTES);
+      assertThat(server.liveHeapBytes()).as("towards the end of a load").isLessThan(STORE_BYTES);
       BufferedReader in = reader(socket);
       String last = "";
       for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -144,11 +144,11 @@ final class StreamsHeapIT {
     await()
         .atMost(ServerProcess.PATIENCE)
         .until(() -> server.api().post("/v1/admin/flush", "").status() == 200);
-    long before = liveHeap(server);
+    long before = server.liveHeapBytes();
     try (Socket socket = connect(server)) {
       BufferedReader in = beginScan(socket);
       read(in, 0, ENTRIES / 2);
-      assertThat(liveHeap(server) - before).as("in the middle").isLessThan(STREAM_BYTES);
+      assertThat(server.liveHeapBytes() - before).as("in the middle").isLessThan(STREAM_BYTES);
       read(in, ENTRIES / 2, ENTRIES);
       assertThat(in.readLine()).isEqualTo("{\"done\":true,\"entries\":" + ENTRIES + "}");
       assertThat(in.readLine()).isNull();
@@ -180,11 +180,5 @@ final class StreamsHeapIT {
   private static long metric(ServerProcess server, String path) throws IOException {
     JsonNode metric = server.api().get("/actuator/metrics/" + path).json();
     return metric.get("measurements").get(0).get("value").asLong();
-  }
-
-  /** Bytes of the server's heap that are not garbage. */
-  private static long liveHeap(ServerProcess server) throws IOException, InterruptedException {
-    server.collectGarbage();
-    return metric(server, "jvm.memory.used?tag=area:heap");
   }
 }
