@@ -287,9 +287,10 @@ public final class ClusterNode implements AutoCloseable {
             nodeId());
       }
       rejoinedNanos = System.nanoTime();
-      store.position().rewind();
       now.node.restart(
           () -> {
+            // This waits for the disk. Meanwhile the leader must not count this node's heartbeats.
+            store.position().rewind();
             lifecycle.enter(MemberState.STARTING);
             onQuarantineChange();
           });

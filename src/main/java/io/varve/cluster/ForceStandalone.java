@@ -6,9 +6,7 @@ import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.raft.TornWriteRepair;
 import io.varve.cluster.replica.AppliedIndex;
 import io.varve.cluster.replica.Quarantine;
-import io.varve.cluster.replica.RaftCommitLog;
 import io.varve.cluster.replica.ReplicatedStore;
-import io.varve.log.CommitLog;
 import io.varve.log.LogReplication;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccStore;
@@ -133,12 +131,12 @@ public final class ForceStandalone {
    * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not
    */
   public void run(Function<? super LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
-    LocalReplication own = new LocalReplication();
-    try (MvccStore store = opening.apply(own)) {
+    LogReplication localOnly = own -> own;
+    try (MvccStore store = opening.apply(localOnly)) {
       Replica replica = store.replica();
       if (replica.position() != null) {
         requireTrusted(acceptsDataLoss);
-        forEachEntry(entry -> apply(entry, replica, own.log()));
+        forEachEntry(entry -> apply(entry, replica));
         var _ = store.flush();
         replica.deletePosition();
         log.info(
@@ -170,29 +168,13 @@ public final class ForceStandalone {
     log.warn("This store leaves its cluster without a repair; its data may be wrong. {}", reason);
   }
 
-  private static void apply(LogEntryProto entry, Replica replica, RaftCommitLog own) {
+  private static void apply(LogEntryProto entry, Replica replica) {
     ByteString content = entry.getStateMachineLogEntry().getLogData();
     if (entry.hasStateMachineLogEntry() && !RaftEntry.isBarrier(content)) {
       RaftEntry decoded = RaftEntry.decode(content.asReadOnlyByteBuffer());
       if (decoded.term() == entry.getTerm()) {
-        ReplicatedStore.apply(decoded.records(), replica, own);
+        ReplicatedStore.apply(decoded.records(), replica);
       }
-    }
-  }
-
-  /** The log of the store, which gets the records of the cluster. */
-  private static final class LocalReplication implements LogReplication {
-    private @Nullable RaftCommitLog opened;
-
-    @Override
-    public CommitLog over(CommitLog own) {
-      RaftCommitLog taking = new RaftCommitLog(own, Runnable::run);
-      opened = taking;
-      return taking;
-    }
-
-    RaftCommitLog log() {
-      return Objects.requireNonNull(opened);
     }
   }
 }

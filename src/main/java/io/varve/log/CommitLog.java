@@ -91,6 +91,11 @@ public interface CommitLog extends AutoCloseable {
    */
   boolean hasCapacity(long bytes);
 
+  /** The log on the disk of this node: this one, unless its records go to a cluster first. */
+  default CommitLog local() {
+    return this;
+  }
+
   /** The names of the files that hold the records, oldest first. */
   default List<String> segments() {
     return List.of();

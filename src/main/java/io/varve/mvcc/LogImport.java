@@ -52,7 +52,6 @@ public final class LogImport implements AutoCloseable {
 
   /** Applies the record that follows the last one. */
   public void apply(LogRecord logged) {
-    var _ = store.commitLog().write(List.of(logged));
     replica.apply(List.of(logged));
   }
 

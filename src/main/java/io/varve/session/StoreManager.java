@@ -76,7 +76,7 @@ public final class StoreManager implements AutoCloseable {
   @GuardedBy("this")
   private boolean isSuspended;
 
-  /** Consecutive failures. An opening counts as one until the store has stayed open for a while. */
+  /** Consecutive failures. A reopening after one counts too, until it has lasted for a while. */
   private final AtomicInteger failures = new AtomicInteger();
 
   private final AtomicLong reopenings = new AtomicLong();
@@ -361,8 +361,8 @@ public final class StoreManager implements AutoCloseable {
       StoreSession opened = openSession(before.store().reopenState());
       current = new Current(opened, null);
       changedNanos = System.nanoTime();
-      failures.incrementAndGet(); // until it has stayed open for a while
       if (isAfterError) {
+        failures.incrementAndGet(); // until it has stayed open for a while
         reopenings.incrementAndGet();
       }
       if (meanwhile == StoreState.REOPENING) {

@@ -212,7 +212,6 @@ final class ReplicaTest {
   /** Gives the follower what it does not have. */
   private void follow() {
     List<LogRecord> missing = StoreCommits.logged(leader, follower.replica().applied().value());
-    var _ = follower.commitLog().write(missing);
     follower.replica().apply(missing);
   }
 

@@ -120,7 +120,6 @@ public final class StoreCommits {
 
   /** Logs and applies records of a leader, as a follower does. */
   public static void replicate(MvccStore follower, List<LogRecord> records) {
-    var _ = follower.commitLog().write(records);
     follower.replica().apply(records);
   }
 }

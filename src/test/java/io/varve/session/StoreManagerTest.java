@@ -231,6 +231,29 @@ final class StoreManagerTest {
     assertThat(read()).isEqualTo("3");
   }
 
+  /** Each step-down of a leader reopens its store. As failures, 20 would add a pause of minutes. */
+  @Test
+  void forceReopen_doesNotLengthenThePauseAfterAFailure() {
+    var settings =
+        MvccSettings.defaults(directory)
+            .with(new CommitLogOptions(new FailingWithEngine(), 64 << 10));
+    StoreManager all =
+        TestSessions.open(
+            (heard, before) ->
+                MvccStore.open(
+                    openEngine(), settings, InstantSource.system(), StoreId.of(1), heard, before),
+            MvccListener.NONE,
+            new StoreManager.ReopenSettings(Duration.ofMillis(1), Duration.ofHours(1)));
+    sessions = all;
+    for (int i = 0; i < 20; i++) {
+      all.forceReopen("The test steps down.");
+    }
+
+    fail();
+
+    awaitReopened(1);
+  }
+
   /** Whatever call of a flush fails, and whether or not it had its effect. */
   @ParameterizedTest
   @EnumSource

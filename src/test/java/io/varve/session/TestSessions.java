@@ -68,11 +68,18 @@ public final class TestSessions {
   /** Sessions over the stores that {@code opening} opens, one after the other. */
   public static StoreManager open(
       BiFunction<MvccListener, @Nullable ReopenState, MvccStore> opening, MvccListener listener) {
+    return open(opening, listener, PAUSES);
+  }
+
+  static StoreManager open(
+      BiFunction<MvccListener, @Nullable ReopenState, MvccStore> opening,
+      MvccListener listener,
+      StoreManager.ReopenSettings pauses) {
     return new StoreManager(
         opening,
         store -> over(store, TransactionSettings.DEFAULTS, System::nanoTime),
         listener,
-        PAUSES,
+        pauses,
         () -> true);
   }
 

@@ -12,16 +12,13 @@ import io.varve.log.LogRetention;
 import io.varve.log.SegmentReport;
 import io.varve.log.codec.RecordListCodec;
 import io.varve.model.Invariant;
-import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +40,6 @@ public final class RaftCommitLog implements CommitLog {
 
   /** An upper bound on the overhead of a Raft entry, beyond its records. */
   private static final int ENTRY_HEAD_BYTES = 1024;
-
-  /** How long a follower waits for the next file of its log. */
-  private static final Duration SEGMENT_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final long POLL_INTERVAL_NANOS = 500_000;
 
   private final CommitLog local;
   private final Executor proposing;
@@ -215,22 +207,6 @@ public final class RaftCommitLog implements CommitLog {
     failRest();
   }
 
-  /**
-   * Writes the records of another member to the local log, once it has capacity. Throws {@code
-   * WRITE_STALL} if there is none in time, and {@code STORAGE_IO} if the disk fails.
-   */
-  void take(List<LogRecord> records) {
-    int size = RecordListCodec.size(records);
-    long begun = System.nanoTime();
-    while (!local.hasCapacity(size)) {
-      if (System.nanoTime() - begun > SEGMENT_TIMEOUT.toNanos()) {
-        throw LimitErrors.logStall(SEGMENT_TIMEOUT.toMillis());
-      }
-      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
-    }
-    var _ = local.write(records);
-  }
-
   /** Ends the log. The waiting callers are told that the outcome is unknown. */
   void fail(Throwable cause) {
     synchronized (this) {
@@ -269,6 +245,11 @@ public final class RaftCommitLog implements CommitLog {
     bytes = 0;
     isFailing = !taken.isEmpty();
     return taken;
+  }
+
+  @Override
+  public CommitLog local() {
+    return local;
   }
 
   @Override

@@ -217,6 +217,11 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return leader == null ? null : leader.oldestProposal();
   }
 
+  /** Whether a snapshot is being created for a follower, which waits for all proposals. */
+  public boolean isSnapshotWaitingForCommit() {
+    return snapshots.isChanging() && oldestProposal() != null;
+  }
+
   /**
    * Waits until reads see the entries up to {@code index}. Returns false if the deadline passes
    * first, or the store is not open.
@@ -289,7 +294,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private void follow(List<LogRecord> records) {
     while (!closed && !quarantine.isClosed()) {
       try {
-        apply(records, sessions().store().replica(), log());
+        apply(records, sessions().store().replica());
         return;
       } catch (StoreException e) {
         if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
@@ -301,11 +306,10 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  /** Applies the records that the store lacks, which its own log {@code local} gets first. */
-  public static void apply(List<LogRecord> records, Replica replica, RaftCommitLog local) {
+  /** Applies the records that the store lacks; throws as {@link Replica#apply} does. */
+  public static void apply(List<LogRecord> records, Replica replica) {
     List<LogRecord> missing = above(replica.applied().value(), records);
     if (!missing.isEmpty()) {
-      local.take(missing);
       replica.apply(missing);
     }
   }

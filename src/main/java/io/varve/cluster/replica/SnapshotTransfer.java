@@ -182,6 +182,11 @@ final class SnapshotTransfer implements StateMachineStorage {
     }
   }
 
+  /** Whether a snapshot is being created or deleted. Never waits. */
+  boolean isChanging() {
+    return changing.isLocked();
+  }
+
   /** Deletes the snapshot that is being sent, if there is one: its store is no longer trusted. */
   void withdraw() {
     changing.lock();

@@ -2,10 +2,13 @@ package io.varve.cluster.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.raft.RaftEntry;
+import io.varve.log.segment.ControlledLogs;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplicatedStoreTest {
   private final ReplicatedStore store;
   private final StoreManager sessions;
+  private final ControlledLogs logs;
 
   @GuardedBy("this")
   private long index;
@@ -46,10 +50,11 @@ final class ReplicatedStoreTest {
   ReplicatedStoreTest(@TempDir Path home) {
     store = new ReplicatedStore(home, settingsOfOne(home));
     MvccSettings mvcc = MvccSettings.defaults(home);
+    logs = new ControlledLogs(mvcc.logs().directory());
     sessions =
         TestSessions.open(
             () -> RocksDbStorageService.open(RocksDbSettings.defaults(home.resolve("db"))),
-            mvcc.with(new CommitLogOptions(mvcc.logs().directory(), 1 << 20).with(store)),
+            mvcc.with(new CommitLogOptions(logs, 1 << 20).with(store)),
             MvccListener.NONE,
             System::nanoTime);
     store.start(sessions);
@@ -150,6 +155,25 @@ final class ReplicatedStoreTest {
         store.stepDown();
       }
     }
+  }
+
+  /** No flush runs here, which would notice the failed log too. */
+  @Test
+  void apply_afterAWriteOfTheLogHasFailed_reopensTheStore_andApplies() throws Exception {
+    BlockingQueue<Proposal> undecided = new LinkedBlockingQueue<>();
+    store.lead(new RaftCommitLog.Leadership(1, undecided::add), () -> true);
+    RaftEntry entry = undecided.take().entry();
+    store.stepDown();
+    logs.failWrites();
+
+    var applying =
+        CompletableFuture.runAsync(
+            () -> store.apply(TermIndex.valueOf(1, 1), entry, null), Thread.ofPlatform()::start);
+    await().atMost(Duration.ofSeconds(30)).until(() -> sessions.reopenings() > 0);
+    logs.heal();
+
+    applying.join();
+    assertThat(sessions.visible().value()).isEqualTo(entry.records().getLast().revision());
   }
 
   /** The alert VarveBackgroundError takes each counted reopening for a failure of the disk. */
