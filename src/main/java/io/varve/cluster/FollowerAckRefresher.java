@@ -8,8 +8,6 @@ import io.varve.cluster.raft.RaftEntry;
 import java.time.Duration;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers from a lost acknowledgment: makes followers acknowledge their entries again. Used by one
@@ -21,7 +19,6 @@ final class FollowerAckRefresher {
    * If a connection breaks after the entry has arrived, it waits for the response to the next one.
    * But the store proposes the next entry only when this one is committed.
    */
-  private static final Logger log = LoggerFactory.getLogger(FollowerAckRefresher.class);
 
   /** The time for the size of an entry is added: heartbeats would wait behind a second one. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -63,12 +60,8 @@ final class FollowerAckRefresher {
         peers.handshakes().stream()
             .filter(handshake -> handshake.state() == MemberState.FOLLOWER)
             .count();
-    try {
-      if (followers >= node.members().size() / 2) {
-        node.transferLeadership(null);
-      }
-    } catch (RuntimeException e) {
-      log.debug("This node has stepped down already", e);
+    if (followers >= node.members().size() / 2) {
+      transfer.resign();
     }
   }
 }

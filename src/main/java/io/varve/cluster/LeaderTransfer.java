@@ -111,6 +111,20 @@ final class LeaderTransfer {
     }
   }
 
+  /** Ends the term of this leader, which may win the next election. Returns at once. */
+  void resign() {
+    Thread.ofVirtual()
+        .name("varve-step-down")
+        .start(
+            () -> {
+              try {
+                node.transferLeadership(null);
+              } catch (RuntimeException e) {
+                log.debug("This node has stepped down already", e);
+              }
+            });
+  }
+
   /** Whether the others could elect a leader without this node. */
   boolean canStepDown() {
     return candidate().isPresent();

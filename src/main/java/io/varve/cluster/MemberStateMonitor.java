@@ -48,6 +48,7 @@ final class MemberStateMonitor implements AutoCloseable {
   private final MemberLifecycle lifecycle;
   private final BooleanSupplier isDiskFull;
   private final LeaderStallDetector detector = new LeaderStallDetector(PERIOD);
+  private final LeaderStallDetector snapshotDetector = new LeaderStallDetector(PERIOD);
   private final FollowerAckRefresher acknowledgments;
   private final AtomicLong stalls = new AtomicLong();
   private final ScheduledExecutorService executor =
@@ -105,6 +106,7 @@ final class MemberStateMonitor implements AutoCloseable {
     boolean needsFollowers = division != null && waitsForFollowers(division.getRaftLog());
     acknowledgments.check(
         needsFollowers ? pending : null, division != null && division.getInfo().isLeaderReady());
+    checkSnapshot(needsFollowers && store.isSnapshotWaitingForCommit() ? pending : null);
     // A leader that waits for its last follower is not at fault, and still serves reads.
     boolean isToBlame = pending != null && (!needsFollowers || transfer.canStepDown());
     Duration limit = wasStalled || !peers.reachesMajority() ? limit().dividedBy(2) : limit();
@@ -114,6 +116,21 @@ final class MemberStateMonitor implements AutoCloseable {
       if (lifecycle.enter(role(division)) && wasStalled) {
         log.info("Node {} has caught up with its cluster, and serves again", settings.nodeId());
       }
+    }
+  }
+
+  /**
+   * Ends a deadlock: a snapshot waits for a commit, and that for the follower that needs the
+   * snapshot. The next leader sends it before it takes writes.
+   */
+  private void checkSnapshot(@Nullable Pending awaited) {
+    if (snapshotDetector.isStalled(awaited, limit())) {
+      var _ = snapshotDetector.isStalled(null, limit()); // counts anew
+      log.warn(
+          "The leader {} steps down, since it cannot commit without a follower that needs a"
+              + " snapshot. Check the other followers with GET /v1/cluster",
+          settings.nodeId());
+      transfer.resign();
     }
   }
 

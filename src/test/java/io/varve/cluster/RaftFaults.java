@@ -3,10 +3,12 @@ package io.varve.cluster;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.PeerTestAccess;
+import io.varve.cluster.raft.AppendEntriesInterceptor;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -31,24 +33,25 @@ final class RaftFaults implements AutoCloseable {
   /** Holds back all messages of Raft to and from a node. Its other calls get through. */
   static RaftFaults isolate(String nodeId) {
     RaftFaults faults = new RaftFaults();
-    faults.hold(APPEND, nodeId, _ -> true);
-    faults.hold(VOTE, nodeId, _ -> true);
+    faults.holdAppends(nodeId, _ -> true);
+    CodeInjectionForTesting.put(
+        VOTE,
+        (receiver, sender, _) ->
+            isOfNode(nodeId, receiver.toString(), sender.toString()) && faults.mended.join());
     return faults;
   }
 
   /** Holds back the entries to and from a node. Heartbeats and votes get through. */
   static RaftFaults dropEntries(String nodeId) {
     RaftFaults faults = new RaftFaults();
-    faults.hold(
-        APPEND, nodeId, args -> ((AppendEntriesRequestProto) args[1]).getEntriesCount() > 0);
+    faults.holdAppends(nodeId, request -> request.getEntriesCount() > 0);
     return faults;
   }
 
   /** Holds back the heartbeats to and from a node. Entries and votes get through. */
   static RaftFaults dropHeartbeats(String nodeId) {
     RaftFaults faults = new RaftFaults();
-    faults.hold(
-        APPEND, nodeId, args -> ((AppendEntriesRequestProto) args[1]).getEntriesCount() == 0);
+    faults.holdAppends(nodeId, request -> request.getEntriesCount() == 0);
     return faults;
   }
 
@@ -91,15 +94,36 @@ final class RaftFaults implements AutoCloseable {
     return new RaftFaults();
   }
 
-  private void hold(String point, String nodeId, Predicate<Object[]> isAffected) {
+  /** Makes the leader's log appender for {@code follower} throw once, as on a broken connection. */
+  static RaftFaults failAppender(RaftPeerId follower, Runnable onFailure) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
     CodeInjectionForTesting.put(
-        point,
-        (receiver, sender, args) -> {
-          boolean isOfNode =
-              Member.idOf(receiver.toString()).equals(nodeId)
-                  || Member.idOf(sender.toString()).equals(nodeId);
-          return isOfNode && isAffected.test(args) && mended.join();
+        GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
+        (_, _, args) -> {
+          if (args[0] instanceof AppendEntriesRequestProto request
+              && request.getServerRequest().getReplyId().equals(follower.toByteString())
+              && isFirst.getAndSet(false)) {
+            onFailure.run();
+            throw new IllegalStateException("The test has cancelled the call.");
+          }
+          return false;
         });
+    return new RaftFaults();
+  }
+
+  private void holdAppends(String nodeId, Predicate<AppendEntriesRequestProto> isAffected) {
+    CodeInjectionForTesting.put(
+        AppendEntriesInterceptor.INJECTION_POINT,
+        (_, _, args) -> {
+          AppendEntriesRequestProto request = (AppendEntriesRequestProto) args[0];
+          String receiver = request.getServerRequest().getReplyId().toStringUtf8();
+          String sender = request.getServerRequest().getRequestorId().toStringUtf8();
+          return isOfNode(nodeId, receiver, sender) && isAffected.test(request) && mended.join();
+        });
+  }
+
+  private static boolean isOfNode(String nodeId, String receiver, String sender) {
+    return Member.idOf(receiver).equals(nodeId) || Member.idOf(sender).equals(nodeId);
   }
 
   /** Makes a follower start an election now, long before its leader notices anything. */
@@ -129,6 +153,8 @@ final class RaftFaults implements AutoCloseable {
   public void close() {
     CodeInjectionForTesting.remove(APPEND);
     CodeInjectionForTesting.remove(VOTE);
+    CodeInjectionForTesting.remove(AppendEntriesInterceptor.INJECTION_POINT);
+    CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
     mended.complete(true);
   }
 }

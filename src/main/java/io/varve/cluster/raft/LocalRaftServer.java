@@ -120,13 +120,16 @@ public final class LocalRaftServer implements AutoCloseable {
     return call(
         "start the Raft server",
         () -> {
+          // Requests arrive before this method returns, so they cannot use the field.
+          CompletableFuture<RaftServer> built = new CompletableFuture<>();
           RaftServer started =
               RaftServer.newBuilder()
                   .setServerId(id)
                   .setProperties(RaftOptions.of(settings))
-                  .setParameters(parameters())
+                  .setParameters(parameters(() -> divisionOf(built.join())))
                   .setStateMachineRegistry(_ -> stateMachines.get())
                   .build();
+          built.complete(started);
           try {
             started.start();
             for (RaftGroupId each : started.getGroupIds()) {
@@ -140,13 +143,14 @@ public final class LocalRaftServer implements AutoCloseable {
         });
   }
 
-  private Parameters parameters() {
+  private Parameters parameters(Supplier<RaftServer.@Nullable Division> division) {
     Parameters parameters = ClusterSettings.Tls.parameters(settings.tls());
     GrpcTlsConfig tls = GrpcConfigKeys.TLS.conf(parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, _) -> {
           server.fallbackHandlerRegistry(services);
+          server.intercept(new AppendEntriesInterceptor(division));
           server.intercept(new RecipientCheckInterceptor(id));
           server.directExecutor().callExecutor(new RpcExecutorSupplier());
           // Firewalls drop idle connections, and those for entries are idle without writes.
@@ -233,10 +237,14 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Returns the Ratis division of this node; null if it is in no cluster. */
   public RaftServer.@Nullable Division division() {
+    return divisionOf(server);
+  }
+
+  private RaftServer.@Nullable Division divisionOf(RaftServer started) {
     try {
-      for (RaftGroupId each : server.getGroupIds()) {
+      for (RaftGroupId each : started.getGroupIds()) {
         if (each.equals(groupId)) {
-          return server.getDivision(groupId);
+          return started.getDivision(groupId);
         }
       }
       return null;

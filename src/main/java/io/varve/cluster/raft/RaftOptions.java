@@ -4,6 +4,7 @@ import io.varve.cluster.model.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -27,6 +28,7 @@ public final class RaftOptions {
 
   static RaftProperties of(ClusterSettings settings) {
     RaftProperties options = new RaftProperties();
+    RaftConfigKeys.Rpc.setType(options, new PatchedGrpcRpcType());
     GrpcConfigKeys.Server.setPort(options, settings.port());
     GrpcConfigKeys.setMessageSizeMax(options, MESSAGE_BYTES);
     RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));
@@ -61,6 +63,8 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(options, "10ms,20, 200ms,100000");
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(options, BUFFER_BYTES);
+    // AppendEntriesInterceptor does this instead.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(options, false);
     // Otherwise each entry is followed by another one, with a sync of its own.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(options, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(

@@ -21,6 +21,11 @@ public final class ReplicaTestAccess {
     store.installSnapshot();
   }
 
+  /** Deletes the snapshot that the store would send again for a minute. */
+  public static void deleteSnapshot(ReplicatedStore store) {
+    store.snapshots().withdraw();
+  }
+
   /** Creates a snapshot as Ratis does for a member that is far behind. */
   public static List<FileInfo> createSnapshot(ReplicatedStore store) {
     return store.snapshots().at(store.position().flushed()).getFiles();

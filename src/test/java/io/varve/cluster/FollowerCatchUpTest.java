@@ -1,0 +1,114 @@
+package io.varve.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.raft.RaftEntry;
+import io.varve.cluster.replica.ReplicaTestAccess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A leader brings a follower up to date. */
+@Timeout(180)
+@Tag("system")
+final class FollowerCatchUpTest {
+  private final TestCluster cluster;
+  private final Node leader;
+  private final Node follower;
+  private final Node other;
+
+  FollowerCatchUpTest(@TempDir Path directory) {
+    cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1));
+    leader = cluster.leader();
+    List<Node> followers = cluster.nodes().stream().filter(node -> node != leader).toList();
+    follower = followers.getFirst();
+    other = followers.getLast();
+    leader.put("x", "old");
+    followers.forEach(node -> assertThat(node.getCurrent("x")).isEqualTo("old"));
+    ReplicaTestAccess.deleteSnapshot(leader.replicated()); // that of the bootstrap
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void appenderThatThrows_isReplaced_withoutASnapshot() {
+    CompletableFuture<Boolean> hasThrown = new CompletableFuture<>();
+    var id = follower.member().raftServer().id();
+    try (RaftFaults _ = RaftFaults.failAppender(id, () -> hasThrown.complete(true))) {
+      leader.put("x", "new");
+      assertThat(hasThrown).succeedsWithin(TestCluster.TIMEOUT);
+    }
+    leader.put("x", "newer");
+
+    assertThat(follower.getCurrent("x")).isEqualTo("newer");
+    assertThat(leader.raftDirectory().resolveSibling(ReplicaTestAccess.SNAPSHOT_DIRECTORY))
+        .doesNotExist();
+  }
+
+  @Test
+  void followerThatIsFarBehind_catchesUp_whileEachCommitIsAnnounced() {
+    follower.stop();
+    LocalRaftServer raft = leader.member().raftServer();
+    for (int i = 0; i < 40; i++) {
+      Stream.generate(() -> raft.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER))
+          .limit(1_000)
+          .toList()
+          .forEach(reply -> assertThat(reply.join().isSuccess()).isTrue());
+    }
+    long missed = appliedIndex(leader);
+
+    follower.start();
+
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              leader.put("x", "new");
+              raft.announceCommitIndex();
+              return appliedIndex(follower) >= missed;
+            });
+  }
+
+  private static long appliedIndex(Node node) {
+    return node.replicated().position().applied().entry().getIndex();
+  }
+
+  /** The follower that responds takes no entries, and the snapshot is for the other one. */
+  @Test
+  void snapshotThatWaitsForACommit_endsTheTermOfItsLeader() {
+    follower.stop();
+    try (RaftFaults _ = RaftFaults.dropEntries(other.member().nodeId());
+        LogLines log = new LogLines()) {
+      var write =
+          CompletableFuture.runAsync(() -> leader.put("x", "new"), Thread::startVirtualThread);
+      await().atMost(TestCluster.TIMEOUT).until(() -> leader.replicated().oldestProposal() != null);
+      var snapshot =
+          CompletableFuture.runAsync(
+              () -> ReplicaTestAccess.createSnapshot(leader.replicated()),
+              Thread::startVirtualThread);
+
+      log.await("cannot commit without a follower that needs a snapshot");
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> write.isDone() && snapshot.isDone());
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> !ReplicaTestAccess.createSnapshot(leader.replicated()).isEmpty());
+    }
+  }
+}
