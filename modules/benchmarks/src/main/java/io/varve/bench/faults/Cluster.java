@@ -26,6 +26,7 @@ final class Cluster implements AutoCloseable {
   private static final int HTTP_PORT = 8080;
   private static final int PEER_PORT = 9600;
   private static final int ETCD_PORT = 2379;
+  private static final int LOG_LINES = 8;
 
   private final List<Node> nodes;
   private final @Nullable Network network;
@@ -155,6 +156,16 @@ final class Cluster implements AutoCloseable {
   void awaitWhole() {
     Waits.await("all nodes to serve", () -> !nodes.stream().allMatch(Node::isAlive) || isWhole());
     nodes.forEach(Node::requireAlive);
+  }
+
+  /** Returns the status of each node and the end of its log, in several lines. */
+  String describe() {
+    List<String> lines = new ArrayList<>();
+    for (Node node : nodes) {
+      lines.add(node.id() + ": " + database.status(node).map(Object::toString).orElse("no status"));
+      node.lastLogLines(LOG_LINES).forEach(line -> lines.add("  " + line));
+    }
+    return String.join("\n", lines);
   }
 
   /** Ends the faults of the network and the disks, and continues paused nodes. */

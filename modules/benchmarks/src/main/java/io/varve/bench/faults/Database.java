@@ -2,7 +2,9 @@ package io.varve.bench.faults;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.databind.JsonNode;
 
 /** What differs between the products that a cluster can run. Thread-safe. */
 interface Database {
@@ -23,6 +25,9 @@ interface Database {
 
   /** Returns the term of a node that considers itself the leader; otherwise nothing. */
   OptionalLong termAsLeader(Node node);
+
+  /** Returns what a node reports about its cluster; empty if it does not respond. */
+  Optional<JsonNode> status(Node node);
 
   /** Returns whether a node reports that it is ready for clients. */
   boolean isReady(Node node);

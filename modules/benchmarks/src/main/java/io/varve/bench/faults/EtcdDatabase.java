@@ -60,8 +60,13 @@ final class EtcdDatabase implements Database {
   }
 
   @Override
+  public Optional<JsonNode> status(Node node) {
+    return http.post(node, "/v3/maintenance/status", "{}", STATUS_TIMEOUT).map(Http::parse);
+  }
+
+  @Override
   public OptionalLong termAsLeader(Node node) {
-    return http.post(node, "/v3/maintenance/status", "{}", STATUS_TIMEOUT).map(Http::parse).stream()
+    return status(node).stream()
         .filter(status -> status.path("leader").equals(status.requiredAt("/header/member_id")))
         .mapToLong(status -> Long.parseLong(status.required("raftTerm").asString()))
         .findFirst();

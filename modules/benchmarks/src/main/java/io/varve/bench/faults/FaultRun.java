@@ -92,7 +92,7 @@ public final class FaultRun {
         work.finish();
       }
     } catch (IOException | IllegalStateException e) {
-      fail(outages, stage + ": " + Objects.requireNonNullElse(e.getMessage(), e.toString()));
+      failWithOutage(stage + ": " + Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
     collectWrong(stage);
     return new FaultReport(
@@ -162,7 +162,12 @@ public final class FaultRun {
   }
 
   private void failWithoutWrites(List<Node> sound, String stage) {
-    fail(outages, stage + ": writes did not come back on all of " + idsOf(sound) + ".");
+    failWithOutage(stage + ": writes did not come back on all of " + idsOf(sound) + ".");
+  }
+
+  /** The message may be all that is left of a run in CI, so it describes the nodes. */
+  private void failWithOutage(String what) {
+    fail(outages, what + "\n" + cluster.describe());
   }
 
   private void collectWrong(String stage) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -97,6 +98,21 @@ public final class Node implements AutoCloseable {
     if (!isAlive()) {
       throw new IllegalStateException(
           "Node " + id + " has ended by itself; see " + directory.resolve("log") + ".");
+    }
+  }
+
+  /** Returns the end of its log, without stack traces and slow transactions. */
+  List<String> lastLogLines(int count) {
+    try (Stream<String> lines =
+        Files.lines(directory.resolve("log"), StandardCharsets.ISO_8859_1)) {
+      List<String> kept =
+          lines
+              .filter(line -> !line.isBlank() && !line.startsWith("\t"))
+              .filter(line -> !line.contains("Slow transaction"))
+              .toList();
+      return kept.subList(Math.max(0, kept.size() - count), kept.size());
+    } catch (IOException e) {
+      return List.of("Its log cannot be read: " + e);
     }
   }
 

@@ -65,7 +65,8 @@ public record VarveDatabase(
     return Objects.requireNonNull(etcdPorts.get(node), "the nodes do not serve etcd's API");
   }
 
-  private Optional<JsonNode> status(Node node) {
+  @Override
+  public Optional<JsonNode> status(Node node) {
     return http.get(node, "/v1/cluster", STATUS_TIMEOUT).map(Http::parse);
   }
 
