@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -70,18 +71,25 @@ final class FollowerCatchUpTest {
           .forEach(reply -> assertThat(reply.join().isSuccess()).isTrue());
     }
     long missed = appliedIndex(leader);
+    AtomicBoolean isOver = new AtomicBoolean();
+    Runnable writeAndAnnounce =
+        () -> {
+          while (!isOver.get()) {
+            leader.put("x", "new");
+            raft.announceCommitIndex();
+          }
+        };
+    var writer = CompletableFuture.runAsync(writeAndAnnounce, Thread.ofPlatform()::start);
+    try {
+      await().atMost(TestCluster.TIMEOUT).until(() -> appliedIndex(leader) > missed + 100);
 
-    follower.start();
+      follower.start();
 
-    await()
-        .atMost(TestCluster.TIMEOUT)
-        .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              leader.put("x", "new");
-              raft.announceCommitIndex();
-              return appliedIndex(follower) >= missed;
-            });
+      await().atMost(TestCluster.TIMEOUT).until(() -> appliedIndex(follower) >= missed);
+    } finally {
+      isOver.set(true);
+    }
+    writer.join();
   }
 
   private static long appliedIndex(Node node) {
