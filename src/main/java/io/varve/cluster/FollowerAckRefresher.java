@@ -46,7 +46,11 @@ final class FollowerAckRefresher {
     // Ratis notices that it has lost its majority only while no entries are appended.
     if (detector.isStalled(pending, TIMEOUT) && transfer.hasResponsiveMajority()) {
       var _ = detector.isStalled(null, TIMEOUT); // counts anew
-      Thread.ofVirtual().name("varve-resend").start(takesEntries ? this::append : this::stepDown);
+      if (takesEntries) {
+        Thread.ofVirtual().name("varve-resend").start(this::append);
+      } else {
+        stepDown();
+      }
     }
   }
 

@@ -48,7 +48,7 @@ final class LeaderTransfer {
 
   /** Transfers leadership to a node that can lead at once, or leaves the choice to an election. */
   void toAny() {
-    node.transferLeadership(successor().orElse(null));
+    successor().ifPresentOrElse(this::transferTo, () -> node.transferLeadership(null));
   }
 
   /** Whether another node can lead at once. */
@@ -88,6 +88,10 @@ final class LeaderTransfer {
       throw StoreErrors.unavailable(
           "Node " + id + " is " + next.state() + ". Try again when it is a follower.");
     }
+    transferTo(id);
+  }
+
+  private void transferTo(String id) {
     RaftServer.Division division = node.division();
     if (division != null && matchIndex(id) < division.getRaftLog().getLastCommittedIndex()) {
       // If only its acknowledgment was lost, a quiet cluster never learns that (see

@@ -120,16 +120,17 @@ final class MemberStateMonitor implements AutoCloseable {
   }
 
   /**
-   * Ends a deadlock: a snapshot waits for a commit, and that for the follower that needs the
+   * Ends a deadlock: a snapshot waits for a commit, which may wait for the follower that needs the
    * snapshot. The next leader sends it before it takes writes.
    */
   private void checkSnapshot(@Nullable Pending awaited) {
     if (snapshotDetector.isStalled(awaited, limit())) {
       var _ = snapshotDetector.isStalled(null, limit()); // counts anew
       log.warn(
-          "The leader {} steps down, since it cannot commit without a follower that needs a"
-              + " snapshot. Check the other followers with GET /v1/cluster",
-          settings.nodeId());
+          "The leader {} steps down: a snapshot for a follower has waited {} ms for a commit. Check"
+              + " the other followers with GET /v1/cluster",
+          settings.nodeId(),
+          limit().toMillis());
       transfer.resign();
     }
   }

@@ -6,15 +6,11 @@ import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
-import io.varve.log.codec.RecordListCodec;
 import io.varve.memtable.MemTables;
-import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.StoreMeta;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +21,6 @@ import org.jspecify.annotations.Nullable;
  * otherwise.
  */
 public final class Replica {
-  /** How long a follower waits for the next file of its log. */
-  private static final Duration SEGMENT_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final long POLL_INTERVAL_NANOS = 500_000;
-
   private final MvccSettings settings;
   private final StoreMeta meta;
   private final CommitLog log;
@@ -95,15 +86,18 @@ public final class Replica {
    * Writes records that follow those applied before to the local log, and applies them. If either
    * fails, the store becomes read-only and asks to be reopened, as after a failed commit.
    *
-   * @throws io.varve.model.StoreException {@code WRITE_STALL} if the log gets no next file in time,
-   *     {@code STORAGE_IO} if the disk fails, and {@code STORE_UNAVAILABLE} if it is closed or has
-   *     failed
+   * @throws io.varve.model.StoreException {@code STORAGE_IO} if the disk fails, and {@code
+   *     STORE_UNAVAILABLE} if the store is closed or waits to be reopened
    */
   public void apply(List<? extends LogRecord> records) {
-    if (log.bounds().last() > watermarks.visible()) {
-      state.requireLive(); // an earlier call has failed halfway
+    state.requireNotClosed();
+    if (state.needsReopening()) {
+      state.requireLive();
     }
-    awaitLogCapacity(RecordListCodec.size(records));
+    // First, so that the memtables do not grow while flushes fail.
+    if (memTables.view().bytes() >= settings.memTableLimits().maxBytes()) {
+      var _ = maintenance.flush();
+    }
     try {
       var _ = log.local().write(records);
       records.forEach(this::applyLogged);
@@ -111,22 +105,7 @@ public final class Replica {
       commits.becomeReadOnly("Storing the commits of the leader failed.", e);
       throw e;
     }
-    if (memTables.view().bytes() >= settings.memTableLimits().maxBytes()) {
-      var _ = maintenance.flush();
-    } else {
-      commits.afterApply();
-    }
-  }
-
-  private void awaitLogCapacity(long bytes) {
-    long startedNanos = System.nanoTime();
-    while (!log.local().hasCapacity(bytes)) {
-      if (System.nanoTime() - startedNanos > SEGMENT_TIMEOUT.toNanos()) {
-        throw LimitErrors.logStall(SEGMENT_TIMEOUT.toMillis());
-      }
-      state.requireNotClosed();
-      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
-    }
+    commits.afterApply();
   }
 
   private void applyLogged(LogRecord logged) {

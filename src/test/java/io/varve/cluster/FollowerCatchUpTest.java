@@ -7,6 +7,7 @@ import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.replica.ReplicaTestAccess;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("system")
 final class FollowerCatchUpTest {
+  /** What gRPC throws if a message is sent just after its connection has broken. */
+  private static final Exception CANCELED = new IllegalStateException("call was cancelled");
+
   private final TestCluster cluster;
   private final Node leader;
   private final Node follower;
@@ -47,17 +52,40 @@ final class FollowerCatchUpTest {
 
   @Test
   void appenderThatThrows_isReplaced_withoutASnapshot() {
-    CompletableFuture<Boolean> hasThrown = new CompletableFuture<>();
     var id = follower.member().raftServer().id();
-    try (RaftFaults _ = RaftFaults.failAppender(id, () -> hasThrown.complete(true))) {
+    try (RaftFaults _ = RaftFaults.failAppender(id, CANCELED)) {
       leader.put("x", "new");
-      assertThat(hasThrown).succeedsWithin(TestCluster.TIMEOUT);
+      assertThat(follower.getCurrent("x")).isEqualTo("new");
     }
-    leader.put("x", "newer");
 
-    assertThat(follower.getCurrent("x")).isEqualTo("newer");
-    assertThat(leader.raftDirectory().resolveSibling(ReplicaTestAccess.SNAPSHOT_DIRECTORY))
-        .doesNotExist();
+    assertThat(snapshotDirectory()).doesNotExist();
+  }
+
+  @Test
+  void appenderThatThrows_whileItsNodeIsAdded_isReplaced() {
+    Node added = cluster.startAnother();
+    try (RaftFaults _ = RaftFaults.failAppender(added.member().raftServer().id(), CANCELED)) {
+      leader.member().add(added.asMember());
+    }
+
+    leader.put("x", "new");
+    assertThat(added.getCurrent("x")).isEqualTo("new");
+  }
+
+  @Test
+  void appenderThatCannotReadTheLog_isReplaced_withASnapshot() {
+    var id = follower.member().raftServer().id();
+    var unreadable = new RaftLogIOException("The test has corrupted the segment.");
+    try (RaftFaults _ = RaftFaults.failAppender(id, unreadable)) {
+      leader.put("x", "new");
+      await().atMost(TestCluster.TIMEOUT).until(() -> Files.exists(snapshotDirectory()));
+    }
+
+    assertThat(follower.getCurrent("x")).isEqualTo("new");
+  }
+
+  private Path snapshotDirectory() {
+    return leader.raftDirectory().resolveSibling(ReplicaTestAccess.SNAPSHOT_DIRECTORY);
   }
 
   @Test
@@ -110,7 +138,7 @@ final class FollowerCatchUpTest {
               () -> ReplicaTestAccess.createSnapshot(leader.replicated()),
               Thread::startVirtualThread);
 
-      log.await("cannot commit without a follower that needs a snapshot");
+      log.await("a snapshot for a follower has waited");
 
       await().atMost(TestCluster.TIMEOUT).until(() -> write.isDone() && snapshot.isDone());
       await()

@@ -17,6 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.platform.commons.util.ExceptionUtils;
 
 /**
  * Holds back messages of Raft between the nodes of this process, until it is closed. It uses the
@@ -94,8 +95,8 @@ final class RaftFaults implements AutoCloseable {
     return new RaftFaults();
   }
 
-  /** Makes the leader's log appender for {@code follower} throw once, as on a broken connection. */
-  static RaftFaults failAppender(RaftPeerId follower, Runnable onFailure) {
+  /** Makes the leader's log appender for {@code follower} throw once. */
+  static RaftFaults failAppender(RaftPeerId follower, Exception failure) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     CodeInjectionForTesting.put(
         GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
@@ -103,8 +104,7 @@ final class RaftFaults implements AutoCloseable {
           if (args[0] instanceof AppendEntriesRequestProto request
               && request.getServerRequest().getReplyId().equals(follower.toByteString())
               && isFirst.getAndSet(false)) {
-            onFailure.run();
-            throw new IllegalStateException("The test has cancelled the call.");
+            ExceptionUtils.throwAsUncheckedException(failure);
           }
           return false;
         });

@@ -231,7 +231,7 @@ final class StoreManagerTest {
     assertThat(read()).isEqualTo("3");
   }
 
-  /** Each step-down of a leader reopens its store. As failures, 20 would add a pause of minutes. */
+  /** Counted as failures, these reopenings would add a pause of minutes. */
   @Test
   void forceReopen_doesNotLengthenThePauseAfterAFailure() {
     var settings =

@@ -63,7 +63,7 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(options, "10ms,20, 200ms,100000");
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(options, BUFFER_BYTES);
-    // AppendEntriesInterceptor does this instead.
+    // It acknowledges entries that it has dropped; AppendEntriesInterceptor orders the appends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(options, false);
     // Otherwise each entry is followed by another one, with a sync of its own.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(options, false);

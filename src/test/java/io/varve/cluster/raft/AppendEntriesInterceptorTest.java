@@ -2,6 +2,7 @@ package io.varve.cluster.raft;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.FreePorts;
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class AppendEntriesInterceptorTest {
   private final CompletableFuture<Boolean> isSyncing = new CompletableFuture<>();
   private final CompletableFuture<Void> sync = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> isTruncating = new CompletableFuture<>();
+  private final CompletableFuture<Void> truncation = new CompletableFuture<>();
   private final LocalRaftServer server;
   private final RaftServer.Division follower;
   private final ManagedChannel channel;
@@ -67,32 +70,44 @@ final class AppendEntriesInterceptorTest {
     isSyncing.join();
   }
 
-  /** Ratis waits for this before each sync of its log. */
+  /** Ratis waits for this at each sync and truncation of its log. */
   private final class SlowDisk extends BaseStateMachine {
     @Override
     public CompletableFuture<Void> flush(long index) {
       isSyncing.complete(true);
       return sync;
     }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+      isTruncating.complete(true);
+      return truncation;
+    }
   }
 
   @AfterEach
   void close() {
     sync.complete(null);
+    truncation.complete(null);
     channel.shutdownNow();
     server.close();
   }
 
   @Test
   void heartbeat_doesNotWait() {
-    var _ = append(1, 1);
+    var _ = append(1, 2);
+    await().until(() -> follower.getRaftLog().getNextIndex() == 2);
 
     assertThat(append(1, 0).join().getResult()).isEqualTo(AppendResult.SUCCESS);
   }
 
   @Test
-  void repeatedEntry_isAcknowledgedOnlyAfterItsSync() {
-    assertThat(matchIndexAfterSync(append(1, 1))).isZero();
+  void repeatedEntry_isRefusedUntilItIsSynced() {
+    assertThatThrownBy(append(1, 1)::join).hasMessageContaining("still being synced");
+
+    sync.complete(null);
+    await().until(() -> follower.getRaftLog().getFlushIndex() == 0);
+    assertThat(append(1, 1).join().getResult()).isEqualTo(AppendResult.SUCCESS);
   }
 
   @Test
@@ -109,9 +124,26 @@ final class AppendEntriesInterceptorTest {
     assertThat(follower.getRaftLog().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 0));
   }
 
+  /** Until the truncation is done, the flush index is that of the old entry. */
+  @Test
+  void repeatedEntryThatReplacesASyncedOne_waitsForItsOwnSync() {
+    sync.complete(null);
+    await().until(() -> follower.getRaftLog().getFlushIndex() == 0);
+    var replacing = append(2, 1);
+    isTruncating.join();
+
+    var repeated = append(2, 1);
+
+    await("no reply").during(Duration.ofMillis(300)).until(() -> !repeated.isDone());
+    truncation.complete(null);
+    assertThat(List.of(replacing.join(), repeated.join()))
+        .allMatch(reply -> reply.getResult() == AppendResult.SUCCESS);
+  }
+
   private long matchIndexAfterSync(CompletableFuture<AppendEntriesReplyProto> reply) {
     await("no reply").during(Duration.ofMillis(300)).until(() -> !reply.isDone());
     sync.complete(null);
+    truncation.complete(null);
     assertThat(reply.join().getResult()).isEqualTo(AppendResult.SUCCESS);
     return reply.join().getMatchIndex();
   }
