@@ -40,6 +40,9 @@ public final class AppendEntriesInterceptor implements ServerInterceptor {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
+  /** Entries that a snapshot has overtaken count as unsynced until the next one is appended. */
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
+
   private final Supplier<RaftServer.@Nullable Division> division;
   private final ReentrantLock appending = new ReentrantLock();
 
@@ -83,7 +86,7 @@ public final class AppendEntriesInterceptor implements ServerInterceptor {
     }
     appending.lock();
     try {
-      switch (overlapOf(request)) {
+      switch (awaitSync(request)) {
         case NONE -> handler.run();
         case SOME -> {
           handler.run();
@@ -99,6 +102,17 @@ public final class AppendEntriesInterceptor implements ServerInterceptor {
     } finally {
       appending.unlock();
     }
+  }
+
+  /** Waits while a request repeats unsynced entries, since a refusal also loses earlier replies. */
+  private Overlap awaitSync(AppendEntriesRequestProto request) {
+    long deadlineNanos = System.nanoTime() + SYNC_TIMEOUT.toNanos();
+    Overlap overlap = overlapOf(request);
+    while (overlap == Overlap.UNSYNCED && deadlineNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      overlap = overlapOf(request);
+    }
+    return overlap;
   }
 
   private Overlap overlapOf(AppendEntriesRequestProto request) {

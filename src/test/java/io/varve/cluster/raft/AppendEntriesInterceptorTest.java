@@ -102,7 +102,12 @@ final class AppendEntriesInterceptorTest {
   }
 
   @Test
-  void repeatedEntry_isRefusedUntilItIsSynced() {
+  void repeatedEntry_isAcknowledgedAfterItsSync() {
+    assertThat(matchIndexAfterSync(append(1, 1))).isZero();
+  }
+
+  @Test
+  void repeatedEntry_whoseSyncHangs_isRefused() {
     assertThatThrownBy(append(1, 1)::join).hasMessageContaining("still being synced");
 
     sync.complete(null);
