@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class FollowerCatchUpTest {
   /** What gRPC throws if a message is sent just after its connection has broken. */
-  private static final Exception CANCELED = new IllegalStateException("call was cancelled");
+  private final Exception canceled = new IllegalStateException("call was cancelled");
 
   private final TestCluster cluster;
   private final Node leader;
@@ -53,7 +53,7 @@ final class FollowerCatchUpTest {
   @Test
   void appenderThatThrows_isReplaced_withoutASnapshot() {
     var id = follower.member().raftServer().id();
-    try (RaftFaults _ = RaftFaults.failAppender(id, CANCELED)) {
+    try (RaftFaults _ = RaftFaults.failAppender(id, canceled)) {
       leader.put("x", "new");
       assertThat(follower.getCurrent("x")).isEqualTo("new");
     }
@@ -64,7 +64,7 @@ final class FollowerCatchUpTest {
   @Test
   void appenderThatThrows_whileItsNodeIsAdded_isReplaced() {
     Node added = cluster.startAnother();
-    try (RaftFaults _ = RaftFaults.failAppender(added.member().raftServer().id(), CANCELED)) {
+    try (RaftFaults _ = RaftFaults.failAppender(added.member().raftServer().id(), canceled)) {
       leader.member().add(added.asMember());
     }
 
