@@ -89,7 +89,7 @@ final class TransactionsRestartIT {
     assertGone(rolledBack);
     assertThat(api.get("/v1/kv/never").status()).isEqualTo(404);
     assertThat(api.get("/v1/status").json().get("activeTransactions").asInt()).isZero();
-    assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+    api.flush();
 
     killAndStart();
     assertCommitted(transaction, committed);
@@ -169,7 +169,7 @@ final class TransactionsRestartIT {
     List<Supplier<Response>> writes = keyedWrites(beginToWrite());
     List<Response> responses = writes.stream().map(Supplier::get).toList();
     assertThat(responses).noneMatch(response -> response.status() >= 300);
-    assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+    api.flush();
     Response unflushed = api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost");
     assertThat(unflushed.status()).isEqualTo(201);
 

@@ -1,6 +1,7 @@
 package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -113,6 +114,17 @@ public final class Api {
 
   public Response post(String path, String json) {
     return send("POST", path, json, "Content-Type", "application/json");
+  }
+
+  /** Flushes the store. If the server is flushing by itself, that is awaited first. */
+  public void flush() {
+    Response response =
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .pollDelay(Duration.ZERO)
+            .pollInSameThread()
+            .until(() -> post("/v1/admin/flush", ""), each -> each.status() != 409);
+    assertThat(response.status()).isEqualTo(200);
   }
 
   public Response txn(String json) {

@@ -21,7 +21,7 @@ final class MaintenanceMetersIT {
     double before = meters.get("varve.prune.versions").functionCounter().count();
     for (int i = 0; i < 3; i++) {
       api.put("/v1/kv/maintenance", "value");
-      assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+      api.flush();
     }
     Api.Response pruned = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     assertThat(pruned.status()).as(pruned.body()).isEqualTo(200);

@@ -214,7 +214,7 @@ final class EtcdFuzzIT {
   @Test
   void watchersOfLargePreviousValues_takeTurnsWithTheHeap() throws IOException {
     IntStream.range(0, 30).forEach(i -> etcd.put("previous/" + i, "v".repeat(1_400_000)));
-    assertThat(server.api().post("/v1/admin/flush", "").status()).isEqualTo(200);
+    server.api().flush();
     List<Watches> streams = Stream.generate(etcd::watches).limit(10).toList();
     streams.forEach(stream -> stream.create(watchOf("previous").setPrevKv(true)));
 

@@ -131,7 +131,7 @@ final class EtcdWatchIT {
     var _ = etcd.put("past/a", "two");
     long deleted = etcd.deleteBelow("past").getHeader().getRevision();
     var _ = etcd.put("elsewhere", "");
-    assertThat(node.api().post("/v1/admin/flush", "").status()).isEqualTo(200);
+    node.api().flush();
 
     try (Watches stream = etcd.watches()) {
       var _ = stream.create(watchOf("past").setStartRevision(first).setPrevKv(true));

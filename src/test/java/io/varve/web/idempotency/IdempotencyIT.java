@@ -146,7 +146,7 @@ final class IdempotencyIT {
   @Test
   void flushed_isReplayed() {
     Response first = add("flushed", "f-1");
-    assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+    api.flush();
     assertSame(add("flushed", "f-1"), first);
   }
 

@@ -144,7 +144,7 @@ final class AbandonedTransactionsIT {
   /** What the transactions read is let go: nothing keeps an old version. */
   private void assertPruneCanPass() {
     long revision = api.put("/v1/kv/gone/read", "2").revision();
-    assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+    api.flush();
     JsonNode pruned =
         api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}").json();
     assertThat(pruned.get("complete").asBoolean()).isTrue();

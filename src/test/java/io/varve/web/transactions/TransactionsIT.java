@@ -198,7 +198,7 @@ final class TransactionsIT {
     assertThat(api.get("/v1/kv/tx/seen/old").status()).isEqualTo(404);
     assertThat(commit(transaction).body()).isEqualTo(committed.body());
     assertJson(api.get(transaction), 200, committed.body());
-    assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+    api.flush();
     assertThat(commit(transaction).body()).isEqualTo(committed.body());
   }
 

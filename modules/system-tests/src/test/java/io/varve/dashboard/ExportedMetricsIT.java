@@ -64,7 +64,7 @@ final class ExportedMetricsIT {
       assertThat(api.post("/v1/transactions", "{\"label\":\"" + SECRET + "\"}").status())
           .isEqualTo(201);
       assertThat(api.get("/v1/kv/none-of-" + SECRET).status()).isEqualTo(404);
-      assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+      api.flush();
       TestRpc.at(server.port(), "/v1/evm/main").assertError(-32601, "method", SECRET);
       text = api.get("/actuator/prometheus").body();
     }

@@ -134,7 +134,7 @@ final class ConsoleChainIT {
     browser.click("Hold this block");
     browser.awaitText("The state of block " + held + " is held until");
     Api api = new Api(port);
-    assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+    api.flush();
     assertThat(api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}").status())
         .isEqualTo(200);
 
