@@ -65,7 +65,7 @@ final class FollowerAckRefresher {
             .filter(handshake -> handshake.state() == MemberState.FOLLOWER)
             .count();
     if (followers >= node.members().size() / 2) {
-      transfer.resign();
+      transfer.stepDownWithoutSuccessor();
     }
   }
 }

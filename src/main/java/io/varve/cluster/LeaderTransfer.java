@@ -116,7 +116,7 @@ final class LeaderTransfer {
   }
 
   /** Ends the term of this leader, which may win the next election. Returns at once. */
-  void resign() {
+  void stepDownWithoutSuccessor() {
     Thread.ofVirtual()
         .name("varve-step-down")
         .start(

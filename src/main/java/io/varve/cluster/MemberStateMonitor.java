@@ -131,7 +131,7 @@ final class MemberStateMonitor implements AutoCloseable {
               + " the other followers with GET /v1/cluster",
           settings.nodeId(),
           limit().toMillis());
-      transfer.resign();
+      transfer.stepDownWithoutSuccessor();
     }
   }
 

@@ -3,7 +3,7 @@ package io.varve.cluster;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.PeerTestAccess;
-import io.varve.cluster.raft.AppendEntriesInterceptor;
+import io.varve.cluster.raft.DurableAckInterceptor;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -113,7 +113,7 @@ final class RaftFaults implements AutoCloseable {
 
   private void holdAppends(String nodeId, Predicate<AppendEntriesRequestProto> isAffected) {
     CodeInjectionForTesting.put(
-        AppendEntriesInterceptor.INJECTION_POINT,
+        DurableAckInterceptor.INJECTION_POINT,
         (_, _, args) -> {
           AppendEntriesRequestProto request = (AppendEntriesRequestProto) args[0];
           String receiver = request.getServerRequest().getReplyId().toStringUtf8();
@@ -153,7 +153,7 @@ final class RaftFaults implements AutoCloseable {
   public void close() {
     CodeInjectionForTesting.remove(APPEND);
     CodeInjectionForTesting.remove(VOTE);
-    CodeInjectionForTesting.remove(AppendEntriesInterceptor.INJECTION_POINT);
+    CodeInjectionForTesting.remove(DurableAckInterceptor.INJECTION_POINT);
     CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
     mended.complete(true);
   }

@@ -150,7 +150,7 @@ public final class LocalRaftServer implements AutoCloseable {
         parameters,
         (server, _) -> {
           server.fallbackHandlerRegistry(services);
-          server.intercept(new AppendEntriesInterceptor(division));
+          server.intercept(new DurableAckInterceptor(division));
           server.intercept(new RecipientCheckInterceptor(id));
           server.directExecutor().callExecutor(new RpcExecutorSupplier());
           // Firewalls drop idle connections, and those for entries are idle without writes.

@@ -28,7 +28,7 @@ public final class RaftOptions {
 
   static RaftProperties of(ClusterSettings settings) {
     RaftProperties options = new RaftProperties();
-    RaftConfigKeys.Rpc.setType(options, new PatchedGrpcRpcType());
+    RaftConfigKeys.Rpc.setType(options, new LogAppenderWorkaround());
     GrpcConfigKeys.Server.setPort(options, settings.port());
     GrpcConfigKeys.setMessageSizeMax(options, MESSAGE_BYTES);
     RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));
@@ -63,7 +63,7 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(options, "10ms,20, 200ms,100000");
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(options, BUFFER_BYTES);
-    // It acknowledges entries that it has dropped; AppendEntriesInterceptor orders the appends.
+    // It acknowledges entries that it has dropped; DurableAckInterceptor orders the appends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(options, false);
     // Otherwise each entry is followed by another one, with a sync of its own.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(options, false);

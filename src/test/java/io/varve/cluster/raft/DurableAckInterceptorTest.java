@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that is still syncing its first entry, with the test in place of its leaders. */
 @Timeout(60)
-final class AppendEntriesInterceptorTest {
+final class DurableAckInterceptorTest {
   private final CompletableFuture<Boolean> isSyncing = new CompletableFuture<>();
   private final CompletableFuture<Void> sync = new CompletableFuture<>();
   private final CompletableFuture<Boolean> isTruncating = new CompletableFuture<>();
@@ -45,7 +45,7 @@ final class AppendEntriesInterceptorTest {
   private final RaftServer.Division follower;
   private final ManagedChannel channel;
 
-  AppendEntriesInterceptorTest(@TempDir Path directory) {
+  DurableAckInterceptorTest(@TempDir Path directory) {
     int port = FreePorts.find(1).getFirst();
     var self = new Member("n1", InetSocketAddress.createUnresolved("localhost", port), "n1:1");
     Duration timeout = Duration.ofMinutes(1);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps a follower from acknowledging entries that it has not synced. Requests with entries reach
  * Ratis one at a time. Heartbeats never wait. Thread-safe.
  */
-public final class AppendEntriesInterceptor implements ServerInterceptor {
+public final class DurableAckInterceptor implements ServerInterceptor {
   /*
    * Requests overlap after a broken connection or an election. By default, Ratis 3.3.0 takes a
    * request for a duplicate if it begins at the same index as one in progress, whatever entries it
@@ -36,7 +36,7 @@ public final class AppendEntriesInterceptor implements ServerInterceptor {
    */
 
   /** Where tests hold requests back. At the injection point of Ratis, they would hold the lock. */
-  public static final String INJECTION_POINT = "AppendEntriesInterceptor.onMessage";
+  public static final String INJECTION_POINT = "DurableAckInterceptor.onMessage";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
@@ -55,7 +55,7 @@ public final class AppendEntriesInterceptor implements ServerInterceptor {
     UNSYNCED
   }
 
-  AppendEntriesInterceptor(Supplier<RaftServer.@Nullable Division> division) {
+  DurableAckInterceptor(Supplier<RaftServer.@Nullable Division> division) {
     this.division = division;
   }
 

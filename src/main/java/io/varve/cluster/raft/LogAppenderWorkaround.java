@@ -22,7 +22,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  * The gRPC transport of Ratis 3.3.0, with corrections of the log appender, which sends the entries
  * of a leader to one follower. Ratis creates it by its name. Thread-safe.
  */
-final class PatchedGrpcRpcType implements RpcType {
+final class LogAppenderWorkaround implements RpcType {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** The followers for which this node could not read an entry of its log. */
