@@ -6,13 +6,13 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.2</version>
+    <version>4.1.4</version>
     <relativePath/>
   </parent>
 
   <groupId>io.varve</groupId>
   <artifactId>varve-parent</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Varve parent</name>
@@ -54,6 +54,9 @@
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <!-- Springdoc is built on Jackson 2 and needs a newer one than Spring Boot names; Varve itself uses Jackson 3. -->
     <jackson-2-bom.version>2.22.4</jackson-2-bom.version>
+    <!-- Patch releases that are newer than those that Spring Boot manages. -->
+    <grpc-java.version>1.84.3</grpc-java.version>
+    <jackson-bom.version>3.1.10</jackson-bom.version>
     <!-- grpc-core needs a newer one than Spring Boot manages. -->
     <gson.version>2.14.0</gson.version>
 

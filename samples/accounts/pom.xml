@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.2</version>
+    <version>4.1.4</version>
     <relativePath/>
   </parent>
 
@@ -26,7 +26,7 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-spring-boot-starter</artifactId>
-      <version>0.3.0</version>
+      <version>0.4.0-SNAPSHOT</version>
     </dependency>
     <!-- Only for LockRegistry. -->
     <dependency>
@@ -47,7 +47,7 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-testcontainers</artifactId>
-      <version>0.3.0</version>
+      <version>0.4.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
