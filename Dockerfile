@@ -34,7 +34,9 @@ COPY --from=build /out/dependencies /opt/varve
 COPY docker/bin /opt/varve/bin
 COPY docker/jvm.options /opt/varve/
 COPY --from=build /out/application /opt/varve
-RUN /opt/varve/bin/train-cache
+# Fewer rounds make the build quicker, and a server slower in its first seconds.
+ARG TRAINING_ROUNDS=20000
+RUN /opt/varve/bin/train-cache "$TRAINING_ROUNDS"
 
 ARG VERSION=unknown
 ARG REVISION=unknown

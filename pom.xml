@@ -26,6 +26,7 @@
   </licenses>
 
   <modules>
+    <module>modules/test-support</module>
     <module>modules/client</module>
     <module>modules/cli</module>
     <module>modules/evm</module>
@@ -62,6 +63,9 @@
 
     <!-- RocksDB and the JDK's own memory access need native access. -->
     <varve.jvm-args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.jvm-args>
+    <varve.test.jvm-args>${varve.jvm-args} -Xmx1g -XX:+UseSerialGC</varve.test.jvm-args>
+    <!-- Most tests run code a few times, so the second JIT compiler costs more than it saves. See "races" in src/pom.xml. -->
+    <varve.test.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</varve.test.c1>
     <!-- The profile "coverage" puts JaCoCo's agent here. -->
     <argLine/>
     <!-- Options of Error Prone for one module. -->
@@ -72,9 +76,7 @@
     <varve.tier.processes>3</varve.tier.processes>
     <varve.tags>!system &amp; !lab</varve.tags>
     <varve.tags.system>system | seeded</varve.tags.system>
-    <varve.simulation.seeds>20</varve.simulation.seeds>
-    <varve.access.seeds>1</varve.access.seeds>
-    <varve.fuzz.requests>2000</varve.fuzz.requests>
+    <varve.tags.smoke>(!system &amp; !lab) | smoke</varve.tags.smoke>
     <varve.test.processes>1</varve.test.processes>
   </properties>
 
@@ -174,7 +176,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Host names are cached for a second, as in the server. -->
-          <argLine>@{argLine} ${varve.jvm-args} -Xmx1g -XX:+UseSerialGC -Dsun.net.inetaddr.ttl=1</argLine>
+          <argLine>@{argLine} ${varve.test.jvm-args} ${varve.test.c1} -Dsun.net.inetaddr.ttl=1</argLine>
           <includes><include>**/*Test.java</include></includes>
           <groups>${varve.tags}</groups>
           <reportNameSuffix>${varve.tier}</reportNameSuffix>
@@ -185,7 +187,7 @@
           <!-- A test named by -Dtest is in one module only. -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
-            <varve.simulation.seeds>${varve.simulation.seeds}</varve.simulation.seeds>
+            <varve.tier>${varve.tier}</varve.tier>
             <varve.version>${project.version}</varve.version>
           </systemPropertyVariables>
         </configuration>
@@ -193,11 +195,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!--
-            Most of these run code a few times, and the second JIT compiler costs more than it saves. The unit tests keep
-            it, since it reorders memory accesses, which tests of races must see.
-          -->
-          <argLine>@{argLine} ${varve.jvm-args} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
+          <argLine>@{argLine} ${varve.test.jvm-args} ${varve.test.c1}</argLine>
           <includes><include>**/*IT.java</include></includes>
           <groups>${varve.tags}</groups>
           <reportNameSuffix>${varve.tier}</reportNameSuffix>
@@ -213,10 +211,7 @@
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
           <systemPropertyVariables>
-            <varve.simulation.seeds>${varve.simulation.seeds}</varve.simulation.seeds>
             <varve.tier>${varve.tier}</varve.tier>
-            <varve.access.seeds>${varve.access.seeds}</varve.access.seeds>
-            <varve.fuzz.requests>${varve.fuzz.requests}</varve.fuzz.requests>
             <varve.version>${project.version}</varve.version>
             <!-- Tells processes of this build from those of others, see OncePerBuild. -->
             <varve.build>${maven.build.timestamp}</varve.build>
@@ -256,6 +251,20 @@
   </build>
 
   <profiles>
+    <!-- Adds the smoke set of the system tier to the default tier, so that CI compiles and packages once for both. -->
+    <profile>
+      <id>smoke</id>
+      <modules>
+        <module>modules/benchmarks</module>
+        <module>modules/system-tests</module>
+      </modules>
+      <properties>
+        <varve.tags>${varve.tags.smoke}</varve.tags>
+        <!-- No smoke test runs benchmarks.jar or the generator of clients. -->
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <mdep.skip>true</mdep.skip>
+      </properties>
+    </profile>
     <!-- The tests that need an image, a browser or other programs, and the seeded tests at their full size. -->
     <profile>
       <id>system</id>
@@ -267,9 +276,6 @@
         <varve.tier>system</varve.tier>
         <varve.tier.processes>2</varve.tier.processes>
         <varve.tags>${varve.tags.system}</varve.tags>
-        <varve.simulation.seeds>200</varve.simulation.seeds>
-        <varve.access.seeds>6</varve.access.seeds>
-        <varve.fuzz.requests>20000</varve.fuzz.requests>
       </properties>
     </profile>
     <!-- The tests that need root or an hour. -->
@@ -307,14 +313,14 @@
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
       <properties>
-        <varve.tags/>
+        <varve.tags>any() | none()</varve.tags>
       </properties>
     </profile>
     <profile>
       <id>named-integration-test</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
-        <varve.tags/>
+        <varve.tags>any() | none()</varve.tags>
         <test>no-unit-test</test>
       </properties>
     </profile>

@@ -247,6 +247,12 @@
         <exclusion><groupId>io.swagger.parser.v3</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -274,6 +280,26 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+      </plugin>
+      <!-- Tests of races get the second JIT compiler, because it reorders memory accesses as it does in production. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>race</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>races</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <argLine>@{argLine} ${varve.test.jvm-args}</argLine>
+              <groups>(${varve.tags}) &amp; race</groups>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The jars without libraries, on which other modules depend. -->
       <plugin>

@@ -1,4 +1,5 @@
-# Runs lint and the tiers of tests as parallel jobs, and the lab each night. What they check is decided in .ci/run.
+# Runs lint and the default tier for each change. Each night, on request and before a release, it also runs every shard of
+# the system tier and of the lab. What they check is decided in .ci/run and .ci/shards.txt.
 name: verify
 
 on:
@@ -18,17 +19,33 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  plan:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.parts.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: List the parts
+        id: parts
+        env:
+          # In a workflow that another one calls, the event is that of the caller: a release pushes a tag.
+          ALL_SHARDS: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
+        run: |
+          parts=$(printf '%s\n' lint default; [[ $ALL_SHARDS == false ]] || .ci/shards)
+          echo "parts=$(jq --raw-input . <<<"$parts" | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
+
   verify:
+    needs: plan
     name: ${{ matrix.part }}
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ matrix.part == 'lab' && 180 || 90 }}
+    timeout-minutes: ${{ startsWith(matrix.part, 'lab') && 150 || 60 }}
     strategy:
       fail-fast: false
       matrix:
-        part: >-
-          ${{ fromJSON(github.event_name == 'schedule' && '["lab"]'
-          || github.event_name == 'workflow_dispatch' && '["lint", "default", "system", "lab"]'
-          || '["lint", "default", "system"]') }}
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -46,41 +63,40 @@ jobs:
         with:
           path: ~/.m2/wrapper
           key: maven-wrapper-${{ hashFiles('.mvn/wrapper/maven-wrapper.properties') }}
-      - name: Install micromamba, which fetches actionlint and Kubernetes
-        if: matrix.part != 'default'
+      - name: Install micromamba, which fetches the programs that Debian lacks
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       - name: Run the part
-        if: matrix.part != 'lab'
+        if: ${{ !startsWith(matrix.part, 'lab') }}
         run: JAVA17_HOME=$JAVA_HOME_17_X64 .ci/run ${{ matrix.part }}
       # The lab's own Kubernetes needs cgroup v1, which the runners do not have.
       - name: Create a Kubernetes cluster for the lab
-        if: matrix.part == 'lab'
+        if: startsWith(matrix.part, 'lab 1/')
         uses: helm/kind-action@v1
         with:
           cluster_name: lab
       - name: Install Helm
-        if: matrix.part == 'lab'
+        if: startsWith(matrix.part, 'lab 1/')
         uses: azure/setup-helm@v4
         with:
           version: v4.2.0
       - name: Run the lab as root
-        if: matrix.part == 'lab'
+        if: startsWith(matrix.part, 'lab')
         run: >-
           sudo --preserve-env=JAVA_HOME env "PATH=$PATH" "KUBECONFIG=$HOME/.kube/config"
-          MAVEN_ARGS=-Dvarve.kubernetes.context=kind-lab .ci/run lab
+          MAVEN_ARGS=-Dvarve.kubernetes.context=kind-lab .ci/run ${{ matrix.part }}
       - name: Keep the times by class
         if: always() && matrix.part != 'lint'
         uses: actions/upload-artifact@v4
         with:
-          name: test-times-${{ matrix.part }}
+          name: test-times-${{ strategy.job-index }}
           path: target/test-times.csv
       - name: Keep the reports of a failed build
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports-${{ matrix.part }}
+          name: test-reports-${{ strategy.job-index }}
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports

@@ -18,6 +18,7 @@
     <jmh.version>1.37</jmh.version>
     <!-- Every test of this module is a system test, unless it is tagged for the lab. -->
     <varve.tags.system>!lab</varve.tags.system>
+    <varve.tags.smoke>smoke</varve.tags.smoke>
     <maven.install.skip>true</maven.install.skip>
     <!-- Error Prone reads the programs that judge correctness, not those that only measure. -->
     <error-prone.module>-XepExcludedPaths:.*/(?:jmh_generated|bench|measure|stores|worker|compare|mixed|tuning|evm|http|servers|watch|log|codec|segment|mvcc|memtable|txn)/[^/]+|.*/SoakCommand.java</error-prone.module>
@@ -88,6 +89,12 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-support</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -29,6 +29,12 @@
       <artifactId>error_prone_annotations</artifactId>
       <version>${error-prone.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

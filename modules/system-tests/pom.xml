@@ -19,6 +19,7 @@
     <selenium.version>4.54.0</selenium.version>
     <!-- Every test of this module is a system test, unless it is tagged for the lab. -->
     <varve.tags.system>!lab</varve.tags.system>
+    <varve.tags.smoke>smoke</varve.tags.smoke>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
@@ -153,6 +154,12 @@
       <groupId>com.marcnuri.helm-java</groupId>
       <artifactId>helm-java</artifactId>
       <version>${helm-java.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-support</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

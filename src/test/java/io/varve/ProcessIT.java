@@ -35,32 +35,32 @@ final class ProcessIT {
   }
 
   @Test
-  void kill_losesNothingThatWasAcknowledged() throws Exception {
-    ServerProcess first = start("first");
+  void kill_losesNothingThatWasAcknowledged_andLeavesNoNewTemporaryFiles() throws Exception {
+    Path temporary = Files.createDirectory(temp.resolve("tmp"));
+    ServerProcess first = startWithTemporaryDirectory("first", temporary);
     long revision = first.api().put("/v1/kv/kept", "v", "Content-Type", "text/plain").revision();
     first.kill();
+    List<Path> left = tree(temporary);
+    assertThat(left).anyMatch(path -> path.toString().contains("librocksdb"));
 
-    ServerProcess second = start("second");
+    ServerProcess second = startWithTemporaryDirectory("second", temporary);
     Response get = second.api().get("/v1/kv/kept");
     assertThat(get.status()).isEqualTo(200);
     assertThat(get.body()).isEqualTo("v");
     assertThat(get.header("Content-Type")).isEqualTo("text/plain");
     assertThat(get.etag()).isEqualTo("\"" + get.storeId() + "-" + revision + "\"");
     assertThat(second.api().put("/v1/kv/next", "v").revision()).isGreaterThan(revision);
+    second.kill();
+    assertThat(tree(temporary)).isEqualTo(left);
   }
 
-  @Test
-  void kill_leavesNoNewTemporaryFilesEachTime() throws Exception {
-    Path temporary = Files.createDirectory(temp.resolve("tmp"));
+  private ServerProcess startWithTemporaryDirectory(String name, Path temporary)
+      throws IOException {
     List<String> arguments = List.of("-Djava.io.tmpdir=" + temporary);
     // The actuator has a server of its own there.
     String[] settings = {"--management.server.port=0", "--management.server.address=127.0.0.1"};
-    ServerProcess.start(temp, "first", arguments, settings).kill();
-    List<Path> left = tree(temporary);
-    assertThat(left).anyMatch(path -> path.toString().contains("librocksdb"));
-
-    ServerProcess.start(temp, "second", arguments, settings).kill();
-    assertThat(tree(temporary)).isEqualTo(left);
+    started.add(ServerProcess.start(temp, name, arguments, settings));
+    return started.getLast();
   }
 
   private static List<Path> tree(Path directory) throws IOException {

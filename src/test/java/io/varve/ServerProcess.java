@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.Map;
 import io.varve.web.Api;
 import java.io.File;
 import java.io.IOException;
@@ -95,8 +96,7 @@ public final class ServerProcess implements AutoCloseable {
   public static List<String> command(String... jvmArguments) {
     List<String> all = new ArrayList<>(List.of(jvmArguments));
     all.add("-XX:+UseSerialGC"); // starts sooner, too
-    // The cache pays for itself only in a tier that starts many servers.
-    if (CACHE != null && "system".equals(System.getProperty("varve.tier"))) {
+    if (CACHE != null) {
       all.addAll(CACHE.options());
     }
     return commandWithoutCache(all);
@@ -116,6 +116,21 @@ public final class ServerProcess implements AutoCloseable {
     command.add(classPath());
     command.add("io.varve.VarveApplication"); // the tests of the starter lack this class
     return command;
+  }
+
+  /**
+   * Returns the environment in which a script of {@code docs/examples} starts its servers as
+   * quickly as {@link #command} does.
+   */
+  public static Map<String, String> scriptEnvironment() {
+    List<String> command = command();
+    String options =
+        command.subList(1, command.indexOf("-cp")).stream()
+            .map(option -> '"' + option + '"')
+            .collect(joining(" "));
+    return CACHE == null
+        ? Map.of("JAVA", command.getFirst(), "JDK_JAVA_OPTIONS", options)
+        : Map.of("JAVA", command.getFirst(), "JDK_JAVA_OPTIONS", options, "JAR", classPath());
   }
 
   /** Settings of a server that is the only node of a cluster. It takes writes once it leads. */

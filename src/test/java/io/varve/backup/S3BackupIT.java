@@ -143,6 +143,7 @@ final class S3BackupIT {
 
   @Test
   @Tag("system")
+  @Tag("smoke")
   void server_outlastsAnUnusableBucketAndIsRestoredFromIt() throws Exception {
     String url = "s3://late/store";
     try (var proxy = new CuttingProxy(s3().port());

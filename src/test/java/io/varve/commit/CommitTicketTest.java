@@ -3,6 +3,7 @@ package io.varve.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.log.Commit;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests for {@link CommitTicket}. */
 @Timeout(60)
+@Tag("race")
 final class CommitTicketTest {
   private final Commit commit = new Commit(1, 0, 0, null, null, List.of());
 

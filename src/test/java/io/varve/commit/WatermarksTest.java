@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests for {@link Watermarks}. */
 @Timeout(60)
+@Tag("race")
 final class WatermarksTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -7,6 +7,7 @@ import static java.math.BigInteger.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.evm.block.ParallelExecutor;
 import io.varve.evm.block.Receipt;
 import io.varve.evm.block.SystemContract;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("race")
 final class ParallelExecutorTest {
   private static final int SENDERS = 20;
   private static final Address COUNTER = Address.of(0xc0de);

@@ -3,6 +3,7 @@ package io.varve.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests for the groups in which {@link ChangeFeed} routes commits. */
 @Timeout(120)
 @SuppressWarnings("NullAway.Init") // open() sets the fields
+@Tag("race")
 final class ChangeFeedTest {
   private static final KeyRange RANGE = KeyRange.prefix(Key.of("a/"));
 

@@ -3,6 +3,7 @@ package io.varve.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
 import io.varve.model.history.Retention;
@@ -137,6 +138,7 @@ public abstract class CommitLogContract {
   }
 
   @Test
+  @Tag("race")
   void cursor_besideAWriter_seesEachRecordOnce() throws Exception {
     int count = 3_000;
     CountDownLatch begun = new CountDownLatch(1);

@@ -2,6 +2,7 @@ package io.varve.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link KeyHashTable}. */
 @Timeout(60)
+@Tag("race")
 final class KeyHashTableTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 16, 17, 1000, 5000})

@@ -3,6 +3,7 @@ package io.varve.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.Key;
 import io.varve.model.RandomBytes;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link LazySortedIndex} and {@link AppendOnlyList}. */
 @Timeout(60)
+@Tag("race")
 final class LazySortedIndexTest {
   private final AppendOnlyList<MemTableEntry> list = new AppendOnlyList<>();
   private final LazySortedIndex order = new LazySortedIndex(list);

@@ -3,6 +3,7 @@ package io.varve.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests for {@link Parallel}. */
 @Timeout(30)
+@Tag("race")
 final class ParallelTest {
   private final RuntimeException here = new IllegalStateException("here");
   private final RuntimeException there = new IllegalArgumentException("there");

@@ -3,6 +3,7 @@ package io.varve.storage;
 import static io.varve.storage.ColumnFamily.META;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
 import io.varve.storage.rocksdb.NoLeaks;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests for {@link ReadOnlyStorage}. */
 @ExtendWith(NoLeaks.class)
 @Timeout(60)
+@Tag("race")
 final class ReadOnlyStorageTest {
   private static final int READERS = 4;
 

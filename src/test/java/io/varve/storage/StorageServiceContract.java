@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
@@ -149,6 +150,7 @@ public abstract class StorageServiceContract {
   }
 
   @Test
+  @Tag("race")
   void write_fromManyThreads() throws Exception {
     race(
         thread -> {
@@ -656,6 +658,7 @@ public abstract class StorageServiceContract {
   }
 
   @Test
+  @Tag("race")
   void close_fromManyThreads() throws Exception {
     race(thread -> storage.close());
 

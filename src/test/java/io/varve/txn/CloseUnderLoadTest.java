@@ -2,6 +2,7 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(NoLeaks.class)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("race")
 final class CloseUnderLoadTest {
   private static final int THREADS = 8;
   private static final int TIMES = 6;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.commit.LargeCommitLimiter;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * write of the log is held up until others have queued, so that what happens meanwhile is certain.
  */
 @Timeout(60)
+@Tag("race")
 final class CommitterTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration MOMENT = Duration.ofMillis(20);

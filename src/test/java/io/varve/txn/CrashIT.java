@@ -2,6 +2,8 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.varve.testing.TestSize;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -36,8 +38,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * state of exactly one revision.
  */
 @ExtendWith(NoLeaks.class)
+@Tag("seeded")
 final class CrashIT {
-  private static final int KILLS = 12;
+  private static final int MIN_KILLS = TestSize.of("varve.crash.kills", 3, 12);
 
   /** What a process had reported when it ended. */
   private static final class Report {
@@ -83,7 +86,9 @@ final class CrashIT {
   void killedProcess_losesOnlyWhatItsDurabilityAllows(Durability durability) throws Exception {
     Path directory = Files.createDirectories(temporary.resolve("store"));
     Random random = new Random(durability.name().hashCode());
-    for (int life = 0; life < KILLS; life++) {
+    // A kill can come too late for the flush or prune at which it aims, so more may be needed.
+    for (int life = 0; life < MIN_KILLS || killedInFlush == 0 || killedInPrune == 0; life++) {
+      assertThat(life).as("kills, until one each hit a flush and a prune").isLessThan(MIN_KILLS + 12);
       String awaited = awaited(life);
       Report report = runAndKill(directory, durability, life, awaited, 5 + random.nextInt(800));
       killedInFlush += report.lastMark.equals("flush begin") ? 1 : 0;
@@ -93,8 +98,6 @@ final class CrashIT {
       StoreFiles.copyAsKilled(directory, copy);
       checkState(copy, durability, life, report);
     }
-    assertThat(killedInFlush).as("kills inside a flush").isPositive();
-    assertThat(killedInPrune).as("kills inside a prune").isPositive();
   }
 
   /** The mark after which a life ends: none, the beginning of a flush, or that of a prune. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.log.file.MemoryLogs;
 import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * what it counted to.
  */
 @Timeout(60)
+@Tag("race")
 final class IdempotentRequestsTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration MINUTE = Duration.ofMinutes(1);

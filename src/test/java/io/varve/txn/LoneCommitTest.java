@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.commit.CommitPipeline;
 import io.varve.log.file.LogFile;
 import io.varve.log.segment.ControlledLogs;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commits with a stand-in, which write and sync the log themselves when they are alone. */
 @Timeout(60)
 @SuppressWarnings("NullAway.Init") // open() sets the manager
+@Tag("race")
 final class LoneCommitTest {
   @TempDir private Path directory;
   private ControlledManager manager;

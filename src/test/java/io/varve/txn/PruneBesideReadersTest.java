@@ -3,6 +3,7 @@ package io.varve.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.log.LogRetention;
 import io.varve.log.file.DiskLogDirectory;
 import io.varve.model.Durability;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Prune on RocksDB takes nothing from those who read, and gives the space of the rest back. */
 @ExtendWith(NoLeaks.class)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("race")
 final class PruneBesideReadersTest {
   private static final int KEYS = 60;
   private static final int WRITERS = 3;

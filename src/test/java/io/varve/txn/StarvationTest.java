@@ -3,6 +3,7 @@ package io.varve.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.commit.LargeCommitLimiter;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closures that conflict in every attempt unless they get priority. */
 @Timeout(60)
+@Tag("race")
 final class StarvationTest {
   private static final KeyRange RANGE = KeyRange.prefix(Key.of("r/"));
   private static final Value SMALL = Value.of("v");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.log.file.MemoryLogs;
 import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests for {@link StoreTransactionManager} and {@link CommitPipeline}. */
 @Timeout(60)
+@Tag("race")
 final class StoreTransactionManagerTest {
   private static final Key A = Key.of("a");
   private static final TransactionLimits LIMITS =

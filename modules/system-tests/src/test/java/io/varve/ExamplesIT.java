@@ -2,6 +2,7 @@ package io.varve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -103,7 +104,9 @@ final class ExamplesIT {
   @Test
   void cluster_goesOnWithoutItsLeader() throws Exception {
     String port = Integer.toString(FreePorts.find(6).getFirst()); // it takes six in a row
-    assertThat(run("cluster.sh", ownServers(port)))
+    Map<String, String> environment = new HashMap<>(ServerProcess.scriptEnvironment());
+    environment.put("PORT", port);
+    assertThat(run("cluster.sh", environment))
         .endsWith(
             """
             Three nodes are a cluster.
@@ -117,7 +120,7 @@ final class ExamplesIT {
   @Test
   void evm_readsThePastAndMirrorsBalances() throws Exception {
     String port = Integer.toString(FreePorts.find(2).getFirst());
-    assertThat(run("evm.sh", ownServers(port)))
+    assertThat(run("evm.sh", executableJar(port)))
         .containsSubsequence(
             "Ben has 150. Last week Ben had 100.",
             "The held block still says 100.",
@@ -125,8 +128,8 @@ final class ExamplesIT {
         .endsWith("In the mirror, Ben has 175.\n");
   }
 
-  /** The environment of a script that starts servers itself; the options shorten their start. */
-  private static Map<String, String> ownServers(String firstPort) {
+  /** The environment of a script that starts servers with {@code java -jar}, as a user does. */
+  private static Map<String, String> executableJar(String firstPort) {
     return Map.of(
         "PORT",
         firstPort,

@@ -35,27 +35,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.platform.commons.annotation.Testable;
 
-/**
- * The rules for the tests and packages of all modules. This module is built last, so it sees them
- * all.
- */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+/** The rules for the tests and packages of all modules. */
+@Tag("smoke")
 final class TestRulesTest {
-  private static final Set<String> TAGS = Set.of("system", "lab", "seeded");
+  private static final Set<String> TAGS = Set.of("system", "lab", "seeded", "smoke", "race");
 
-  private final JavaClasses tests;
-
-  TestRulesTest() throws IOException {
-    List<Path> directories = new ArrayList<>();
-    directories.add(Path.of("target/test-classes"));
-    // The soak test and the checker of histories are tests, too.
-    directories.add(Path.of("modules/benchmarks/target/classes"));
-    try (Stream<Path> modules = Files.list(Path.of("modules"))) {
-      modules.forEach(module -> directories.add(module.resolve("target/test-classes")));
-    }
-    assertThat(directories).allSatisfy(directory -> assertThat(directory).isDirectory());
-    tests = new ClassFileImporter().importPaths(directories);
-  }
+  private final JavaClasses tests = CompiledTests.ALL;
 
   @Test
   void randomness_hasASeed() {
@@ -80,24 +65,16 @@ final class TestRulesTest {
   }
 
   @Test
-  void tags_nameATier() {
+  void tags_areKnown() {
     Stream<Set<? extends JavaAnnotation<?>>> annotations =
         Stream.concat(
             tests.stream().map(JavaClass::getAnnotations),
             tests.stream()
                 .flatMap(type -> type.getMethods().stream())
                 .map(JavaMethod::getAnnotations));
-    assertThat(annotations.flatMap(Set::stream).flatMap(TestRulesTest::tags).map(Tag::value))
+    assertThat(annotations.flatMap(Set::stream).flatMap(CompiledTests::tags))
         .as("a misspelled tag would put its test into the default tier")
         .hasSameElementsAs(TAGS);
-  }
-
-  private static Stream<Tag> tags(JavaAnnotation<?> annotation) {
-    JavaClass type = annotation.getRawType();
-    if (type.isEquivalentTo(Tags.class)) {
-      return Stream.of(annotation.as(Tags.class).value());
-    }
-    return type.isEquivalentTo(Tag.class) ? Stream.of(annotation.as(Tag.class)) : Stream.empty();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of the role of a store, with the test in place of the cluster. */
 @Timeout(120)
+@Tag("race")
 final class ReplicatedStoreTest {
   private final ReplicatedStore store;
   private final StoreManager sessions;

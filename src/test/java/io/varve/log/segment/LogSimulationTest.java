@@ -1,5 +1,6 @@
 package io.varve.log.segment;
 
+import io.varve.testing.TestSize;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class LogSimulationTest {
   static LongStream seeds() {
     Long one = Long.getLong("varve.simulation.seed");
-    long count = Long.getLong("varve.simulation.seeds", 200L);
+    long count = TestSize.of("varve.simulation.seeds", 20, 200);
     return one == null ? LongStream.range(0, count) : LongStream.of(one);
   }
 

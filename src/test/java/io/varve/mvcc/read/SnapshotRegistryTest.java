@@ -3,6 +3,7 @@ package io.varve.mvcc.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import org.junit.jupiter.api.Tag;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link SnapshotRegistry} and {@link GcSafePoint}. */
 @Timeout(60)
+@Tag("race")
 final class SnapshotRegistryTest {
   private final SnapshotRegistry registry = new SnapshotRegistry((_, _) -> false);
 

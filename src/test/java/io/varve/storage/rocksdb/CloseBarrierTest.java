@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link CloseBarrier}. */
 @Timeout(value = 60, threadMode = SEPARATE_THREAD)
+@Tag("race")
 final class CloseBarrierTest {
   private static final int CALLERS = 8;
 

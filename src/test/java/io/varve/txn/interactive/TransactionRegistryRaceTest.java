@@ -3,6 +3,7 @@ package io.varve.txn.interactive;
 import static io.varve.txn.ControlledManager.SERIALIZABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * nothing of it is left.
  */
 @Timeout(120)
+@Tag("race")
 final class TransactionRegistryRaceTest {
   private static final String NOBODY = "";
 

@@ -2,6 +2,7 @@ package io.varve.txn.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ExtendWith(NoLeaks.class)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("race")
 final class IsolationTest {
   private static final int WRITERS = 8;
   private static final int ROUNDS = 150;

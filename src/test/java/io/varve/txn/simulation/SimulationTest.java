@@ -2,6 +2,7 @@ package io.varve.txn.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.TestSize;
 import io.varve.storage.rocksdb.NoLeaks;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(NoLeaks.class)
 final class SimulationTest {
   private static final int STEPS = 250;
-  private static final long ENOUGH_SEEDS = 200;
+  private static final int ENOUGH_SEEDS = 200;
 
   /**
    * Seeds that showed a bug, by docs/reports/bugs-found.md; they run whatever the number of seeds.
@@ -42,7 +43,7 @@ final class SimulationTest {
     if (one != null) {
       return LongStream.of(one);
     }
-    long count = Long.getLong("varve.simulation.seeds", ENOUGH_SEEDS);
+    long count = TestSize.of("varve.simulation.seeds", 20, ENOUGH_SEEDS);
     return LongStream.concat(LongStream.of(FIXED_SEEDS), LongStream.rangeClosed(1, count))
         .distinct();
   }

@@ -2,6 +2,7 @@ package io.varve.web.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.TestSize;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.security.HashedToken;
@@ -169,7 +170,7 @@ final class AccessPropertyIT {
   }
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("varve.access.seeds", 6));
+    return LongStream.rangeClosed(1, TestSize.of("varve.access.seeds", 1, 6));
   }
 
   @ParameterizedTest

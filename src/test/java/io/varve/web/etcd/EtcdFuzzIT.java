@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.testing.TestSize;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
@@ -64,7 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 final class EtcdFuzzIT {
-  private static final int REQUESTS = Integer.getInteger("varve.fuzz.requests", 2000) / 4;
+  private static final int REQUESTS = TestSize.of("varve.fuzz.requests", 2_000, 20_000) / 4;
   private static final long[] NUMBERS = {
     0, 0, 0, 1, 1, 2, 3, 7, 50, -1, -2, 1L << 40, Long.MAX_VALUE, Long.MIN_VALUE
   };

@@ -3,6 +3,7 @@ package io.varve.web.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.testing.TestSize;
 import io.varve.RawMessage;
 import io.varve.session.StoreManager;
 import io.varve.web.Api;
@@ -60,7 +61,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("seeded")
 final class FuzzIT {
   private static final int FULL_SIZE = 20_000;
-  private static final int REQUESTS = Integer.getInteger("varve.fuzz.requests", FULL_SIZE);
+  private static final int REQUESTS = TestSize.of("varve.fuzz.requests", 1_000, FULL_SIZE);
   private static final int CLIENTS = 8;
   private static final int MAX_FAILURES = 25;
   private static final int PATIENCE_MS = 30_000;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.chart.ChartGrid;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is a cluster of one with a chain, a backup and the etcd API, for there are panels about each.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("smoke")
 final class PrometheusIT {
   private static final Path DASHBOARD = Path.of("grafana-dashboard.json");
   private static final Path ALERTS = Path.of("docs", "monitoring", "varve-alerts.yml");

@@ -2,6 +2,7 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,7 @@ import org.springframework.test.context.TestPropertySource;
           + "cb95dc24cd05898207987f109bd8f41a6fed32c48194f4e17cc362a752d1027e",
       "varve.security.tokens.watcher.roles=metrics"
     })
+@Tag("smoke")
 final class ConsoleSignInIT {
   private static Browser browser;
 

@@ -2,6 +2,7 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -13,6 +14,7 @@ import org.springframework.test.context.TestPropertySource;
  */
 @VarveServer
 @TestPropertySource(properties = "spring.application.name=varve-readme") // its own store
+@Tag("smoke")
 final class ReadmeIT {
   private static final Path DOCUMENT = Path.of("README.md");
 

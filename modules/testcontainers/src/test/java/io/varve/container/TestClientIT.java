@@ -2,6 +2,7 @@ package io.varve.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.Ports;
 import io.varve.client.VarveClient;
@@ -10,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** The container that tests of other programs start. */
 @ContainerTest
+@Tag("system")
+@Tag("smoke")
 final class TestClientIT {
   @Test
   void container_servesAnEmptyStoreOnLoopback() {

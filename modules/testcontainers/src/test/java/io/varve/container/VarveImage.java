@@ -31,6 +31,9 @@ final class VarveImage {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
   private static final int LAST_CHARACTERS = 2_000;
 
+  /** Enough for each kind of request. Only the system tier tests the image with its full training. */
+  private static final int SHORT_TRAINING_ROUNDS = 100;
+
   private VarveImage() {}
 
   /**
@@ -66,6 +69,9 @@ final class VarveImage {
     requireJar();
     List<String> command = new ArrayList<>(List.of("docker", "build", "--tag", name));
     command.addAll(List.of("--build-arg", "VERSION=" + version));
+    if (!"system".equals(System.getProperty("varve.tier"))) {
+      command.addAll(List.of("--build-arg", "TRAINING_ROUNDS=" + SHORT_TRAINING_ROUNDS));
+    }
     if (isLocal(LOCAL_BUILD_IMAGE) && isLocal(LOCAL_RUNTIME_IMAGE)) {
       command.addAll(List.of("--build-arg", "BUILD_IMAGE=" + LOCAL_BUILD_IMAGE));
       command.addAll(List.of("--build-arg", "RUNTIME_IMAGE=" + LOCAL_RUNTIME_IMAGE));

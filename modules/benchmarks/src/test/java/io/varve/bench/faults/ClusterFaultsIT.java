@@ -3,6 +3,7 @@ package io.varve.bench.faults;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.varve.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,9 +20,8 @@ import org.slf4j.LoggerFactory;
 final class ClusterFaultsIT {
   private static final Logger log = LoggerFactory.getLogger(ClusterFaultsIT.class);
 
-  private static final List<Fault> FAULTS =
+  private static final List<Fault> OTHER_FAULTS =
       List.of(
-          Fault.KILL_LEADER,
           Fault.KILL_ALL,
           Fault.STOP_LEADER,
           Fault.PAUSE_LEADER,
@@ -33,16 +33,26 @@ final class ClusterFaultsIT {
   @TempDir private Path directory;
 
   @Test
-  void faultsOfProcesses_loseNothing() throws IOException {
+  @Tag("smoke")
+  void killedLeader_losesNothing() throws IOException {
+    assertNothingIsLost(List.of(Fault.KILL_LEADER));
+  }
+
+  @Test
+  void otherFaultsOfProcesses_loseNothing() throws IOException {
+    assertNothingIsLost(OTHER_FAULTS);
+  }
+
+  private void assertNothingIsLost(List<Fault> faults) throws IOException {
     FaultRun.Plan plan =
-        new FaultRun.Plan(FAULTS, FAULTS.size(), Duration.ofSeconds(2), Waits.PATIENCE, 100, 1);
+        new FaultRun.Plan(faults, faults.size(), Duration.ofSeconds(2), Waits.PATIENCE, 100, 1);
     ClusterSetup setup = ClusterSetup.threeNodes(ServerProcess.command("-Xmx256m"));
 
     FaultReport report = FaultRun.run(plan, setup, directory, log::info);
 
     assertThat(report.wrong()).isEmpty();
     assertThat(report.outages()).isEmpty();
-    assertThat(report.rounds()).hasSameSizeAs(FAULTS);
+    assertThat(report.rounds()).hasSameSizeAs(faults);
     FaultReport.Load load = requireNonNull(report.load());
     assertThat(load.acknowledged()).isPositive();
     assertThat(load.reads()).isPositive();

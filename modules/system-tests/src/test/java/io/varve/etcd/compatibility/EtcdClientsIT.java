@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -52,6 +53,7 @@ final class EtcdClientsIT {
   }
 
   @Test
+  @Tag("smoke")
   void etcdctl_readsWritesAndWatches() throws Exception {
     long first = get(jetcd.getKVClient().put(bytes("ctl/a"), bytes("1"))).getHeader().getRevision();
     assertThat(etcdctl("put ctl/a 2 --prev-kv")).containsExactly("OK", "ctl/a", "1");
