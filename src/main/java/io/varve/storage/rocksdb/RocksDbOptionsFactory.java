@@ -46,6 +46,13 @@ final class RocksDbOptionsFactory {
   /** Eight large flushes, which then share one rewrite of the next level. */
   private static final int POSTPONED_LEVEL_0_FILES = 16;
 
+  /**
+   * A block of the metadata ends before a row that would overfill it, if at most this percentage of
+   * it is free; 100 would turn that off. With RocksDB's default of 10, a large row joins the small
+   * rows before it, and each read of one of those reads the large row too.
+   */
+  private static final int META_BLOCK_FREE_PERCENT = 99;
+
   private final RocksDbSettings settings;
   private final RocksDbHandles handles;
   private final RocksDbStatistics statistics;
@@ -211,6 +218,7 @@ final class RocksDbOptionsFactory {
   private ColumnFamilyOptions meta(Cache cache) {
     ColumnFamilyOptions options = base(cache, 4 * KIB);
     options
+        .setTableFormatConfig(table(cache, 4 * KIB).setBlockSizeDeviation(META_BLOCK_FREE_PERCENT))
         .setWriteBufferSize(settings.metaWriteBufferBytes())
         .setMaxWriteBufferNumber(2)
         .setLevel0FileNumCompactionTrigger(4)

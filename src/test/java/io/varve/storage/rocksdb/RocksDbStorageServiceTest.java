@@ -129,6 +129,28 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
     }
   }
 
+  /** A block that does not fit into the cache is read from the file for each of its rows. */
+  @Test
+  void get_doesNotReadTheLargeRowThatFollows() {
+    RocksDbSettings settings =
+        RocksDbSettings.defaults(directory.resolve("large")).withBlockCacheBytes(256 << 10);
+    try (RocksDbStorageService large = RocksDbStorageService.open(settings)) {
+      large.write(
+          new StorageBatch()
+              .put(META, bytes("a"), new byte[20])
+              .put(META, bytes("c"), new byte[20])
+              .put(META, bytes("large"), new byte[1 << 20]));
+      large.compact(META);
+      assertThat(large.get(META, bytes("a"))).isNotNull();
+      long misses = large.stats().tickers().dataBlockMisses();
+
+      assertThat(large.get(META, bytes("b"))).isNull();
+      assertThat(large.get(META, bytes("c"))).isNotNull();
+
+      assertThat(large.stats().tickers().dataBlockMisses()).isEqualTo(misses);
+    }
+  }
+
   @Test
   void compact_givesTheSpaceOfRemovedRowsBack() throws Exception {
     RocksDbTestStore.ingest(storage, VERSIONS, 0, 4_000);
