@@ -1,23 +1,25 @@
 package io.varve.storage;
 
 /**
- * An iterator that adds up the sizes of the values that it moves to. The engine reads a value from
- * the disk with its key, whether or not a caller reads it; so this total, not the number of rows,
- * tells how long a pass takes. Closes the iterator that it wraps. Used by one thread.
+ * An iterator that adds up the sizes of the values that it moves to, and of the keys that it
+ * returns. The engine reads a value from the disk with its key, whether or not a caller reads it;
+ * so this total, not the number of rows, tells how long a pass takes. It also bounds the heap of
+ * the keys that a caller collects. Closes the iterator that it wraps. Used by one thread.
  */
 public final class MeteredIterator implements StorageIterator {
-  /** Bytes of values after which maintenance ends a step, so that a flush may go first. */
+  /** Bytes of rows after which maintenance ends a step, so that a flush may go first. */
   public static final long MAX_STEP_BYTES = 32 << 20;
 
   private final StorageIterator rows;
   private long visitedBytes;
+  private boolean isKeyCounted;
 
   /** Wraps an iterator that was not moved yet. */
   public MeteredIterator(StorageIterator rows) {
     this.rows = rows;
   }
 
-  /** Returns the bytes of the values of all rows that the iterator has been on. */
+  /** Returns the bytes of the values that the iterator has been on, and of the keys it returned. */
   public long visitedBytes() {
     return visitedBytes;
   }
@@ -29,6 +31,7 @@ public final class MeteredIterator implements StorageIterator {
 
   private void count() {
     visitedBytes += rows.valid() ? rows.valueBytes() : 0;
+    isKeyCounted = false;
   }
 
   @Override
@@ -74,7 +77,10 @@ public final class MeteredIterator implements StorageIterator {
 
   @Override
   public byte[] key() {
-    return rows.key();
+    byte[] key = rows.key();
+    visitedBytes += isKeyCounted ? 0 : key.length;
+    isKeyCounted = true;
+    return key;
   }
 
   @Override

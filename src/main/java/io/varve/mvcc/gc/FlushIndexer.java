@@ -20,6 +20,13 @@ import java.util.List;
 public final class FlushIndexer {
   private static final int KEYS_PER_CHUNK = 4096;
 
+  /**
+   * Bytes of keys at which a chunk ends. RocksDB reads a row as a whole, also to look up a missing
+   * row that would come just before it. It reads the row from the file each time unless the row
+   * fits into one shard of the block cache, which may have only 512 KiB.
+   */
+  static final int KEY_BYTES_PER_CHUNK = 64 << 10;
+
   /** Keys of a chunk whose flushed version is looked up, to estimate what all of them supersede. */
   private static final int SAMPLES_PER_CHUNK = 32;
 
@@ -85,9 +92,8 @@ public final class FlushIndexer {
     unwrittenBytes = 0;
   }
 
-  /** Estimates the bytes of the newest flushed versions of these keys. */
-  private long supersededBytes(List<Key> keys) {
-    int samples = Math.min(keys.size(), SAMPLES_PER_CHUNK);
+  /** Estimates the bytes of the newest flushed versions of these keys, from some of them. */
+  private long supersededBytes(List<Key> keys, int samples) {
     double bytes = 0;
     for (int i = 0; i < samples && flush.first > 1; i++) {
       Key key = keys.get((2 * i + 1) * keys.size() / (2 * samples));
@@ -110,6 +116,7 @@ public final class FlushIndexer {
   private final class Writer implements SortedRowWriter {
     private final SortedRowWriter target;
     private final List<Key> keys = new ArrayList<>();
+    private int keyBytes;
     private int range;
     private byte[] lastRow = {};
 
@@ -133,10 +140,18 @@ public final class FlushIndexer {
         endChunk();
         range++;
       }
-      if (keys.size() == KEYS_PER_CHUNK) {
+      if (keys.size() == KEYS_PER_CHUNK || keyBytes >= KEY_BYTES_PER_CHUNK) {
         endChunk();
       }
       keys.add(key);
+      keyBytes += key.length();
+    }
+
+    /** Long keys fill more chunks, but must not make a flush look up a larger share of its keys. */
+    private int samples() {
+      return keyBytes >= KEY_BYTES_PER_CHUNK
+          ? Math.ceilDiv(keys.size() * SAMPLES_PER_CHUNK, KEYS_PER_CHUNK)
+          : Math.min(keys.size(), SAMPLES_PER_CHUNK);
     }
 
     void endChunk() {
@@ -144,8 +159,9 @@ public final class FlushIndexer {
         add(
             ranges.get(range).id,
             IndexChunk.encodeKeys(keys),
-            (long) bytes + supersededBytes(keys));
+            (long) bytes + supersededBytes(keys, samples()));
         keys.clear();
+        keyBytes = 0;
         bytes = 0;
       }
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * cursor is opened again now and then; only this thread removes flushed versions.
  */
 final class ForwardCursor implements AutoCloseable {
-  /** Bytes of values after which the cursor is opened again. */
+  /** Bytes of rows after which the cursor is opened again. */
   static final long MAX_BYTES = 1 << 20;
 
   private final StorageService storage;
@@ -23,7 +23,7 @@ final class ForwardCursor implements AutoCloseable {
   private byte @Nullable [] row;
   private boolean isPastEnd;
 
-  /** Bytes of the values that the cursors before this one have visited. */
+  /** Bytes of the rows that the cursors before this one have visited. */
   private long earlierBytes;
 
   ForwardCursor(StorageService storage) {

@@ -39,12 +39,23 @@ record HeldKeyTable(StorageService storage) {
     return rows;
   }
 
-  /** Returns up to {@code limit} wanted keys of snapshots that are not among the sorted ones. */
-  List<HeldKey> released(long[] inUse, Predicate<HeldKey> wanted, int limit) {
+  /**
+   * The keys of one step.
+   *
+   * @param isFull whether the step may have left some keys
+   */
+  record Page(List<HeldKey> keys, boolean isFull) {}
+
+  /** Returns the first wanted keys of snapshots that are not among the sorted ones. */
+  Page released(long[] inUse, Predicate<HeldKey> wanted) {
     List<HeldKey> found = new ArrayList<>();
+    long keyBytes = 0;
     try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
       rows.seek(PREFIX);
-      while (found.size() < limit && StoreMeta.hasPrefix(rows, PREFIX)) {
+      while (StoreMeta.hasPrefix(rows, PREFIX)) {
+        if (PrunePlan.fillsStep(found.size(), keyBytes)) {
+          return new Page(found, true);
+        }
         byte[] row = rows.key();
         long snapshot = ByteBuffer.wrap(row).getLong(PREFIX.length);
         if (Arrays.binarySearch(inUse, snapshot) >= 0) {
@@ -56,10 +67,11 @@ record HeldKeyTable(StorageService storage) {
             new HeldKey(snapshot, Key.wrap(Arrays.copyOfRange(row, KEY_AT, row.length)), cutoff);
         if (wanted.test(one)) {
           found.add(one);
+          keyBytes += one.key.length();
         }
         rows.next();
       }
     }
-    return found;
+    return new Page(found, false);
   }
 }

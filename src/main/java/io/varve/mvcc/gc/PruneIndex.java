@@ -8,6 +8,7 @@ import io.varve.model.KeyRanges;
 import io.varve.model.history.RangeMap;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -176,21 +177,34 @@ public final class PruneIndex {
   /** Deletes some chunks of ranges that are gone. Returns whether there may be more. */
   boolean deleteOrphans() {
     StorageBatch orphans = new StorageBatch();
+    boolean isFull = false;
     long from = 0;
     LongStream ids = ranges().stream().mapToLong(progress -> progress.id).sorted();
     for (long id : LongStream.concat(ids, LongStream.of(Long.MAX_VALUE)).toArray()) {
-      if (from < id) {
-        visit(
-            IndexChunk.key(from, 0, 0),
-            (chunk, _) ->
-                chunk.rangeId() < id
-                    && orphans.delete(ColumnFamily.META, chunk.key()).mutations().size()
-                        < DELETES_PER_WRITE);
+      if (from < id && !isFull) {
+        isFull = addDeletes(orphans, from, id);
       }
       from = id + 1;
     }
     new StoreMeta(storage).write(orphans);
-    return orphans.mutations().size() >= DELETES_PER_WRITE;
+    return isFull;
+  }
+
+  /** Adds deletes for the chunks of ids in [from, to). Returns whether that has filled a step. */
+  private boolean addDeletes(StorageBatch orphans, long from, long to) {
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META))) {
+      rows.seek(IndexChunk.key(from, 0, 0));
+      IndexChunk chunk = IndexChunk.at(rows);
+      while (chunk != null && chunk.rangeId() < to) {
+        orphans.delete(ColumnFamily.META, chunk.key());
+        if (orphans.mutations().size() >= DELETES_PER_WRITE || rows.isStepFull()) {
+          return true;
+        }
+        rows.next();
+        chunk = IndexChunk.at(rows);
+      }
+      return false;
+    }
   }
 
   private State read() {

@@ -4,6 +4,7 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,11 @@ final class PrunePlan {
     this.hasUnflushed = hasUnflushed;
     this.index = from.index();
     this.unfinished = from.filter() == null ? null : from.filter().continueWith(snapshots);
+  }
+
+  /** Returns whether so many keys, with so many bytes together, are enough for one step. */
+  static boolean fillsStep(long keys, long keyBytes) {
+    return keys >= KEYS_PER_STEP || keyBytes >= MeteredIterator.MAX_STEP_BYTES;
   }
 
   Position position() {

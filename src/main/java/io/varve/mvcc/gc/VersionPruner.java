@@ -41,6 +41,9 @@ final class VersionPruner {
   /** No flush can run while the chunks of a batch are read. */
   private static final int MAX_KEYS_READ = 2_000_000;
 
+  /** Bounds the same wait by bytes, for a few long keys that many chunks name. */
+  private static final long MAX_KEY_BYTES_READ = 256 << 20;
+
   private final StorageService storage;
   private final PruneIndex index;
   private final PruneStep step;
@@ -103,15 +106,14 @@ final class VersionPruner {
 
   /** Evaluates some keys whose snapshots have ended. Returns whether there may be more. */
   private boolean retryReleased(RangeMap<PruneRule> rules, PruneRun run) {
-    List<HeldKeyTable.HeldKey> released =
+    HeldKeyTable.Page released =
         new HeldKeyTable(storage)
             .released(
                 step.safePoint().held().in(KeyRange.ALL),
-                held -> held.cutoff() <= rules.get(held.key()).cutoff().highest(),
-                PrunePlan.KEYS_PER_STEP);
+                held -> held.cutoff() <= rules.get(held.key()).cutoff().highest());
     for (RangeProgress progress : index.ranges()) {
       List<HeldKeyTable.HeldKey> done =
-          released.stream().filter(held -> progress.range.contains(held.key())).toList();
+          released.keys().stream().filter(held -> progress.range.contains(held.key())).toList();
       RangeMap.Part<PruneRule> part = rules.parts().get(rules.indexOf(progress.range.first()));
       if (!part.range().equals(progress.range)) {
         return false; // the policy has changed meanwhile
@@ -124,7 +126,7 @@ final class VersionPruner {
         index.update(progress.id, rows, now -> now.addRetained(result.retainedBytes()));
       }
     }
-    return released.size() == PrunePlan.KEYS_PER_STEP;
+    return released.isFull();
   }
 
   private static PruneStep.Task task(KeyRange range, PruneRule rule, PruneStep.Count count) {
@@ -209,10 +211,13 @@ final class VersionPruner {
       long deletedBytes;
       long heapBytes;
       private long read;
+      private long readBytes;
 
       boolean isFull() {
-        return read >= PrunePlan.KEYS_PER_STEP
-            && (heapBytes >= step.maxHeapBytes() || read >= MAX_KEYS_READ);
+        return PrunePlan.fillsStep(read, readBytes)
+            && (heapBytes >= step.maxHeapBytes()
+                || read >= MAX_KEYS_READ
+                || readBytes >= MAX_KEY_BYTES_READ);
       }
 
       @Override
@@ -223,6 +228,7 @@ final class VersionPruner {
         for (Key key : named.get()) {
           heapBytes += keys.add(key) ? key.length() + OVERHEAD_BYTES : 0;
           read++;
+          readBytes += key.length();
         }
         if (chunk.last() <= rule.cutoff().highest()) {
           deletes.delete(ColumnFamily.META, chunk.key());

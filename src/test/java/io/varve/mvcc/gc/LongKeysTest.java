@@ -1,0 +1,174 @@
+package io.varve.mvcc.gc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Value;
+import io.varve.model.history.Cutoff;
+import io.varve.model.history.RangeMap;
+import io.varve.mvcc.ManualClock;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.ForwardingStorageService;
+import io.varve.storage.InMemoryStorageService;
+import io.varve.storage.MeteredIterator;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageRow;
+import io.varve.storage.StorageService;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The rows of the prune index and the steps of prune must be bounded by the bytes of keys. */
+final class LongKeysTest {
+  private static final int KEY_BYTES = 64 << 10;
+  private static final int KEYS_PER_STEP = (int) (MeteredIterator.MAX_STEP_BYTES / KEY_BYTES);
+  private static final int KEYS = KEYS_PER_STEP + 10;
+  private static final long NEWEST = 1_000;
+  private static final PruneRule RULE = new PruneRule(1, new Cutoff(NEWEST, 0));
+
+  private int lookups;
+  private final StorageService storage =
+      new ForwardingStorageService(InMemoryStorageService.create()) {
+        @Override
+        public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
+          lookups++;
+          return super.first(family, from, to);
+        }
+      };
+  private final PruneIndex index = new PruneIndex(storage);
+
+  @Test
+  void flush_endsARowOfTheIndexByItsBytes() {
+    List<Key> keys = keys(1_000, 1_000);
+
+    flush(keys, 1);
+
+    assertThat(chunks()).allMatch(row -> row.length < FlushIndexer.KEY_BYTES_PER_CHUNK + 2_000);
+    assertThat(chunks().stream().flatMap(row -> IndexChunk.decodeKeys(row).stream()))
+        .containsExactlyElementsOf(keys);
+  }
+
+  @Test
+  void flush_looksUpFewOfItsKeys() {
+    flush(keys(1_000, 1_000), 1);
+
+    assertThat(lookups).isBetween(1, 50);
+  }
+
+  @Test
+  void step_endsByTheBytesOfItsRemovals() {
+    flush(keys(1, KEY_BYTES), KEYS);
+    var task = new PruneStep.Task(KeyRange.ALL, RULE, NEWEST, PruneStep.Count.NONE, false);
+    var plan =
+        new PrunePlan(keys(1, KEY_BYTES), PrunePlan.Position.START, task, new long[0], _ -> false);
+
+    assertThat(plan.step(storage)).isTrue();
+
+    assertThat(plan.removals.count()).isBetween(1, KEYS_PER_STEP);
+  }
+
+  @Test
+  void firstKeys_endByTheirBytes() {
+    flush(keys(KEYS, KEY_BYTES), 1);
+
+    assertThat(step().firstKeys(KeyRange.ALL).keys().size()).isBetween(1, KEYS_PER_STEP);
+  }
+
+  @Test
+  void batch_endsByTheBytesOfItsCandidates() {
+    flush(keys(KEYS, KEY_BYTES), 1);
+    List<Integer> chunksLeft = new ArrayList<>();
+    var run = new PruneRun(Duration.ofHours(1), () -> chunksLeft.add(chunkCount()), () -> 0);
+
+    assertThat(new VersionPruner(storage, index, step()).prune(RangeMap.of(RULE), run)).isTrue();
+
+    assertThat(chunksLeft).contains(KEYS - KEYS_PER_STEP);
+    assertThat(chunkCount()).isZero();
+  }
+
+  @Test
+  void released_endsByTheBytesOfTheKeys() {
+    List<HeldKeyTable.HeldKey> held =
+        keys(KEYS, KEY_BYTES).stream().map(key -> new HeldKeyTable.HeldKey(1, key, 2)).toList();
+    storage.write(HeldKeyTable.replace(new StorageBatch(), List.of(), held));
+
+    HeldKeyTable.Page page = new HeldKeyTable(storage).released(new long[0], _ -> true);
+
+    assertThat(page.keys().size()).isEqualTo(KEYS_PER_STEP);
+    assertThat(page.isFull()).isTrue();
+  }
+
+  @Test
+  void deleteOrphans_endsByTheBytesOfTheChunks() {
+    flush(keys(KEYS, KEY_BYTES), 1);
+    index.reset(KeyRanges.ALL);
+
+    assertThat(index.deleteOrphans()).isTrue();
+    assertThat(chunkCount()).isPositive();
+
+    assertThat(index.deleteOrphans()).isFalse();
+    assertThat(chunkCount()).isZero();
+  }
+
+  private static List<Key> keys(int count, int bytes) {
+    String rest = "k".repeat(bytes - 4);
+    return IntStream.range(0, count).mapToObj(i -> Key.of((1_000 + i) + rest)).toList();
+  }
+
+  /** Writes and indexes versions from revision 2 on, as a flush does that is not the first. */
+  private void flush(List<Key> keys, int versions) {
+    var flush = new FlushIndexer.Flush(2, NEWEST, NEWEST, 0);
+    var indexer = new FlushIndexer(storage, index, RangeMap.of(RULE), 1, flush);
+    try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
+      SortedRowWriter rows = indexer.indexing(files);
+      for (Key key : keys) {
+        for (long revision = versions + 1L; revision > 1; revision--) {
+          rows.put(
+              VersionedKeyCodec.encode(key, revision), VersionValueCodec.encode(Value.of("v")));
+        }
+      }
+      indexer.finish();
+      files.commit();
+    }
+  }
+
+  private PruneStep step() {
+    StoreMeta meta = new StoreMeta(storage);
+    return new PruneStep(
+        storage,
+        new GcSafePoint(meta, new StoreFormat(meta, null), new SnapshotRegistry((_, _) -> false)),
+        new ExpiryTable(storage, new ManualClock(0)),
+        new GarbageCompactor(storage, () -> 0),
+        () -> NEWEST,
+        1 << 20,
+        _ -> false);
+  }
+
+  private int chunkCount() {
+    return chunks().size();
+  }
+
+  private List<byte[]> chunks() {
+    List<byte[]> values = new ArrayList<>();
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      for (rows.seek(IndexChunk.PREFIX); IndexChunk.at(rows) != null; rows.next()) {
+        values.add(rows.value());
+      }
+    }
+    return values;
+  }
+}
