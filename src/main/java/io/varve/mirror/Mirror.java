@@ -15,7 +15,6 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.MirrorErrors;
 import io.varve.model.MirrorPosition;
-import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
@@ -27,16 +26,13 @@ import io.varve.txn.MirroredRangeManager;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,9 +68,6 @@ public final class Mirror implements AutoCloseable {
 
   /** How often the position of a quiet range is updated, so that the source's log still has it. */
   private static final long POSITION_UPDATE_INTERVAL_MS = 60_000;
-
-  /** Commits that may wait for the disk at a time. */
-  private static final int MAX_PENDING = 1_000;
 
   /**
    * How many copies in a row the source's log may be trimmed behind, before the mirror is blocked.
@@ -257,7 +250,7 @@ public final class Mirror implements AutoCloseable {
     private final MirroredRangeManager mirrors;
     private final StoreId self;
     private final int asked;
-    private final Deque<Supplier<Revision>> pending = new ArrayDeque<>();
+    private final PendingCommits pending = new PendingCommits();
 
     /** The stores that the range comes through, the source last. */
     private List<StoreId> through = List.of();
@@ -304,9 +297,7 @@ public final class Mirror implements AutoCloseable {
       } finally {
         stream = null;
       }
-      while (!pending.isEmpty()) {
-        var _ = pending.remove().get();
-      }
+      pending.awaitAll();
     }
 
     private void apply(WatchEvent event) {
@@ -423,10 +414,7 @@ public final class Mirror implements AutoCloseable {
         WriteSet changes,
         @Nullable String label,
         @Nullable Attribution attribution) {
-      if (pending.size() >= MAX_PENDING) {
-        var _ = pending.remove().get();
-      }
-      pending.add(mirrors.commit(settings.name(), at, next, changes, label, attribution));
+      pending.add(changes, mirrors.commit(settings.name(), at, next, changes, label, attribution));
       at = next;
     }
   }
