@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -110,7 +111,7 @@ public final class Leases {
   long renew(long id) {
     long ttlSeconds = deadlines.renew(id);
     if (ttlSeconds == 0 && (deadlines.get(id) != null || ending.contains(id))) {
-      awaitEnd(id, expire(id));
+      awaitEnd(id, expire(id, _ -> {}));
     }
     return ttlSeconds;
   }
@@ -125,7 +126,7 @@ public final class Leases {
             throw EtcdError.LEASE_NOT_FOUND.exception();
           }
           requireWriteOfKeys(transaction, id, caller);
-          return delete(transaction, id);
+          return delete(transaction, id, _ -> {});
         };
     Writer.Committed<Boolean> last;
     do {
@@ -151,21 +152,30 @@ public final class Leases {
     return !deadlines.overdue(1).isEmpty();
   }
 
-  /** Ends some of the overdue leases, each in a commit of its own. */
+  /**
+   * Ends some of the overdue leases, each in a commit of its own. A commit stays in the heap until
+   * it is awaited, so no further one is ordered once the deletes would fill a single commit.
+   */
   public void expireOverdue() {
     Map<Long, Supplier<Writer.Committed<Boolean>>> ordered = new LinkedHashMap<>();
-    deadlines.overdue(EXPIRIES_AT_A_TIME).forEach(id -> ordered.put(id, expire(id)));
+    long[] orderedBytes = {0};
+    for (long id : deadlines.overdue(EXPIRIES_AT_A_TIME)) {
+      ordered.put(id, expire(id, bytes -> orderedBytes[0] += bytes));
+      if (orderedBytes[0] >= maxCommitBytes()) {
+        break;
+      }
+    }
     ordered.forEach(this::awaitEnd);
   }
 
   /** The id may have been revoked and granted again meanwhile, so it is checked in the commit. */
-  private Supplier<Writer.Committed<Boolean>> expire(long id) {
+  private Supplier<Writer.Committed<Boolean>> expire(long id, LongConsumer onDeletedBytes) {
     boolean[] isGone = {false};
     return writer.order(
         "",
         transaction -> {
           boolean isOverdue = deadlines.isOverdue(id);
-          isGone[0] = isOverdue && delete(transaction, id);
+          isGone[0] = isOverdue && delete(transaction, id, onDeletedBytes);
           return isGone[0] || !isOverdue;
         },
         _ -> forgetIf(isGone[0], id));
@@ -174,7 +184,7 @@ public final class Leases {
   private void awaitEnd(long id, Supplier<Writer.Committed<Boolean>> first) {
     boolean isDone = first.get().result();
     while (!isDone) {
-      isDone = expire(id).get().result();
+      isDone = expire(id, _ -> {}).get().result();
     }
     ending.remove(id);
   }
@@ -190,8 +200,8 @@ public final class Leases {
    * Deletes a lease with its keys. If they exceed a commit, it deletes only some and returns false:
    * such a lease must still end.
    */
-  private boolean delete(Transaction transaction, long id) {
-    long[] bytesLeft = {Math.min(MAX_REVOKE_BYTES, maxHeapBytes / 4)};
+  private boolean delete(Transaction transaction, long id, LongConsumer onDeletedBytes) {
+    long[] bytesLeft = {maxCommitBytes()};
     transaction.forEachKeyOfLease(
         id,
         key -> {
@@ -202,7 +212,12 @@ public final class Leases {
     if (bytesLeft[0] > 0) {
       transaction.deleteLease(id);
     }
+    onDeletedBytes.accept(maxCommitBytes() - bytesLeft[0]);
     return bytesLeft[0] > 0;
+  }
+
+  private long maxCommitBytes() {
+    return Math.min(MAX_REVOKE_BYTES, maxHeapBytes / 4);
   }
 
   public LeaseTimeToLiveResponse timeToLive(
