@@ -2,8 +2,6 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import io.varve.testing.TestSize;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -13,6 +11,7 @@ import io.varve.model.ScanPage;
 import io.varve.model.Value;
 import io.varve.model.status.StoreState;
 import io.varve.storage.rocksdb.NoLeaks;
+import io.varve.testing.TestSize;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,7 +88,9 @@ final class CrashIT {
     Random random = new Random(durability.name().hashCode());
     // A kill can come too late for the flush or prune at which it aims, so more may be needed.
     for (int life = 0; life < MIN_KILLS || killedInFlush == 0 || killedInPrune == 0; life++) {
-      assertThat(life).as("kills, until one each hit a flush and a prune").isLessThan(MIN_KILLS + 12);
+      assertThat(life)
+          .as("kills, until one each hit a flush and a prune")
+          .isLessThan(MIN_KILLS + 12);
       String awaited = awaited(life);
       Report report = runAndKill(directory, durability, life, awaited, 5 + random.nextInt(800));
       killedInFlush += report.lastMark.equals("flush begin") ? 1 : 0;

@@ -2,8 +2,8 @@ package io.varve.txn.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.TestSize;
 import io.varve.storage.rocksdb.NoLeaks;
+import io.varve.testing.TestSize;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;

@@ -2,7 +2,6 @@ package io.varve.web.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.TestSize;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.security.HashedToken;
@@ -11,6 +10,7 @@ import io.varve.security.access.Action;
 import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
+import io.varve.testing.TestSize;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.EmptyStore;

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.testing.TestSize;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
@@ -26,6 +25,7 @@ import io.varve.etcd.api.LockProto;
 import io.varve.etcd.api.RangeRequest;
 import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.api.VarveProto;
+import io.varve.testing.TestSize;
 import io.varve.web.Api;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.varve.web.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.testing.TestSize;
 import io.varve.RawMessage;
 import io.varve.session.StoreManager;
+import io.varve.testing.TestSize;
 import io.varve.web.Api;
 import io.varve.web.FuzzRequests;
 import io.varve.web.FuzzRequests.FuzzRequest;

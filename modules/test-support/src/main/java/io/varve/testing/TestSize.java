@@ -13,6 +13,7 @@ public final class TestSize {
    */
   public static int of(String property, int small, int large) {
     String tier = System.getProperty("varve.tier", "");
-    return Integer.getInteger(property, tier.equals("system") || tier.equals("lab") ? large : small);
+    return Integer.getInteger(
+        property, tier.equals("system") || tier.equals("lab") ? large : small);
   }
 }

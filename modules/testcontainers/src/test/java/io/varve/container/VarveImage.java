@@ -31,7 +31,9 @@ final class VarveImage {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
   private static final int LAST_CHARACTERS = 2_000;
 
-  /** Enough for each kind of request. Only the system tier tests the image with its full training. */
+  /**
+   * Enough for each kind of request. Only the system tier tests the image with its full training.
+   */
   private static final int SHORT_TRAINING_ROUNDS = 100;
 
   private VarveImage() {}
