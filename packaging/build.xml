@@ -25,12 +25,13 @@
   <!-- Other versions go too: the Dockerfile and packaging/varve take whatever matches target/varve-*.jar. -->
   <target name="clean">
     <delete dir="${work}/archive"/>
+    <delete file="${work}/${rocksdb}"/>
     <delete><fileset dir="${target}" includes="varve-*.jar varve-*.tar.gz"/></delete>
   </target>
 
   <!-- RocksDB with five of its fifteen native libraries. Level 1 is three times as fast as the default, for 2 MB. -->
   <target name="rocksdb">
-    <zip destfile="${home}/lib/${rocksdb}" level="1" zip64Mode="never" modificationtime="${zip.time}">
+    <zip destfile="${work}/${rocksdb}" level="1" zip64Mode="never" modificationtime="${zip.time}">
       <zipfileset src="${org.rocksdb:rocksdbjni:jar}">
         <include name="META-INF/"/>
         <include name="org/"/>
@@ -40,6 +41,20 @@
         <include name="librocksdbjni-osx-arm64.jnilib"/>
         <include name="librocksdbjni-win64.dll"/>
       </zipfileset>
+    </zip>
+  </target>
+
+  <!--
+    The archive has the libraries for Linux in lib/native, where RocksDbLibrary loads them in place. RocksDB looks for
+    "jni" twice in their names. The others stay in the jar: macOS may refuse a library from a downloaded archive.
+  -->
+  <target name="native" depends="rocksdb">
+    <unzip src="${work}/${rocksdb}" dest="${home}/lib/native">
+      <patternset includes="librocksdbjni-linux*"/>
+      <globmapper from="librocksdbjni-*" to="librocksdbjnijni-*"/>
+    </unzip>
+    <zip destfile="${home}/lib/${rocksdb}" level="1" zip64Mode="never" modificationtime="${zip.time}">
+      <zipfileset src="${work}/${rocksdb}" excludes="librocksdbjni-linux*"/>
     </zip>
   </target>
 
@@ -64,7 +79,7 @@
          modificationtime="${zip.time}">
       <zipfileset src="${repackaged}" includes="META-INF/MANIFEST.MF"/>
       <zipfileset src="${repackaged}" excludes="META-INF/MANIFEST.MF BOOT-INF/lib/${rocksdb} BOOT-INF/lib/${codemirror}"/>
-      <zipfileset file="${home}/lib/${rocksdb}" prefix="BOOT-INF/lib"/>
+      <zipfileset file="${work}/${rocksdb}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${codemirror}" prefix="BOOT-INF/lib"/>
     </zip>
   </target>
@@ -89,7 +104,7 @@
     </jar>
   </target>
 
-  <target name="archive" depends="lib">
+  <target name="archive" depends="native, lib">
     <copy file="${packaging}/varve" todir="${home}/bin"/>
     <copy file="${packaging}/conf/application.yml" todir="${home}/conf"/>
     <copy file="${packaging}/systemd/varve.service" todir="${home}/systemd"/>

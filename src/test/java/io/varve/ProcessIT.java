@@ -54,13 +54,21 @@ final class ProcessIT {
     assertThat(tree(temporary)).isEqualTo(left);
   }
 
+  /** Runs the executable jar if there is one, because its extracted copy has RocksDB in place. */
   private ServerProcess startWithTemporaryDirectory(String name, Path temporary)
       throws IOException {
-    List<String> arguments = List.of("-Djava.io.tmpdir=" + temporary);
+    List<String> command =
+        ServerProcess.commandWithoutCache(
+            List.of("-XX:+UseSerialGC", "-Djava.io.tmpdir=" + temporary));
+    String jar = System.getProperty("varve.server.jar");
+    if (jar != null) {
+      List<String> jvm = command.subList(0, command.indexOf("-cp"));
+      command = Stream.concat(jvm.stream(), Stream.of("-jar", jar)).toList();
+    }
     // The actuator has a server of its own there.
     String[] settings = {"--management.server.port=0", "--management.server.address=127.0.0.1"};
-    started.add(ServerProcess.start(temp, name, arguments, settings));
-    return started.getLast();
+    started.add(ServerProcess.run(temp, name, command, settings));
+    return started.getLast().awaitStarted();
   }
 
   private static List<Path> tree(Path directory) throws IOException {

@@ -7,6 +7,7 @@ import io.varve.web.Api;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,8 +62,22 @@ final class ServerCache {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);
       assertThat(process.onExit().join().exitValue()).as(output).isZero();
+      unpackRocksDb(DIRECTORY.resolve("lib"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Puts RocksDB's libraries for Linux where the archive has them, to shorten each start. */
+  private static void unpackRocksDb(Path lib) throws IOException {
+    Path directory = Files.createDirectory(lib.resolve("native"));
+    try (var jars = Files.newDirectoryStream(lib, "rocksdbjni-*.jar");
+        var jar = FileSystems.newFileSystem(jars.iterator().next())) {
+      for (String platform : List.of("linux64.so", "linux-aarch64.so")) {
+        Files.copy(
+            jar.getPath("librocksdbjni-" + platform),
+            directory.resolve("librocksdbjnijni-" + platform));
+      }
     }
   }
 

@@ -453,6 +453,20 @@ public final class StoreErrors {
         cause);
   }
 
+  /** The native library of RocksDB in {@code directory} of the archive could not be loaded. */
+  public static StoreException installedLibraryNotLoaded(String directory, Throwable cause) {
+    return new StoreException(
+        ErrorCode.STORAGE_IO,
+        "The library of RocksDB could not be loaded from " + directory + " (" + cause + ").",
+        Map.of(
+            "directory",
+            directory,
+            REMEDY,
+            "Install libstdc++ if it is missing. Otherwise unpack the archive of Varve again, on a"
+                + " file system that is not mounted with noexec."),
+        cause);
+  }
+
   /** Varve does not include {@code file}, the native library of RocksDB for this platform. */
   public static StoreException libraryNotIncluded(String file) {
     return new StoreException(

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,8 +51,9 @@ final class LauncherIT {
           .isEqualTo(new Result(0, ""));
     }
     assertThat(commitLog).doesNotExist();
-    List<String> command =
-        List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString(), "serve");
+    Path temporary = Files.createDirectory(directory.resolve("tmp"));
+    String options = REQUIRE_CACHE + " -Djava.io.tmpdir=" + temporary;
+    List<String> command = List.of("env", THIS_JAVA, cache, options, link.toString(), "serve");
 
     Path other =
         Files.writeString(directory.resolve("other.yml"), "spring.application.name: other");
@@ -64,6 +68,7 @@ final class LauncherIT {
       // This one needs more than the jars of the client.
       assertThat(run(THIS_JAVA, cache, url, link.toString(), "backup", "file.tar").status())
           .isZero();
+      assertThatRocksDbIsLoadedInPlace(home, temporary);
       server.terminate();
       assertThat(server.awaitExit()).isZero();
       assertThat(server.log()).contains("[other]").doesNotContain("Preparing ", "WARNING");
@@ -73,6 +78,27 @@ final class LauncherIT {
     assertThat(home.resolve("systemd/varve.service"))
         .content()
         .contains("ExecStart=/opt/varve/bin/varve serve\n");
+  }
+
+  /** The archive has the library for each of five platforms once, and unpacks none on Linux. */
+  private static void assertThatRocksDbIsLoadedInPlace(Path home, Path temporary)
+      throws IOException {
+    assertThat(home.resolve("lib/native").toFile().list())
+        .containsExactlyInAnyOrder(
+            "librocksdbjnijni-linux64.so", "librocksdbjnijni-linux-aarch64.so");
+    try (var jars = Files.newDirectoryStream(home.resolve("lib"), "rocksdbjni-*.jar");
+        var jar = new ZipFile(jars.iterator().next().toFile())) {
+      assertThat(jar.stream().map(ZipEntry::getName).filter(name -> name.startsWith("lib")))
+          .containsExactlyInAnyOrder(
+              "librocksdbjni-osx-x86_64.jnilib",
+              "librocksdbjni-osx-arm64.jnilib",
+              "librocksdbjni-win64.dll");
+    }
+    if (OS.LINUX.isCurrentOs()) {
+      try (Stream<Path> files = Files.walk(temporary)) {
+        assertThat(files.map(Path::toString)).noneMatch(file -> file.contains("librocksdb"));
+      }
+    }
   }
 
   @Test

@@ -6,6 +6,9 @@ import io.varve.model.UserTempDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.JarURLConnection;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -16,11 +19,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads the native library of RocksDB from a file that all processes of a user share. Thread-safe.
+ * Loads the native library of RocksDB from the directory {@code native} beside RocksDB's jar, or
+ * else from a file that all processes of a user share. Thread-safe.
  */
 public final class RocksDbLibrary {
   /*
@@ -34,6 +39,9 @@ public final class RocksDbLibrary {
    * The file is compared with the one in the jar, byte by byte, before it is loaded. A file of
    * another version is replaced like a damaged one; processes that have loaded the old file keep
    * it.
+   *
+   * Inflating the library for that comparison takes 4% of a start. The archive therefore has the
+   * libraries for Linux in lib/native, see packaging/build.xml.
    */
   private static final String IN_JAR = Environment.getJniLibraryFileName("rocksdb");
 
@@ -48,14 +56,51 @@ public final class RocksDbLibrary {
   private RocksDbLibrary() {}
 
   /**
-   * Loads the library unless it is loaded. If the variable {@code ROCKSDB_SHAREDLIB_DIR} is set, or
-   * the jar does not contain the library, RocksDB looks for it itself. Throws {@code STORAGE_IO} if
-   * it is neither in the jar nor on {@code java.library.path}, or cannot be unpacked or loaded.
+   * Loads the library unless it is loaded. Throws {@code STORAGE_IO} if it is not beside the jar,
+   * in the jar or on {@code java.library.path}, or if it cannot be unpacked or loaded.
    */
   public static synchronized void load() {
     if (loaded) {
       return;
     }
+    Path installed = installedDirectory();
+    if (installed != null && Files.isRegularFile(installed.resolve(NAME))) {
+      loadInPlace(installed);
+    } else {
+      loadFromJarOrLibraryPath();
+    }
+    loaded = true;
+  }
+
+  /** Returns {@code native} beside RocksDB's jar, or null if that jar is not a plain file. */
+  private static @Nullable Path installedDirectory() {
+    URL resource = RocksDB.class.getResource("RocksDB.class");
+    try {
+      if (resource != null && resource.openConnection() instanceof JarURLConnection connection) {
+        URL jar = connection.getJarFileURL();
+        if (jar.getProtocol().equals("file")) {
+          return Path.of(jar.toURI()).resolveSibling("native");
+        }
+      }
+      return null;
+    } catch (IOException | URISyntaxException | IllegalArgumentException _) {
+      return null; // the URL names no local file
+    }
+  }
+
+  private static void loadInPlace(Path directory) {
+    try {
+      RocksDB.loadLibrary(List.of(directory.toString()));
+    } catch (UnsatisfiedLinkError e) {
+      throw StoreErrors.installedLibraryNotLoaded(directory.toString(), e);
+    }
+  }
+
+  /**
+   * If the variable {@code ROCKSDB_SHAREDLIB_DIR} is set, or the jar does not contain the library,
+   * RocksDB looks for it itself.
+   */
+  private static void loadFromJarOrLibraryPath() {
     boolean carried = RocksDB.class.getClassLoader().getResource(IN_JAR) != null;
     if (!carried && !isOnLibraryPath()) {
       throw StoreErrors.libraryNotIncluded(IN_JAR);
@@ -67,7 +112,6 @@ public final class RocksDbLibrary {
     } else {
       RocksDB.loadLibrary();
     }
-    loaded = true;
   }
 
   /** Whether {@code java.library.path} has the library, under a name that RocksDB tries. */
