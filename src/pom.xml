@@ -71,10 +71,6 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-validation</artifactId>
-    </dependency>
     <!-- Without Spring Boot's starter: it would put a filter chain and a user of its own in place. -->
     <dependency>
       <groupId>org.springframework.security</groupId>
@@ -166,6 +162,16 @@
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-ui</artifactId>
       <version>3.1.1</version>
+      <exclusions>
+        <!-- It would start Hibernate Validator, which is slow. The records of the settings check their own values. -->
+        <exclusion><groupId>org.springframework.boot</groupId><artifactId>spring-boot-validation</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Never started. springdoc cannot write the OpenAPI document without the class of its annotation @Range. -->
+    <dependency>
+      <groupId>org.hibernate.validator</groupId>
+      <artifactId>hibernate-validator</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- For the pages of the console. -->
     <dependency>

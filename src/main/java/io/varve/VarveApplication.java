@@ -14,7 +14,6 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.metrics.TomcatMetricsAutoConfiguration;
-import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfiguration;
 
 /** Starts the server, or runs a command of the command line. */
@@ -23,9 +22,8 @@ import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfig
     // A scan reads every class file. Only these packages have components.
     scanBasePackages = {"io.varve.config", "io.varve.web"},
     exclude = {
-      // No bean has advice, and only settings are validated.
+      // No bean has advice.
       AopAutoConfiguration.class,
-      ValidationAutoConfiguration.class,
       // RequestMeters counts requests, and observations become spans, see TracingConfiguration.
       ObservationAutoConfiguration.class,
       WebMvcObservationAutoConfiguration.class,

@@ -477,6 +477,17 @@ final class ArchitectureTest {
   }
 
   @Test
+  void nothing_usesBeanValidation() {
+    check(
+        noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                "jakarta.validation..", "org.springframework.validation.annotation..")
+            .because("no validator runs, which shortens the start; settings use ValueCheck"));
+  }
+
+  @Test
   void core_usesNoFramework() {
     check(
         noClasses()

@@ -78,6 +78,16 @@ final class ProcessIT {
   }
 
   @Test
+  void start_doesNotStartHibernateValidator() throws Exception {
+    Path loaded = temp.resolve("classes.log");
+    startAndKill("server", ServerProcess.command("-Xlog:class+load:file=" + loaded));
+
+    assertThat(Files.readAllLines(loaded))
+        .anyMatch(line -> line.contains("KvController"))
+        .noneMatch(line -> line.contains("] org.hibernate.validator.HibernateValidator"));
+  }
+
+  @Test
   void terminate_flushesAndExitsWithZero() throws Exception {
     ServerProcess first =
         start("first", "--spring.profiles.active=wal-off", "--varve.flush.interval=1h");

@@ -37,7 +37,7 @@ final class ClusterModeInitializer
               + " and varve.cluster.members, or remove the file from the settings.");
     }
     List<String> ids = cluster.readMembersFile(0).members().stream().map(Member::id).toList();
-    if (!ids.contains(String.valueOf(cluster.nodeId()))) {
+    if (!ids.contains(cluster.nodeId())) {
       throw new FailureAnalyzedException(
           "This is node %s (varve.cluster.node-id), but %s lists only %s. It would start a separate store."
               .formatted(cluster.nodeId(), cluster.membersFile(), ids),

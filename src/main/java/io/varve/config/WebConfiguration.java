@@ -23,6 +23,8 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.validation.Validator;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /** Configures what the controllers need of the settings. */
 @Configuration(proxyBeanMethods = false)
@@ -30,6 +32,20 @@ import org.springframework.context.annotation.Configuration;
 final class WebConfiguration {
   /** The ratio of the defaults: 32 KB of headers for keys of 4 KB. */
   private static final int HEADER_BYTES_PER_KEY_BYTE = 8;
+
+  /**
+   * Keeps Spring MVC from starting Hibernate Validator, which is on the class path for springdoc
+   * alone. The controllers check their own input.
+   */
+  @Bean
+  WebMvcConfigurer withoutBeanValidation() {
+    return new WebMvcConfigurer() {
+      @Override
+      public Validator getValidator() {
+        return Validator.forInstanceOf(Object.class, (_, _) -> {});
+      }
+    };
+  }
 
   @Bean
   WebLimits webLimits(

@@ -1,16 +1,13 @@
 package io.varve.security;
 
-import jakarta.validation.constraints.NotNull;
-import jakarta.validation.constraints.Pattern;
+import io.varve.settings.ValueCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Who may use the service. {@link AccessRules} checks these settings, and {@link
@@ -27,19 +24,12 @@ import org.springframework.validation.annotation.Validated;
  * @param forwarders certificate subjects of cluster nodes, by name, that may forward certificate
  *     callers
  */
-@Validated
 @ConfigurationProperties(SecurityProperties.PREFIX)
 public record SecurityProperties(
-    @NotNull @DefaultValue("none") Mode mode,
+    @DefaultValue("none") Mode mode,
     @DefaultValue("false") boolean allowAnonymous,
-    @NotNull @DurationMin @DefaultValue("10s") Duration reloadInterval,
-    @DefaultValue
-        List<
-                @Pattern(
-                    regexp = "https?://[A-Za-z0-9.:\\[\\]-]+",
-                    message = "must be an origin such as https://app.example")
-                String>
-            allowedOrigins,
+    @DefaultValue("10s") Duration reloadInterval,
+    @DefaultValue List<String> allowedOrigins,
     @DefaultValue Map<String, TokenSettings> tokens,
     @Nullable @NestedConfigurationProperty JwtSettings jwt,
     @DefaultValue Map<String, JwtSettings> issuers,
@@ -48,6 +38,18 @@ public record SecurityProperties(
 
   /** The known roles, for messages. */
   static final String ROLES = "reader, writer, operator, admin and metrics";
+
+  public SecurityProperties {
+    var check = new ValueCheck(PREFIX);
+    check.atLeast("reload-interval", reloadInterval, "0s");
+    for (int i = 0; i < allowedOrigins.size(); i++) {
+      check.matches(
+          "allowed-origins[" + i + "]",
+          allowedOrigins.get(i),
+          "https?://[A-Za-z0-9.:\\[\\]-]+",
+          "an origin such as https://app.example");
+    }
+  }
 
   /** What a request must present. */
   public enum Mode {

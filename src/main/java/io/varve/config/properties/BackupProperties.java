@@ -3,17 +3,15 @@ package io.varve.config.properties;
 import io.varve.backup.BackupLocation;
 import io.varve.backup.BackupSettings;
 import io.varve.log.BackupPin;
-import jakarta.validation.constraints.NotNull;
+import io.varve.settings.ValueCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of the continuous backup. Credentials come from the default chain of the AWS SDK.
@@ -27,18 +25,25 @@ import org.springframework.validation.annotation.Validated;
  * @param maxLogBytes size up to which the log is kept while the backup fails; by default 4GB, less
  *     on small disks
  */
-@Validated
 @ConfigurationProperties("varve.backup")
 public record BackupProperties(
     @Nullable String url,
     @Nullable String endpoint,
     @Nullable String region,
-    @NotNull @DurationMin(seconds = 1) @DefaultValue("6h") Duration interval,
-    @NotNull @DurationMin(millis = 100) @DefaultValue("10s") Duration logInterval,
-    @NotNull @DurationMin @DefaultValue("7d") Duration keepAge,
-    @MinDataSize("1B") @Nullable DataSize maxLogBytes) {
+    @DefaultValue("6h") Duration interval,
+    @DefaultValue("10s") Duration logInterval,
+    @DefaultValue("7d") Duration keepAge,
+    @Nullable DataSize maxLogBytes) {
 
   private static final long MAX_DEFAULT_LOG_BYTES = DataSize.ofGigabytes(4).toBytes();
+
+  public BackupProperties {
+    var check = new ValueCheck("varve.backup");
+    check.atLeast("interval", interval, "1s");
+    check.atLeast("log-interval", logInterval, "100ms");
+    check.atLeast("keep-age", keepAge, "0s");
+    check.atLeast("max-log-bytes", maxLogBytes, "1B");
+  }
 
   public boolean isEnabled() {
     return url != null && !url.isBlank();

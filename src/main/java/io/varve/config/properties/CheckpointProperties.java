@@ -1,15 +1,12 @@
 package io.varve.config.properties;
 
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
+import io.varve.settings.ValueCheck;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of checkpoints, which are copies of the store.
@@ -19,13 +16,17 @@ import org.springframework.validation.annotation.Validated;
  * @param keep scheduled checkpoints to retain; those created on request always stay
  * @param verify whether each checkpoint is verified after it is created
  */
-@Validated
 @ConfigurationProperties("varve.checkpoint")
 public record CheckpointProperties(
     @Nullable Path dir,
-    @NotNull @DurationMin(millis = 0) @DefaultValue("0s") Duration interval,
-    @Min(1) @DefaultValue("5") int keep,
+    @DefaultValue("0s") Duration interval,
+    @DefaultValue("5") int keep,
     @DefaultValue("true") boolean verify) {
+  public CheckpointProperties {
+    var check = new ValueCheck("varve.checkpoint");
+    check.atLeast("interval", interval, "0s");
+    check.atLeast("keep", keep, 1);
+  }
 
   /** Returns the directory of the checkpoints of {@code store}. */
   public Path directory(StoreProperties store) {

@@ -5,8 +5,7 @@ import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.NodeCertificates;
 import io.varve.model.Durability;
-import jakarta.validation.constraints.NotNull;
-import jakarta.validation.constraints.Pattern;
+import io.varve.settings.ValueCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,14 +14,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
-import org.hibernate.validator.constraints.time.DurationMin;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of a cluster, whose nodes replicate one store. Not bound for a standalone store without
@@ -44,28 +42,39 @@ import org.springframework.validation.annotation.Validated;
  * @param sslBundle SSL bundle with which nodes authenticate each other; required beyond loopback
  * @param allowUnencrypted whether nodes may communicate beyond loopback without an SSL bundle
  */
-@Validated
 @ConfigurationProperties("varve.cluster")
 public record ClusterProperties(
     @DefaultValue("false") boolean enabled,
-    @NotNull @Pattern(regexp = "[A-Za-z0-9_.-]{1,64}") @DefaultValue("varve") String name,
-    @NotNull @Pattern(regexp = "[A-Za-z0-9_.-]{1,64}") String nodeId,
+    @DefaultValue("varve") String name,
+    String nodeId,
     @DefaultValue List<String> members,
     @Nullable Path membersFile,
     @Nullable Integer port,
     @Nullable Path dir,
-    @NotNull @DurationMin(millis = 50) @DefaultValue("1s") Duration electionTimeout,
-    @NotNull @DurationMin(millis = 1) @DefaultValue("10s") Duration maxLag,
+    @DefaultValue("1s") Duration electionTimeout,
+    @DefaultValue("10s") Duration maxLag,
     @DefaultValue("true") boolean leaderLease,
-    @NotNull @DurationMin @DefaultValue("6h") Duration compareInterval,
-    @NotNull @DurationMin @DefaultValue("0s") Duration stopTimeout,
+    @DefaultValue("6h") Duration compareInterval,
+    @DefaultValue("0s") Duration stopTimeout,
     @Nullable String sslBundle,
     @DefaultValue("false") boolean allowUnencrypted) {
   public static final String ENABLED = "varve.cluster.enabled";
   public static final String MEMBERS_FILE = "varve.cluster.members-file";
 
-  private static final java.util.regex.Pattern MEMBER =
-      java.util.regex.Pattern.compile("([A-Za-z0-9_.-]{1,64})=(.+):([0-9]{1,5})(?:/([0-9]{1,5}))?");
+  private static final Pattern MEMBER =
+      Pattern.compile("([A-Za-z0-9_.-]{1,64})=(.+):([0-9]{1,5})(?:/([0-9]{1,5}))?");
+
+  public ClusterProperties {
+    var check = new ValueCheck("varve.cluster");
+    check.matches("name", name, "[A-Za-z0-9_.-]{1,64}", "1 to 64 letters, digits, '_', '.' or '-'");
+    check.required("node-id", nodeId, "the id of this node among the members");
+    check.matches(
+        "node-id", nodeId, "[A-Za-z0-9_.-]{1,64}", "1 to 64 letters, digits, '_', '.' or '-'");
+    check.atLeast("election-timeout", electionTimeout, "50ms");
+    check.atLeast("max-lag", maxLag, "1ms");
+    check.atLeast("compare-interval", compareInterval, "0s");
+    check.atLeast("stop-timeout", stopTimeout, "0s");
+  }
 
   /** Returns the settings of this node, with the members of the list or of the members file. */
   public ClusterSettings toSettings(StoreProperties store, int httpPort, SslBundles bundles) {

@@ -1,18 +1,13 @@
 package io.varve.config.properties;
 
-import jakarta.validation.constraints.Max;
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
-import jakarta.validation.constraints.Pattern;
+import io.varve.settings.ValueCheck;
 import java.net.URI;
 import java.time.Duration;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * etcd's v3 API. Its port has the address, the TLS and the callers of the HTTP API.
@@ -26,25 +21,29 @@ import org.springframework.validation.annotation.Validated;
  * @param maxRequestBytes maximum size of a write
  * @param progressNotifyInterval time between two progress notifications to an idle watch
  */
-@Validated
 @ConfigurationProperties("varve.etcd")
 public record EtcdProperties(
     @DefaultValue("false") boolean enabled,
-    @Min(0) @Max(65_535) @DefaultValue("2379") int port,
-    @NotNull
-        @Pattern(
-            regexp = "[A-Za-z0-9._/-]{0,31}/",
-            message = "must be up to 32 letters, digits, '.', '_', '-' or '/', and end with '/'")
-        @DefaultValue("etcd/")
-        String prefix,
+    @DefaultValue("2379") int port,
+    @DefaultValue("etcd/") String prefix,
     @Nullable URI advertiseUrl,
-    @Min(1) @Max(100_000) @DefaultValue("128") int maxTxnOps,
-    @NotNull @MinDataSize("1KB") @DefaultValue("1536KB") DataSize maxRequestBytes,
-    @NotNull @DurationMin(millis = 100) @DefaultValue("30s") Duration progressNotifyInterval) {
+    @DefaultValue("128") int maxTxnOps,
+    @DefaultValue("1536KB") DataSize maxRequestBytes,
+    @DefaultValue("30s") Duration progressNotifyInterval) {
   /** A request must fit a record of the Raft log, with room for its rows. */
   private static final DataSize MAX_REQUEST_BYTES = DataSize.ofMegabytes(16);
 
   public EtcdProperties {
+    var check = new ValueCheck("varve.etcd");
+    check.between("port", port, 0, 65_535);
+    check.matches(
+        "prefix",
+        prefix,
+        "[A-Za-z0-9._/-]{0,31}/",
+        "up to 32 letters, digits, '.', '_', '-' or '/', ending with '/'");
+    check.between("max-txn-ops", maxTxnOps, 1, 100_000);
+    check.atLeast("max-request-bytes", maxRequestBytes, "1KB");
+    check.atLeast("progress-notify-interval", progressNotifyInterval, "100ms");
     if (maxRequestBytes.compareTo(MAX_REQUEST_BYTES) > 0) {
       throw new InvalidConfigurationPropertyValueException(
           "varve.etcd.max-request-bytes", maxRequestBytes, "It must be at most 16MB.");

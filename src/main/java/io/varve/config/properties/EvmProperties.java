@@ -8,24 +8,17 @@ import io.varve.evm.model.Data;
 import io.varve.evm.model.Fork;
 import io.varve.evm.rpc.RpcLimits;
 import io.varve.model.Key;
-import jakarta.validation.Valid;
-import jakarta.validation.constraints.Max;
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
-import jakarta.validation.constraints.Pattern;
+import io.varve.settings.ValueCheck;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
-import org.hibernate.validator.constraints.time.DurationMax;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of the chain of this service.
@@ -45,24 +38,23 @@ import org.springframework.validation.annotation.Validated;
  * @param clientName name with which web3_clientVersion begins; Hardhat's test helpers need "anvil"
  *     or "hardhat" there
  */
-@Validated
 @ConfigurationProperties("varve.evm")
 public record EvmProperties(
     @DefaultValue("false") boolean enabled,
-    @Pattern(regexp = "[a-z0-9][a-z0-9-]{0,31}") @DefaultValue("main") String chain,
-    @Min(1) @Max(MAX_CHAIN_ID) @DefaultValue("1337") long chainId,
-    @NotNull @DefaultValue("osaka") Fork fork,
+    @DefaultValue("main") String chain,
+    @DefaultValue("1337") long chainId,
+    @DefaultValue("osaka") Fork fork,
     @DefaultValue("false") boolean dev,
     @DefaultValue("false") boolean stateRoot,
     @DefaultValue("false") boolean directWrites,
-    @Min(1) @Max(65_535) @Nullable Integer port,
+    @Nullable Integer port,
     @DefaultValue Map<String, BigInteger> balances,
     @DefaultValue Map<String, String> code,
-    @Pattern(regexp = "[ -~]{1,64}") @DefaultValue("Varve") String clientName,
-    @Valid @DefaultValue Block block,
-    @Valid @DefaultValue Mempool mempool,
-    @Valid @DefaultValue Call call,
-    @Valid @DefaultValue Rpc rpc) {
+    @DefaultValue("Varve") String clientName,
+    @DefaultValue Block block,
+    @DefaultValue Mempool mempool,
+    @DefaultValue Call call,
+    @DefaultValue Rpc rpc) {
 
   /** The largest integer that clients in JavaScript read exactly. */
   private static final long MAX_CHAIN_ID = (1L << 53) - 1;
@@ -76,6 +68,18 @@ public record EvmProperties(
 
   private static final String ADDRESS = "0x[0-9a-fA-F]{40}";
 
+  public EvmProperties {
+    var check = new ValueCheck("varve.evm");
+    check.matches(
+        "chain",
+        chain,
+        "[a-z0-9][a-z0-9-]{0,31}",
+        "1 to 32 lowercase letters, digits or '-', not starting with '-'");
+    check.between("chain-id", chainId, 1, MAX_CHAIN_ID);
+    check.between("port", port, 1, 65_535);
+    check.matches("client-name", clientName, "[ -~]{1,64}", "1 to 64 printable ASCII characters");
+  }
+
   /**
    * Settings of blocks.
    *
@@ -87,12 +91,21 @@ public record EvmProperties(
    * @param threads threads that execute a block; by default one per processor, heap permitting
    */
   public record Block(
-      @NotNull @DurationMin @DurationMax(days = 1) @DefaultValue("0s") Duration interval,
-      @Min(1) @Max(10_000) @DefaultValue("1000") int maxTransactions,
-      @Min(TRANSFER_GAS) @Max(MAX_GAS) @DefaultValue("60000000") long gasLimit,
-      @Min(0) @DefaultValue("1000000000") long baseFee,
-      @Pattern(regexp = ADDRESS) @Nullable String coinbase,
-      @Min(1) @Max(256) @Nullable Integer threads) {
+      @DefaultValue("0s") Duration interval,
+      @DefaultValue("1000") int maxTransactions,
+      @DefaultValue("60000000") long gasLimit,
+      @DefaultValue("1000000000") long baseFee,
+      @Nullable String coinbase,
+      @Nullable Integer threads) {
+    public Block {
+      var check = new ValueCheck("varve.evm.block");
+      check.between("interval", interval, "0s", "1d");
+      check.between("max-transactions", maxTransactions, 1, 10_000);
+      check.between("gas-limit", gasLimit, TRANSFER_GAS, MAX_GAS);
+      check.atLeast("base-fee", baseFee, 0);
+      check.matches("coinbase", coinbase, ADDRESS, "0x and 40 hex digits, quoted in YAML");
+      check.between("threads", threads, 1, 256);
+    }
 
     ChainSettings.Blocks toSettings(int fittingThreads) {
       return new ChainSettings.Blocks(
@@ -115,12 +128,19 @@ public record EvmProperties(
    * @param expiry how long a transaction may wait in the mempool
    */
   public record Mempool(
-      @Min(1) @DefaultValue("5000") int maxCount,
-      @NotNull @MinDataSize("1KB") @DefaultValue("32MB") DataSize maxBytes,
-      @Min(1) @DefaultValue("256") int maxPerAccount,
-      @NotNull @MinDataSize("1KB") @DefaultValue("128KB") DataSize maxTransactionBytes,
-      @NotNull @DurationMin(seconds = 1) @DurationMax(days = 365) @DefaultValue("3h")
-          Duration expiry) {
+      @DefaultValue("5000") int maxCount,
+      @DefaultValue("32MB") DataSize maxBytes,
+      @DefaultValue("256") int maxPerAccount,
+      @DefaultValue("128KB") DataSize maxTransactionBytes,
+      @DefaultValue("3h") Duration expiry) {
+    public Mempool {
+      var check = new ValueCheck("varve.evm.mempool");
+      check.atLeast("max-count", maxCount, 1);
+      check.atLeast("max-bytes", maxBytes, "1KB");
+      check.atLeast("max-per-account", maxPerAccount, 1);
+      check.atLeast("max-transaction-bytes", maxTransactionBytes, "1KB");
+      check.between("expiry", expiry, "1s", "365d");
+    }
 
     ChainSettings.Pool toSettings() {
       int eachBytes =
@@ -141,11 +161,17 @@ public record EvmProperties(
    * @param maxLogBytes maximum bytes of the logs in one result
    */
   public record Call(
-      @Min(TRANSFER_GAS) @Max(MAX_GAS) @DefaultValue("50000000") long gasCap,
-      @NotNull @DurationMin(millis = 1) @DurationMax(hours = 1) @DefaultValue("5s")
-          Duration timeout,
-      @Min(1) @DefaultValue("10000") int maxLogs,
-      @NotNull @MinDataSize("1KB") @DefaultValue("8MB") DataSize maxLogBytes) {
+      @DefaultValue("50000000") long gasCap,
+      @DefaultValue("5s") Duration timeout,
+      @DefaultValue("10000") int maxLogs,
+      @DefaultValue("8MB") DataSize maxLogBytes) {
+    public Call {
+      var check = new ValueCheck("varve.evm.call");
+      check.between("gas-cap", gasCap, TRANSFER_GAS, MAX_GAS);
+      check.between("timeout", timeout, "1ms", "1h");
+      check.atLeast("max-logs", maxLogs, 1);
+      check.atLeast("max-log-bytes", maxLogBytes, "1KB");
+    }
 
     ChainSettings.Calls toSettings() {
       return new ChainSettings.Calls(gasCap, timeout, maxLogs, maxLogBytes.toBytes());
@@ -164,15 +190,23 @@ public record EvmProperties(
    * @param filterExpiry how long an unused filter is retained
    */
   public record Rpc(
-      @Min(1) @Max(10_000) @DefaultValue("1000") int maxBatch,
-      @NotNull @MinDataSize("1KB") @DefaultValue("5MB") DataSize maxRequestBytes,
-      @NotNull @MinDataSize("4KB") @DefaultValue("32MB") DataSize maxResponseBytes,
-      @NotNull @DurationMin(millis = 1) @DurationMax(hours = 1) @DefaultValue("30s")
-          Duration timeout,
-      @Min(0) @DefaultValue("512") int maxFilters,
-      @Min(0) @DefaultValue("128") int maxFiltersPerCaller,
-      @NotNull @DurationMin(seconds = 1) @DurationMax(days = 365) @DefaultValue("5m")
-          Duration filterExpiry) {
+      @DefaultValue("1000") int maxBatch,
+      @DefaultValue("5MB") DataSize maxRequestBytes,
+      @DefaultValue("32MB") DataSize maxResponseBytes,
+      @DefaultValue("30s") Duration timeout,
+      @DefaultValue("512") int maxFilters,
+      @DefaultValue("128") int maxFiltersPerCaller,
+      @DefaultValue("5m") Duration filterExpiry) {
+    public Rpc {
+      var check = new ValueCheck("varve.evm.rpc");
+      check.between("max-batch", maxBatch, 1, 10_000);
+      check.atLeast("max-request-bytes", maxRequestBytes, "1KB");
+      check.atLeast("max-response-bytes", maxResponseBytes, "4KB");
+      check.between("timeout", timeout, "1ms", "1h");
+      check.atLeast("max-filters", maxFilters, 0);
+      check.atLeast("max-filters-per-caller", maxFiltersPerCaller, 0);
+      check.between("filter-expiry", filterExpiry, "1s", "365d");
+    }
 
     /** Returns the limits of JSON-RPC; throws if a size is above 1 GB. */
     public RpcLimits toLimits() {

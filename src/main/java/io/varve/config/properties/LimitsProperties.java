@@ -1,23 +1,17 @@
 package io.varve.config.properties;
 
+import io.varve.settings.ValueCheck;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
 import io.varve.web.limits.WebLimits;
-import jakarta.validation.Valid;
-import jakarta.validation.constraints.Max;
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
 import java.time.Duration;
-import org.hibernate.validator.constraints.time.DurationMax;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Limits on requests. GET /v1/limits reports them to clients.
@@ -34,20 +28,19 @@ import org.springframework.validation.annotation.Validated;
  * @param threads how many threads run long work
  * @param perCaller the rates of each caller
  */
-@Validated
 @ConfigurationProperties("varve.limits")
 public record LimitsProperties(
-    @NotNull @MinDataSize("1B") @DefaultValue("4KB") DataSize keyBytes,
-    @NotNull @MinDataSize("1B") @DefaultValue("8MB") DataSize valueBytes,
-    @Nullable @MinDataSize("1B") DataSize requestBytes,
-    @NotNull @MinDataSize("1B") @DefaultValue("16MB") DataSize resultBytes,
-    @NotNull @MinDataSize("1B") @DefaultValue("4MB") DataSize pageBytes,
-    @Min(1) @Max(1_000_000) @DefaultValue("10000") int pageEntries,
-    @Nullable @MinDataSize("1B") DataSize bytesInFlight,
-    @NotNull @DurationMin(millis = 1) @DefaultValue("30s") Duration requestBodyTimeout,
-    @Valid @DefaultValue @NestedConfigurationProperty ConcurrencySettings concurrency,
-    @Valid @DefaultValue Threads threads,
-    @Valid @DefaultValue PerCaller perCaller) {
+    @DefaultValue("4KB") DataSize keyBytes,
+    @DefaultValue("8MB") DataSize valueBytes,
+    @Nullable DataSize requestBytes,
+    @DefaultValue("16MB") DataSize resultBytes,
+    @DefaultValue("4MB") DataSize pageBytes,
+    @DefaultValue("10000") int pageEntries,
+    @Nullable DataSize bytesInFlight,
+    @DefaultValue("30s") Duration requestBodyTimeout,
+    @DefaultValue @NestedConfigurationProperty ConcurrencySettings concurrency,
+    @DefaultValue Threads threads,
+    @DefaultValue PerCaller perCaller) {
   /**
    * The rates of each caller on this node. Without authentication all callers count as one.
    *
@@ -57,10 +50,16 @@ public record LimitsProperties(
    * @param burst how much time of unused rate a caller may spend at once
    */
   public record PerCaller(
-      @Nullable @Min(1) Long requestsPerSecond,
-      @Nullable @MinDataSize("16KB") DataSize bytesPerSecond,
-      @NotNull @DurationMin(seconds = 1) @DurationMax(hours = 1) @DefaultValue("2s")
-          Duration burst) {
+      @Nullable Long requestsPerSecond,
+      @Nullable DataSize bytesPerSecond,
+      @DefaultValue("2s") Duration burst) {
+    public PerCaller {
+      var check = new ValueCheck("varve.limits.per-caller");
+      check.atLeast("requests-per-second", requestsPerSecond, 1);
+      check.atLeast("bytes-per-second", bytesPerSecond, "16KB");
+      check.between("burst", burst, "1s", "1h");
+    }
+
     /** Returns the limits of the rate limiter. */
     public CallerRateLimits toLimits() {
       return new CallerRateLimits(
@@ -76,11 +75,16 @@ public record LimitsProperties(
    * @param jobs threads for maintenance that operators request
    */
   public record Threads(
-      @Nullable @Min(1) @Max(MAX_THREADS) Integer work,
-      @Nullable @Min(1) @Max(MAX_THREADS) Integer writes,
-      @Min(1) @Max(MAX_THREADS) @DefaultValue("4") int jobs) {
+      @Nullable Integer work, @Nullable Integer writes, @DefaultValue("4") int jobs) {
     private static final int MAX_THREADS = 1024;
     private static final int MIN_WRITE_THREADS = 2;
+
+    public Threads {
+      var check = new ValueCheck("varve.limits.threads");
+      check.between("work", work, 1, MAX_THREADS);
+      check.between("writes", writes, 1, MAX_THREADS);
+      check.between("jobs", jobs, 1, MAX_THREADS);
+    }
 
     PoolSettings toSettings(int processors, int waiting) {
       return new PoolSettings(
@@ -96,6 +100,30 @@ public record LimitsProperties(
   private static final DataSize DEFAULT_REQUEST = DataSize.ofMegabytes(24);
   private static final DataSize MAX_KEY = DataSize.ofKilobytes(64);
   private static final DataSize MAX_VALUE = DataSize.ofMegabytes(512);
+
+  public LimitsProperties {
+    var check = new ValueCheck("varve.limits");
+    check.atLeast("key-bytes", keyBytes, "1B");
+    check.atLeast("value-bytes", valueBytes, "1B");
+    check.atLeast("request-bytes", requestBytes, "1B");
+    check.atLeast("result-bytes", resultBytes, "1B");
+    check.atLeast("page-bytes", pageBytes, "1B");
+    check.between("page-entries", pageEntries, 1, 1_000_000);
+    check.atLeast("bytes-in-flight", bytesInFlight, "1B");
+    check.atLeast("request-body-timeout", requestBodyTimeout, "1ms");
+    checkConcurrency(concurrency);
+  }
+
+  private static void checkConcurrency(ConcurrencySettings concurrency) {
+    var check = new ValueCheck("varve.limits.concurrency");
+    check.atLeast("reads", concurrency.reads(), 1);
+    check.atLeast("writes", concurrency.writes(), 1);
+    check.atLeast("scans", concurrency.scans(), 1);
+    check.atLeast("streams", concurrency.streams(), 1);
+    check.atLeast("bulk-loads", concurrency.bulkLoads(), 1);
+    check.atLeast("waiting", concurrency.waiting(), 0);
+    check.atLeast("max-wait", concurrency.maxWait(), "0s");
+  }
 
   /** Returns the maximum size of a key; throws if it is above 64 KB. */
   public int keyBytesAsInt() {

@@ -4,16 +4,14 @@ import io.varve.log.LogRetention;
 import io.varve.log.file.DiskLogDirectory;
 import io.varve.log.segment.LogSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
-import jakarta.validation.constraints.NotNull;
+import io.varve.settings.ValueCheck;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * The commit log: where its files are, and how much of it is retained once it is flushed and
@@ -24,19 +22,25 @@ import org.springframework.validation.annotation.Validated;
  * @param keepAge how long flushed records stay in the log
  * @param keepBytes size above which the log is trimmed; by default 1GB, less on small disks
  */
-@Validated
 @ConfigurationProperties("varve.log")
 public record LogProperties(
     @Nullable Path dir,
-    @MinDataSize("64KB") @Nullable DataSize segmentBytes,
-    @NotNull @DurationMin @DefaultValue("1h") Duration keepAge,
-    @MinDataSize("1B") @Nullable DataSize keepBytes) {
+    @Nullable DataSize segmentBytes,
+    @DefaultValue("1h") Duration keepAge,
+    @Nullable DataSize keepBytes) {
   private static final long MAX_DEFAULT_KEEP_BYTES = DataSize.ofGigabytes(1).toBytes();
   private static final int SHARE_OF_DISK = 10;
   private static final int SHARE_OF_STORE = 4;
   private static final long MIN_SEGMENT_BYTES = DataSize.ofMegabytes(1).toBytes();
   private static final int SEGMENTS_ON_DISK = 64;
   private static final int SEGMENTS_IN_STORE = 16;
+
+  public LogProperties {
+    var check = new ValueCheck("varve.log");
+    check.atLeast("segment-bytes", segmentBytes, "64KB");
+    check.atLeast("keep-age", keepAge, "0s");
+    check.atLeast("keep-bytes", keepBytes, "1B");
+  }
 
   /**
    * Returns how much of the log is retained.

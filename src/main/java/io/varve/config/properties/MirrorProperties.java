@@ -3,9 +3,7 @@ package io.varve.config.properties;
 import io.varve.mirror.MirrorSettings;
 import io.varve.model.Key;
 import io.varve.security.access.KeyPrefixParser;
-import jakarta.validation.Valid;
-import jakarta.validation.constraints.NotEmpty;
-import jakarta.validation.constraints.NotNull;
+import io.varve.settings.ValueCheck;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of mirrors, which copy ranges of other stores.
@@ -23,9 +20,12 @@ import org.springframework.validation.annotation.Validated;
  * @param mirrors mirrors by name, each with url, prefix, into, token-file, ssl-bundle, enabled,
  *     overwrite
  */
-@Validated
 @ConfigurationProperties("varve")
-public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors) {
+public record MirrorProperties(@DefaultValue Map<String, Mirror> mirrors) {
+  public MirrorProperties {
+    mirrors.forEach((name, mirror) -> mirror.check("varve.mirrors." + name));
+  }
+
   /**
    * The source of one mirror, and where its keys are stored.
    *
@@ -38,10 +38,10 @@ public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors)
    * @param overwrite whether keys that exist in the range when the mirror starts may be deleted
    */
   public record Mirror(
-      @NotEmpty List<URI> url,
+      List<URI> url,
       @Nullable Path tokenFile,
       @Nullable String sslBundle,
-      @NotNull String prefix,
+      String prefix,
       @Nullable String into,
       @DefaultValue("true") boolean enabled,
       @DefaultValue("false") boolean overwrite) {
@@ -51,6 +51,13 @@ public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors)
       Key localPrefix = into == null ? sourcePrefix : key(name, "into", into);
       String source = url.stream().map(URI::toString).collect(Collectors.joining(","));
       return new MirrorSettings(name, source, sourcePrefix, localPrefix, overwrite);
+    }
+
+    /** Not in the constructor, because a mirror does not know its name. */
+    private void check(String setting) {
+      var check = new ValueCheck(setting);
+      check.required("url", url, "the URL of the source");
+      check.required("prefix", prefix, "the prefix of the keys in the source");
     }
 
     private static Key key(String mirror, String setting, String text) {

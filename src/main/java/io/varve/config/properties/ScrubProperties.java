@@ -1,13 +1,11 @@
 package io.varve.config.properties;
 
 import io.varve.jobs.ScrubJob;
-import jakarta.validation.constraints.NotNull;
+import io.varve.settings.ValueCheck;
 import java.time.Duration;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of the scrub, which verifies all files in the background.
@@ -15,11 +13,14 @@ import org.springframework.validation.annotation.Validated;
  * @param interval minimum time between the starts of two scrubs; 0s for none
  * @param rate average bytes per second that the scrub reads
  */
-@Validated
 @ConfigurationProperties("varve.scrub")
 public record ScrubProperties(
-    @NotNull @DurationMin(millis = 0) @DefaultValue("6h") Duration interval,
-    @NotNull @MinDataSize("64KB") @DefaultValue("8MB") DataSize rate) {
+    @DefaultValue("6h") Duration interval, @DefaultValue("8MB") DataSize rate) {
+  public ScrubProperties {
+    var check = new ValueCheck("varve.scrub");
+    check.atLeast("interval", interval, "0s");
+    check.atLeast("rate", rate, "64KB");
+  }
 
   /** Returns the settings of the scrub job of {@code store}. */
   public ScrubJob.Settings toSettings(StoreProperties store) {

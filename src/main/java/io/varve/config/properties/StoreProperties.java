@@ -12,25 +12,19 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.security.access.KeyPrefixParser;
 import io.varve.session.StoreManager.ReopenSettings;
+import io.varve.settings.ValueCheck;
 import io.varve.storage.rocksdb.RocksDbSettings;
-import jakarta.validation.Valid;
-import jakarta.validation.constraints.Max;
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.hibernate.validator.constraints.time.DurationMax;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Settings of the store.
@@ -56,23 +50,22 @@ import org.springframework.validation.annotation.Validated;
  * @param restoreIfEmpty whether varve.restore only fills a new store or cluster, and is otherwise
  *     ignored
  */
-@Validated
 @ConfigurationProperties("varve")
 public record StoreProperties(
-    @NotNull @DefaultValue("./data") Path dataDir,
-    @Valid @DefaultValue Wal wal,
-    @Valid @DefaultValue RocksDb rocksdb,
-    @Valid @DefaultValue MemTable memtable,
-    @Valid @DefaultValue Cache cache,
-    @Valid @DefaultValue Flush flush,
-    @Valid @DefaultValue Prune prune,
-    @Valid @DefaultValue Idempotency idempotency,
-    @Valid @DefaultValue Holds holds,
-    @Valid @DefaultValue Page page,
-    @Valid @DefaultValue Disk disk,
-    @Valid @DefaultValue Stall stall,
-    @Valid @DefaultValue Recovery recovery,
-    @Valid @DefaultValue Testing testing,
+    @DefaultValue("./data") Path dataDir,
+    @DefaultValue Wal wal,
+    @DefaultValue RocksDb rocksdb,
+    @DefaultValue MemTable memtable,
+    @DefaultValue Cache cache,
+    @DefaultValue Flush flush,
+    @DefaultValue Prune prune,
+    @DefaultValue Idempotency idempotency,
+    @DefaultValue Holds holds,
+    @DefaultValue Page page,
+    @DefaultValue Disk disk,
+    @DefaultValue Stall stall,
+    @DefaultValue Recovery recovery,
+    @DefaultValue Testing testing,
     @Nullable String restore,
     @Nullable String restoreTo,
     @DefaultValue("false") boolean restoreIfEmpty) {
@@ -94,8 +87,13 @@ public record StoreProperties(
    */
   public record Wal(
       @DefaultValue("true") boolean enabled,
-      @NotNull @DefaultValue("commit") Sync sync,
-      @NotNull @DurationMin(millis = 1) @DefaultValue("100ms") Duration syncInterval) {
+      @DefaultValue("commit") Sync sync,
+      @DefaultValue("100ms") Duration syncInterval) {
+    public Wal {
+      var check = new ValueCheck("varve.wal");
+      check.atLeast("sync-interval", syncInterval, "1ms");
+    }
+
     Durability toDurability() {
       if (!enabled) {
         return Durability.FLUSH_ONLY;
@@ -116,10 +114,18 @@ public record StoreProperties(
    * @param sstTargetSize target size of an SST file
    */
   public record RocksDb(
-      @NotNull @MinDataSize("0B") @DefaultValue("128MB") DataSize blockCache,
-      @NotNull @MinDataSize("64KB") @DefaultValue("4MB") DataSize metaWriteBuffer,
-      @Min(1) @Max(64) @DefaultValue("2") int maxBackgroundJobs,
-      @NotNull @MinDataSize("4KB") @DefaultValue("64MB") DataSize sstTargetSize) {}
+      @DefaultValue("128MB") DataSize blockCache,
+      @DefaultValue("4MB") DataSize metaWriteBuffer,
+      @DefaultValue("2") int maxBackgroundJobs,
+      @DefaultValue("64MB") DataSize sstTargetSize) {
+    public RocksDb {
+      var check = new ValueCheck("varve.rocksdb");
+      check.atLeast("block-cache", blockCache, "0B");
+      check.atLeast("meta-write-buffer", metaWriteBuffer, "64KB");
+      check.between("max-background-jobs", maxBackgroundJobs, 1, 64);
+      check.atLeast("sst-target-size", sstTargetSize, "4KB");
+    }
+  }
 
   /**
    * Limits on the memtables, which hold unflushed data.
@@ -127,14 +133,24 @@ public record StoreProperties(
    * @param maxBytes heap for unflushed data, at which writes stall; must exceed
    *     varve.flush.max-bytes
    */
-  public record MemTable(@NotNull @MinDataSize("1B") @DefaultValue("256MB") DataSize maxBytes) {}
+  public record MemTable(@DefaultValue("256MB") DataSize maxBytes) {
+    public MemTable {
+      var check = new ValueCheck("varve.memtable");
+      check.atLeast("max-bytes", maxBytes, "1B");
+    }
+  }
 
   /**
    * The read cache.
    *
    * @param maxBytes heap for the read cache of flushed versions
    */
-  public record Cache(@NotNull @MinDataSize("0B") @DefaultValue("64MB") DataSize maxBytes) {}
+  public record Cache(@DefaultValue("64MB") DataSize maxBytes) {
+    public Cache {
+      var check = new ValueCheck("varve.cache");
+      check.atLeast("max-bytes", maxBytes, "0B");
+    }
+  }
 
   /**
    * When memtables are written to SST files: at the first of these limits.
@@ -145,10 +161,18 @@ public record StoreProperties(
    * @param minBytes size below which scheduled flushes of logged data wait up to two minutes
    */
   public record Flush(
-      @NotNull @DurationMin(millis = 10) @DefaultValue("60s") Duration interval,
-      @NotNull @MinDataSize("1B") @DefaultValue("64MB") DataSize maxBytes,
-      @Min(1) @DefaultValue("1000000") long maxCommits,
-      @NotNull @MinDataSize("0B") @DefaultValue("4MB") DataSize minBytes) {}
+      @DefaultValue("60s") Duration interval,
+      @DefaultValue("64MB") DataSize maxBytes,
+      @DefaultValue("1000000") long maxCommits,
+      @DefaultValue("4MB") DataSize minBytes) {
+    public Flush {
+      var check = new ValueCheck("varve.flush");
+      check.atLeast("interval", interval, "10ms");
+      check.atLeast("max-bytes", maxBytes, "1B");
+      check.atLeast("max-commits", maxCommits, 1);
+      check.atLeast("min-bytes", minBytes, "0B");
+    }
+  }
 
   /**
    * Which superseded versions are retained, and when the others are removed. The store remembers
@@ -164,13 +188,25 @@ public record StoreProperties(
    * @param budget maximum duration of one prune; the next one resumes its work
    */
   public record Prune(
-      @NotNull @DurationMin(millis = 10) @DefaultValue("60s") Duration interval,
-      @Min(1) @Nullable Integer keepVersions,
-      @DurationMin @Nullable Duration keepAge,
-      @MinDataSize("1B") @Nullable DataSize maxHistoryBytes,
-      @Nullable List<@Valid Rule> rules,
-      @NotNull @DurationMin(millis = 1) @DefaultValue("5s") Duration budget) {
+      @DefaultValue("60s") Duration interval,
+      @Nullable Integer keepVersions,
+      @Nullable Duration keepAge,
+      @Nullable DataSize maxHistoryBytes,
+      @Nullable List<Rule> rules,
+      @DefaultValue("5s") Duration budget) {
     private static final String RULES = "varve.prune.rules";
+
+    public Prune {
+      var check = new ValueCheck("varve.prune");
+      check.atLeast("interval", interval, "10ms");
+      check.atLeast("keep-versions", keepVersions, 1);
+      check.atLeast("keep-age", keepAge, "0s");
+      check.atLeast("max-history-bytes", maxHistoryBytes, "1B");
+      check.atLeast("budget", budget, "1ms");
+      for (int i = 0; rules != null && i < rules.size(); i++) {
+        rules.get(i).check(RULES + "[" + i + "]");
+      }
+    }
 
     RetentionPolicy toPolicy() {
       Long maxBytes = maxHistoryBytes == null ? null : maxHistoryBytes.toBytes();
@@ -198,10 +234,15 @@ public record StoreProperties(
    * @param keepAge replaces varve.prune.keep-age for these keys
    */
   public record Rule(
-      @Nullable String prefix,
-      @Min(1) @Nullable Integer keepVersions,
-      @DurationMin @Nullable Duration keepAge) {
+      @Nullable String prefix, @Nullable Integer keepVersions, @Nullable Duration keepAge) {
     private static final int MAX_PREFIX_BYTES = 1024;
+
+    /** Not in the constructor, because a rule does not know its index in the list. */
+    private void check(String setting) {
+      var check = new ValueCheck(setting);
+      check.atLeast("keep-versions", keepVersions, 1);
+      check.atLeast("keep-age", keepAge, "0s");
+    }
 
     private RetentionPolicy.Rule toRule(String setting) {
       try {
@@ -231,10 +272,18 @@ public record StoreProperties(
    * @param maxBytes maximum disk space of all idempotency records
    */
   public record Idempotency(
-      @NotNull @DurationMin(seconds = 1) @DefaultValue("24h") Duration keepRequests,
-      @NotNull @DurationMin(seconds = 1) @DefaultValue("1h") Duration keepTransactions,
-      @Min(1) @DefaultValue("5000000") long maxCount,
-      @NotNull @MinDataSize("1B") @DefaultValue("1GB") DataSize maxBytes) {}
+      @DefaultValue("24h") Duration keepRequests,
+      @DefaultValue("1h") Duration keepTransactions,
+      @DefaultValue("5000000") long maxCount,
+      @DefaultValue("1GB") DataSize maxBytes) {
+    public Idempotency {
+      var check = new ValueCheck("varve.idempotency");
+      check.atLeast("keep-requests", keepRequests, "1s");
+      check.atLeast("keep-transactions", keepTransactions, "1s");
+      check.atLeast("max-count", maxCount, 1);
+      check.atLeast("max-bytes", maxBytes, "1B");
+    }
+  }
 
   /**
    * Limits on holds, which protect revisions from pruning. While a revision is held, its data stays
@@ -243,17 +292,25 @@ public record StoreProperties(
    * @param max maximum number of holds
    * @param maxTtl maximum lifetime of a hold without renewal
    */
-  public record Holds(
-      @Min(1) @DefaultValue("100") int max,
-      @NotNull @DurationMin(millis = 1) @DurationMax(days = 3650) @DefaultValue("7d")
-          Duration maxTtl) {}
+  public record Holds(@DefaultValue("100") int max, @DefaultValue("7d") Duration maxTtl) {
+    public Holds {
+      var check = new ValueCheck("varve.holds");
+      check.atLeast("max", max, 1);
+      check.between("max-ttl", maxTtl, "1ms", "3650d");
+    }
+  }
 
   /**
    * Settings of paged reads.
    *
    * @param lease how long a scan's revision stays readable for its next page
    */
-  public record Page(@NotNull @DurationMin(millis = 1) @DefaultValue("60s") Duration lease) {}
+  public record Page(@DefaultValue("60s") Duration lease) {
+    public Page {
+      var check = new ValueCheck("varve.page");
+      check.atLeast("lease", lease, "1ms");
+    }
+  }
 
   /**
    * Limits on the disk space of the store.
@@ -262,8 +319,13 @@ public record StoreProperties(
    * @param maxStoreBytes store size at which writes get 507; 0 for no limit
    */
   public record Disk(
-      @NotNull @MinDataSize("0B") @DefaultValue("1GB") DataSize reserve,
-      @NotNull @MinDataSize("0B") @DefaultValue("0B") DataSize maxStoreBytes) {}
+      @DefaultValue("1GB") DataSize reserve, @DefaultValue("0B") DataSize maxStoreBytes) {
+    public Disk {
+      var check = new ValueCheck("varve.disk");
+      check.atLeast("reserve", reserve, "0B");
+      check.atLeast("max-store-bytes", maxStoreBytes, "0B");
+    }
+  }
 
   /**
    * When writes are delayed, and then rejected with WRITE_STALL, because compaction is behind.
@@ -274,10 +336,18 @@ public record StoreProperties(
    * @param compactionStop pending compaction bytes at which writes are rejected
    */
   public record Stall(
-      @Min(1) @DefaultValue("64") long level0Slow,
-      @Min(2) @DefaultValue("256") long level0Stop,
-      @NotNull @MinDataSize("1B") @DefaultValue("16GB") DataSize compactionSlow,
-      @NotNull @MinDataSize("1B") @DefaultValue("64GB") DataSize compactionStop) {}
+      @DefaultValue("64") long level0Slow,
+      @DefaultValue("256") long level0Stop,
+      @DefaultValue("16GB") DataSize compactionSlow,
+      @DefaultValue("64GB") DataSize compactionStop) {
+    public Stall {
+      var check = new ValueCheck("varve.stall");
+      check.atLeast("level0-slow", level0Slow, 1);
+      check.atLeast("level0-stop", level0Stop, 2);
+      check.atLeast("compaction-slow", compactionSlow, "1B");
+      check.atLeast("compaction-stop", compactionStop, "1B");
+    }
+  }
 
   /**
    * Values that are constants in production. Tests of a whole server lower them, to reach in
@@ -290,11 +360,18 @@ public record StoreProperties(
    * @param reopenDelay delay before the first attempt to reopen a failed store
    */
   public record Testing(
-      @Min(1) @Max(1L << 32) @DefaultValue("1048576") long revisionBlock,
-      @NotNull @DurationMin(millis = 10) @DefaultValue("500ms") Duration monitorInterval,
-      @NotNull @DurationMin(millis = 10) @DefaultValue("1s") Duration expiryInterval,
-      @NotNull @DurationMin(millis = 1) @DurationMax(minutes = 1) @DefaultValue("1s")
-          Duration reopenDelay) {}
+      @DefaultValue("1048576") long revisionBlock,
+      @DefaultValue("500ms") Duration monitorInterval,
+      @DefaultValue("1s") Duration expiryInterval,
+      @DefaultValue("1s") Duration reopenDelay) {
+    public Testing {
+      var check = new ValueCheck("varve.testing");
+      check.between("revision-block", revisionBlock, 1, 1L << 32);
+      check.atLeast("monitor-interval", monitorInterval, "10ms");
+      check.atLeast("expiry-interval", expiryInterval, "10ms");
+      check.between("reopen-delay", reopenDelay, "1ms", "1m");
+    }
+  }
 
   /** Returns the backoff between attempts to reopen a failed store. */
   public ReopenSettings toReopenSettings() {

@@ -1,22 +1,18 @@
 package io.varve.config.properties;
 
+import io.varve.settings.ValueCheck;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
-import jakarta.validation.constraints.AssertTrue;
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
 import java.time.Duration;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Limits and defaults of transactions.
@@ -34,32 +30,44 @@ import org.springframework.validation.annotation.Validated;
  * @param commitTimeout how long a commit waits for the log until its outcome is unknown
  * @param slowThreshold duration above which a transaction is logged as slow; 0 for never
  */
-@Validated
 @ConfigurationProperties("varve.transaction")
 public record TransactionProperties(
-    @NotNull @DefaultValue("SERIALIZABLE") Isolation defaultIsolation,
-    @NotNull @DurationMin(millis = 1) @DefaultValue("10s") Duration timeout,
-    @NotNull @DurationMin(millis = 1) @DefaultValue("5m") Duration maxTimeout,
-    @Min(1) @DefaultValue("10000") int maxActive,
-    @Nullable @Min(1) Integer maxActivePerCaller,
-    @NotNull @MinDataSize("1B") @DefaultValue("128MB") DataSize maxOpenBytes,
-    @Min(1) @DefaultValue("10000") int maxOperations,
-    @NotNull @MinDataSize("1B") @DefaultValue("16MB") DataSize maxBytes,
-    @Min(1) @DefaultValue("16") int maxAttempts,
-    @NotNull @DurationMin @DefaultValue("5s") Duration stallTimeout,
-    @NotNull @DurationMin(millis = 1) @DefaultValue("30s") Duration commitTimeout,
-    @NotNull @DurationMin @DefaultValue("1s") Duration slowThreshold) {
+    @DefaultValue("SERIALIZABLE") Isolation defaultIsolation,
+    @DefaultValue("10s") Duration timeout,
+    @DefaultValue("5m") Duration maxTimeout,
+    @DefaultValue("10000") int maxActive,
+    @Nullable Integer maxActivePerCaller,
+    @DefaultValue("128MB") DataSize maxOpenBytes,
+    @DefaultValue("10000") int maxOperations,
+    @DefaultValue("16MB") DataSize maxBytes,
+    @DefaultValue("16") int maxAttempts,
+    @DefaultValue("5s") Duration stallTimeout,
+    @DefaultValue("30s") Duration commitTimeout,
+    @DefaultValue("1s") Duration slowThreshold) {
 
   /** Ended transactions that are remembered, not counting committed ones. */
   private static final int MAX_ENDED = 100_000;
 
-  /**
-   * Whether transactions may write by default: a single write cannot ask for another isolation
-   * level.
-   */
-  @AssertTrue(message = "default-isolation must let transactions write: SERIALIZABLE or SNAPSHOT")
-  public boolean isDefaultIsolationForWrites() {
-    return defaultIsolation != Isolation.READ_ONLY;
+  public TransactionProperties {
+    var check = new ValueCheck("varve.transaction");
+    // A single write cannot ask for another isolation level.
+    if (defaultIsolation == Isolation.READ_ONLY) {
+      throw check.invalid(
+          "default-isolation",
+          defaultIsolation,
+          "SERIALIZABLE or SNAPSHOT, so that transactions can write");
+    }
+    check.atLeast("timeout", timeout, "1ms");
+    check.atLeast("max-timeout", maxTimeout, "1ms");
+    check.atLeast("max-active", maxActive, 1);
+    check.atLeast("max-active-per-caller", maxActivePerCaller, 1);
+    check.atLeast("max-open-bytes", maxOpenBytes, "1B");
+    check.atLeast("max-operations", maxOperations, 1);
+    check.atLeast("max-bytes", maxBytes, "1B");
+    check.atLeast("max-attempts", maxAttempts, 1);
+    check.atLeast("stall-timeout", stallTimeout, "0s");
+    check.atLeast("commit-timeout", commitTimeout, "1ms");
+    check.atLeast("slow-threshold", slowThreshold, "0s");
   }
 
   TransactionLimits toLimits(LimitsProperties limits) {

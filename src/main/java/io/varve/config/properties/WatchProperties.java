@@ -1,12 +1,10 @@
 package io.varve.config.properties;
 
+import io.varve.settings.ValueCheck;
 import io.varve.web.watch.WatchSettings;
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Limits on watchers.
@@ -15,12 +13,18 @@ import org.springframework.validation.annotation.Validated;
  * @param maxWatchersPerCaller maximum open watch streams per caller
  * @param catchUpBytes bytes per second that all lagging watchers may read from the log
  */
-@Validated
 @ConfigurationProperties("varve.watch")
 public record WatchProperties(
-    @Min(0) @DefaultValue("4096") int maxWatchers,
-    @Min(0) @DefaultValue("4096") int maxWatchersPerCaller,
-    @NotNull @MinDataSize("1KB") @DefaultValue("64MB") DataSize catchUpBytes) {
+    @DefaultValue("4096") int maxWatchers,
+    @DefaultValue("4096") int maxWatchersPerCaller,
+    @DefaultValue("64MB") DataSize catchUpBytes) {
+  public WatchProperties {
+    var check = new ValueCheck("varve.watch");
+    check.atLeast("max-watchers", maxWatchers, 0);
+    check.atLeast("max-watchers-per-caller", maxWatchersPerCaller, 0);
+    check.atLeast("catch-up-bytes", catchUpBytes, "1KB");
+  }
+
   /** Returns the settings of the watch API. */
   public WatchSettings toSettings() {
     return new WatchSettings(maxWatchers, maxWatchersPerCaller, catchUpBytes.toBytes());

@@ -1,9 +1,6 @@
 package io.varve.web.limits;
 
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotNull;
 import java.time.Duration;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -18,10 +15,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxWait how long a request may be queued before it gets 429
  */
 public record ConcurrencySettings(
-    @Min(1) @DefaultValue("256") int reads,
-    @Min(1) @DefaultValue("1024") int writes,
-    @Min(1) @DefaultValue("16") int scans,
-    @Min(1) @DefaultValue("64") int streams,
-    @Min(1) @DefaultValue("4") int bulkLoads,
-    @Min(0) @DefaultValue("1024") int waiting,
-    @NotNull @DurationMin @DefaultValue("1s") Duration maxWait) {}
+    @DefaultValue("256") int reads,
+    @DefaultValue("1024") int writes,
+    @DefaultValue("16") int scans,
+    @DefaultValue("64") int streams,
+    @DefaultValue("4") int bulkLoads,
+    @DefaultValue("1024") int waiting,
+    @DefaultValue("1s") Duration maxWait) {}
