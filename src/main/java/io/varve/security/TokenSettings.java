@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A token of mode "token", as the operator wrote it. All of it is text without constraints. A
- * message of a {@code ValueCheck} or of a conversion would print the value, which may be the
- * token itself, written in the wrong place.
+ * message of a {@code ValueCheck} or of a conversion would print the value, which may be the token
+ * itself, written in the wrong place.
  *
  * @param sha256 the SHA-256 of the token, as 64 hex digits; several while it is rotated, each valid
  *     for the same owner

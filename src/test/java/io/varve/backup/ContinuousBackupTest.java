@@ -16,6 +16,7 @@ import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.session.checkpoint.CheckpointFixture;
 import io.varve.storage.StorageFile;
+import io.varve.testing.TestSize;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -508,11 +510,12 @@ final class ContinuousBackupTest {
 
   /** Run more with {@code -Dvarve.backup.seeds=100}. */
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("varve.backup.seeds", 3));
+    return LongStream.range(0, TestSize.of("varve.backup.seeds", 1, 3));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("seeded")
   void randomFaults_everyCoveredMomentIsRestoredExactly(long seed) {
     Random random = new Random(seed);
     source.durability = List.of(Durability.values()).get((int) (seed % 3));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.FreePorts;
 import io.varve.RawMessage;
 import io.varve.VarveApplication;
+import io.varve.testing.TestSize;
 import io.varve.web.Api;
 import io.varve.web.FuzzCall;
 import io.varve.web.FuzzRequests.FuzzRequest;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +36,9 @@ import org.springframework.context.ConfigurableApplicationContext;
  * {@link #prepare}. Send more with {@code -Dvarve.fuzz.each=2000 -Dvarve.fuzz.seed=7}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("seeded")
 final class EveryCallFuzzIT {
-  private static final int REQUESTS = Integer.getInteger("varve.fuzz.each", 60);
+  private static final int REQUESTS = TestSize.of("varve.fuzz.each", 15, 60);
   private static final int MAX_UNTIL_REACHED = 1_000;
   private static final long SEED = Long.getLong("varve.fuzz.seed", 42L);
 

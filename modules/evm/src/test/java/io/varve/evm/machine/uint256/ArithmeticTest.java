@@ -8,15 +8,18 @@ import io.varve.evm.machine.RandomBytecode;
 import io.varve.evm.machine.Scenario;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Word;
+import io.varve.testing.TestSize;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares each calculation with {@link BigInteger}: {@code -Dvarve.evm.arithmetic.cases=N}. */
+@Tag("seeded")
 final class ArithmeticTest {
-  private static final int CASES = Integer.getInteger("varve.evm.arithmetic.cases", 10_000);
+  private static final int CASES = TestSize.of("varve.evm.arithmetic.cases", 2_000, 10_000);
   private static final BigInteger RANGE = ONE.shiftLeft(256);
 
   @ParameterizedTest
