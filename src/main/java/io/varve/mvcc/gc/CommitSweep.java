@@ -121,7 +121,10 @@ final class CommitSweep {
     private byte @Nullable [] mark(byte[] from) {
       try (var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
         versions.seek(from);
-        for (int i = 0; i < MARKS_PER_STEP && !versions.isStepFull() && versions.valid(); i++) {
+        for (int i = 0; i < MARKS_PER_STEP && versions.valid(); i++) {
+          if (i > 0 && versions.isStepFull()) {
+            break; // never before the first version, whose value alone may fill a step
+          }
           marked.add(VersionedKeyCodec.revision(versions.key()));
           versions.next();
         }
