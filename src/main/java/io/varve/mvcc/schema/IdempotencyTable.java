@@ -11,6 +11,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -53,7 +54,7 @@ public final class IdempotencyTable {
   private static final byte[] END_PREFIX = StoreMeta.ascii("outcome-end/");
   private static final byte[] TOTAL_KEY = StoreMeta.ascii("outcome-total");
 
-  /** Rows that one step of the expiry removes. */
+  /** Rows that one step of the expiry removes, unless their bytes end the step earlier. */
   private static final int STEP_ROWS = 1_000;
 
   private static final long LONGEST_RETRY_MS = 3_600_000;
@@ -72,8 +73,9 @@ public final class IdempotencyTable {
 
   /**
    * Held while rows are written, since they are counted. Lock order: maintenance, then this one.
+   * Fair, so that a waiting flush goes between two steps of the expiry.
    */
-  private final ReentrantLock writing = new ReentrantLock();
+  private final ReentrantLock writing = new ReentrantLock(true);
 
   /** The total in the row on disk. Written under {@link #writing}, read without it. */
   private volatile Total total;
@@ -256,50 +258,58 @@ public final class IdempotencyTable {
   public int expireOverdue() {
     long now = clock.millis();
     int removed = 0;
-    int step;
+    Step step;
     do {
       step = expireStep(now);
-      removed += step;
-    } while (step == STEP_ROWS);
+      removed += step.removed();
+    } while (step.isFull());
     return removed;
   }
 
-  private int expireStep(long now) {
+  private record Step(int removed, long readBytes) {
+    boolean isFull() {
+      return removed >= STEP_ROWS || readBytes >= MeteredIterator.MAX_STEP_BYTES;
+    }
+  }
+
+  private Step expireStep(long now) {
     writing.lock();
     try (StorageIterator ends = storage.iterate(ColumnFamily.META)) {
       StorageBatch rows = new StorageBatch();
       Total before = readTotal();
       Total next = before;
-      int removed = 0;
+      Step step = new Step(0, 0);
       for (ends.seek(END_PREFIX);
-          removed < STEP_ROWS && StoreMeta.hasPrefix(ends, END_PREFIX);
+          !step.isFull() && StoreMeta.hasPrefix(ends, END_PREFIX);
           ends.next()) {
         End end = endOf(ends.key());
         if (end.timeMs() > now) {
           break;
         }
-        removeIfEnded(rows, end);
+        int readBytes = removeIfEnded(rows, end);
         rows.delete(ColumnFamily.META, ends.key());
         next = next.plus(new Total(-1, -longOf(ends.value())));
-        removed++;
+        step = new Step(step.removed() + 1, step.readBytes() + readBytes);
       }
-      if (removed > 0) {
+      if (step.removed() > 0) {
         write(rows, before, next);
         expiredBytes.addAndGet(before.bytes() - next.bytes());
       }
-      return removed;
+      return step;
     } finally {
       writing.unlock();
     }
   }
 
-  private void removeIfEnded(StorageBatch rows, End end) {
+  /** Returns the bytes of the row that it read, which may belong to a later use of the id. */
+  private int removeIfEnded(StorageBatch rows, End end) {
     byte[] key = rowKey(end.id());
     byte[] row = storage.get(ColumnFamily.META, key);
     if (row != null
         && IdempotencyRecordCodec.decodeRow(end.id(), row).keptUntilMs() == end.timeMs()) {
       rows.delete(ColumnFamily.META, key);
     }
+    return row == null ? 0 : row.length;
   }
 
   @GuardedBy("writing")
