@@ -9,7 +9,9 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -25,18 +27,67 @@ record HeldKeyTable(StorageService storage) {
   private static final int KEY_AT = PREFIX.length + Long.BYTES;
 
   /** A key that is to be evaluated again once {@code snapshot} is no longer in use. */
-  record HeldKey(long snapshot, Key key, long cutoff) {
-    private byte[] row() {
-      byte[] head = StoreMeta.numbered(PREFIX, snapshot);
-      return ByteBuffer.allocate(KEY_AT + key.length()).put(head).put(key.array()).array();
-    }
+  record HeldKey(long snapshot, Key key, long cutoff) {}
+
+  private static byte[] row(long snapshot, Key key) {
+    byte[] head = StoreMeta.numbered(PREFIX, snapshot);
+    return ByteBuffer.allocate(KEY_AT + key.length()).put(head).put(key.array()).array();
   }
 
-  /** Adds to {@code rows} the removal of some keys, and then other keys. */
-  static StorageBatch replace(StorageBatch rows, List<HeldKey> done, List<HeldKey> held) {
-    done.forEach(one -> rows.delete(ColumnFamily.META, one.row()));
-    held.forEach(one -> rows.put(ColumnFamily.META, one.row(), StoreMeta.longs(one.cutoff)));
+  /** Adds the rows of the held keys to {@code rows}. */
+  static StorageBatch put(StorageBatch rows, List<HeldKey> held) {
+    for (HeldKey one : held) {
+      rows.put(ColumnFamily.META, row(one.snapshot, one.key), StoreMeta.longs(one.cutoff));
+    }
     return rows;
+  }
+
+  /**
+   * Replaces the rows of evaluated keys with those of the keys that are held now, in batches of
+   * bounded size. Used by one thread.
+   *
+   * <p>New rows may be written before the progress of prune, because a row only causes its key to
+   * be evaluated again. Old rows are deleted last, so a crash in between loses no work.
+   */
+  static final class Update {
+    /** Bytes of new rows at which they are written. */
+    static final int MAX_WRITE_BYTES = 4 << 20;
+
+    /** Heap that a row takes in a batch beside the bytes of its key. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private final StorageService storage;
+    private final PruneRun run;
+    private final Set<Name> obsolete = new HashSet<>();
+    private final List<HeldKey> unwritten = new ArrayList<>();
+    private long unwrittenBytes;
+
+    private record Name(long snapshot, Key key) {}
+
+    /** Begins an update that deletes the rows of {@code done}, unless they are added again. */
+    Update(StorageService storage, List<HeldKey> done, PruneRun run) {
+      this.storage = storage;
+      this.run = run;
+      done.forEach(one -> obsolete.add(new Name(one.snapshot, one.key)));
+    }
+
+    void add(HeldKey held) {
+      obsolete.remove(new Name(held.snapshot, held.key)); // the snapshot may be in use again
+      unwritten.add(held);
+      unwrittenBytes += held.key.length() + OVERHEAD_BYTES;
+      if (unwrittenBytes >= MAX_WRITE_BYTES) {
+        storage.write(put(new StorageBatch(), unwritten));
+        unwritten.clear();
+        unwrittenBytes = 0;
+        run.yieldToFlush();
+      }
+    }
+
+    /** Adds the rest of the update to {@code rows}, which the caller writes with its progress. */
+    StorageBatch finish(StorageBatch rows) {
+      obsolete.forEach(name -> rows.delete(ColumnFamily.META, row(name.snapshot, name.key)));
+      return put(rows, unwritten);
+    }
   }
 
   /**

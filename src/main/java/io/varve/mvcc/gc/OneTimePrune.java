@@ -143,7 +143,7 @@ final class OneTimePrune {
         new PruneStep.Task(
             range, PruneRule.of(at.order), at.order.upTo(), PruneStep.Count.NONE, false);
     long removed = run.versions();
-    boolean isHeldBack = !step.run(page.keys(), task, run).held().isEmpty();
+    boolean isHeldBack = step.run(page.keys(), task, run).isHeldBack();
     hasRemoved |= run.versions() > removed;
     if (page.rest() != null) {
       rest.add(page.rest());

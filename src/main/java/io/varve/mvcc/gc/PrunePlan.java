@@ -22,6 +22,9 @@ final class PrunePlan {
   /** Versions that are evaluated before a flush may go first. */
   static final int VERSIONS_PER_STEP = 10 * KEYS_PER_STEP;
 
+  /** Heap of an entry of {@link #held}, which shares its key with the candidates. */
+  private static final int HELD_KEY_BYTES = 40;
+
   /**
    * Where an evaluation continues.
    *
@@ -70,6 +73,11 @@ final class PrunePlan {
   /** Returns whether so many keys, with so many bytes together, are enough for one step. */
   static boolean fillsStep(long keys, long keyBytes) {
     return keys >= KEYS_PER_STEP || keyBytes >= MeteredIterator.MAX_STEP_BYTES;
+  }
+
+  /** Returns the heap that the removals and the held keys take. */
+  long heapBytes() {
+    return removals.heapBytes() + (long) held.size() * HELD_KEY_BYTES;
   }
 
   Position position() {

@@ -14,6 +14,7 @@ import io.varve.storage.StorageService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param garbage counts what is removed
  * @param flushed returns the flushed revision
  * @param maxHeapBytes the heap that the candidates of a batch may take, and as much for its
- *     removals
+ *     removals and held keys
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
  *     one is not its newest
  */
@@ -73,20 +74,30 @@ record PruneStep(
    * What a call did.
    *
    * @param retainedBytes the change by its {@link Count}
-   * @param held keys of which something would have gone but for a snapshot
+   * @param isHeldBack whether a version would have gone but for a snapshot
    */
-  record Result(long retainedBytes, List<HeldKeyTable.HeldKey> held) {}
+  record Result(long retainedBytes, boolean isHeldBack) {}
 
   /** Evaluates all of the sorted keys, and removes what may go. Lets flushes go first. */
   Result run(List<Key> sorted, Task task, PruneRun run) {
+    return run(sorted, task, run, _ -> {});
+  }
+
+  /**
+   * Evaluates all of the sorted keys, removes what may go, and reports the keys that snapshots
+   * hold. Lets flushes go first.
+   *
+   * @param onHeld receives a key once for each version that stays only for a snapshot
+   */
+  Result run(List<Key> sorted, Task task, PruneRun run, Consumer<HeldKeyTable.HeldKey> onHeld) {
     long retainedBytes = 0;
-    List<HeldKeyTable.HeldKey> held = new ArrayList<>();
+    boolean isHeldBack = false;
     PrunePlan.Position at = PrunePlan.Position.START;
     while (at.index() < sorted.size()) {
       long published = safePoint.current().lowest(task.range()); // before the readers are listed
       long[] snapshots = safePoint.held().in(task.range());
       PrunePlan plan = new PrunePlan(sorted, at, task, snapshots, hasUnflushed);
-      while (plan.step(storage) && plan.removals.heapBytes() < maxHeapBytes) {
+      while (plan.step(storage) && plan.heapBytes() < maxHeapBytes) {
         run.yieldToFlush();
       }
       if (task.isDry() || plan.safePoint <= published || raise(task.range(), plan, snapshots)) {
@@ -95,12 +106,13 @@ record PruneStep(
         }
         run.count(plan.position().index() - at.index(), plan.removals);
         retainedBytes += plan.retainedBytes;
-        held.addAll(plan.held);
+        isHeldBack |= !plan.held.isEmpty();
+        plan.held.forEach(onHeld);
         at = plan.position();
       }
       run.yieldToFlush();
     }
-    return new Result(retainedBytes, held);
+    return new Result(retainedBytes, isHeldBack);
   }
 
   /** Raises the safe point for a plan. Returns whether no reader has come that it may disturb. */

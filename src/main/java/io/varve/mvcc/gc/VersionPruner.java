@@ -121,8 +121,10 @@ final class VersionPruner {
       if (!done.isEmpty()) {
         List<Key> keys = done.stream().map(HeldKeyTable.HeldKey::key).sorted().distinct().toList();
         var count = new PruneStep.Count(progress.position, 0, 0);
-        PruneStep.Result result = step.run(keys, task(progress.range, part.value(), count), run);
-        StorageBatch rows = HeldKeyTable.replace(new StorageBatch(), done, result.held());
+        var held = new HeldKeyTable.Update(storage, done, run);
+        PruneStep.Result result =
+            step.run(keys, task(progress.range, part.value(), count), run, held::add);
+        StorageBatch rows = held.finish(new StorageBatch());
         index.update(progress.id, rows, now -> now.addRetained(result.retainedBytes()));
       }
     }
@@ -168,11 +170,12 @@ final class VersionPruner {
       RangeProgress progress = batch.keys.isEmpty() ? null : progress();
       if (progress != null) {
         var count = new PruneStep.Count(progress.position, batch.first - 1, batch.deletedTo);
-        PruneStep.Result result =
-            step.run(batch.keys.stream().sorted().toList(), task(range, rule, count), run);
+        List<Key> keys = batch.keys.stream().sorted().toList();
+        var held = new HeldKeyTable.Update(storage, List.of(), run);
+        PruneStep.Result result = step.run(keys, task(range, rule, count), run, held::add);
         index.update(
             id,
-            HeldKeyTable.replace(batch.deletes, List.of(), result.held()),
+            held.finish(batch.deletes),
             now -> {
               now.consume(batch.deletedTo, batch.deletedBytes, rule.cutoff());
               now.addRetained(result.retainedBytes());
@@ -194,10 +197,11 @@ final class VersionPruner {
       }
       PruneStep.KeyPage page = step.firstKeys(scan.rest());
       var count = new PruneStep.Count(0, 0, scan.countTo());
-      PruneStep.Result result = step.run(page.keys(), task(range, rule, count), run);
+      var held = new HeldKeyTable.Update(storage, List.of(), run);
+      PruneStep.Result result = step.run(page.keys(), task(range, rule, count), run, held::add);
       index.update(
           id,
-          HeldKeyTable.replace(new StorageBatch(), List.of(), result.held()),
+          held.finish(new StorageBatch()),
           now -> now.advance(scan, page.rest(), rule.cutoff(), result.retainedBytes()));
       return true;
     }

@@ -41,6 +41,7 @@ final class LongKeysTest {
   private static final PruneRule RULE = new PruneRule(1, new Cutoff(NEWEST, 0));
 
   private int lookups;
+  private int mostRowsOfAWrite;
   private final StorageService storage =
       new ForwardingStorageService(InMemoryStorageService.create()) {
         @Override
@@ -48,7 +49,14 @@ final class LongKeysTest {
           lookups++;
           return super.first(family, from, to);
         }
+
+        @Override
+        public void write(StorageBatch rows) {
+          mostRowsOfAWrite = Math.max(mostRowsOfAWrite, rows.mutations().size());
+          super.write(rows);
+        }
       };
+  private final SnapshotRegistry snapshots = new SnapshotRegistry((_, _) -> false);
   private final PruneIndex index = new PruneIndex(storage);
 
   @Test
@@ -104,12 +112,48 @@ final class LongKeysTest {
   void released_endsByTheBytesOfTheKeys() {
     List<HeldKeyTable.HeldKey> held =
         keys(KEYS, KEY_BYTES).stream().map(key -> new HeldKeyTable.HeldKey(1, key, 2)).toList();
-    storage.write(HeldKeyTable.replace(new StorageBatch(), List.of(), held));
+    storage.write(HeldKeyTable.put(new StorageBatch(), held));
 
     HeldKeyTable.Page page = new HeldKeyTable(storage).released(new long[0], _ -> true);
 
     assertThat(page.keys().size()).isEqualTo(KEYS_PER_STEP);
     assertThat(page.isFull()).isTrue();
+  }
+
+  @Test
+  void prune_writesHeldKeysInBatchesOfBoundedBytes() {
+    List<Key> keys = keys(20, KEY_BYTES);
+    flush(keys, 11);
+    List<SnapshotRegistry.Lease> leases =
+        IntStream.rangeClosed(2, 11).mapToObj(at -> snapshots.resume(at, KeyRanges.ALL)).toList();
+    var pruner = new VersionPruner(storage, index, step());
+    var run = new PruneRun(Duration.ofHours(1), () -> {}, () -> 0);
+
+    assertThat(pruner.prune(RangeMap.of(RULE), run)).isTrue();
+
+    assertThat(mostRowsOfAWrite).isLessThan(100);
+    assertThat(heldKeys().size()).isEqualTo(200);
+    assertThat(run.versions()).isZero();
+
+    leases.forEach(SnapshotRegistry.Lease::close);
+    assertThat(pruner.prune(RangeMap.of(RULE), run)).isTrue();
+
+    assertThat(run.versions()).isEqualTo(200);
+    assertThat(heldKeys().size()).isZero();
+  }
+
+  @Test
+  void update_keepsTheRowsOfKeysThatAreHeldAgain() {
+    List<HeldKeyTable.HeldKey> held =
+        keys(100, KEY_BYTES).stream().map(key -> new HeldKeyTable.HeldKey(1, key, 2)).toList();
+    storage.write(HeldKeyTable.put(new StorageBatch(), held));
+    var run = new PruneRun(Duration.ofHours(1), () -> {}, () -> 0);
+    var update = new HeldKeyTable.Update(storage, held, run);
+
+    held.subList(0, 90).forEach(update::add);
+    storage.write(update.finish(new StorageBatch()));
+
+    assertThat(heldKeys().size()).isEqualTo(90);
   }
 
   @Test
@@ -150,12 +194,16 @@ final class LongKeysTest {
     StoreMeta meta = new StoreMeta(storage);
     return new PruneStep(
         storage,
-        new GcSafePoint(meta, new StoreFormat(meta, null), new SnapshotRegistry((_, _) -> false)),
+        new GcSafePoint(meta, new StoreFormat(meta, null), snapshots),
         new ExpiryTable(storage, new ManualClock(0)),
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,
         1 << 20,
         _ -> false);
+  }
+
+  private List<HeldKeyTable.HeldKey> heldKeys() {
+    return new HeldKeyTable(storage).released(new long[0], _ -> true).keys();
   }
 
   private int chunkCount() {
