@@ -20,9 +20,11 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.context.TestPropertySource;
 
 /** Every error is a problem, whichever layer finds it. */
 @VarveServer
+@TestPropertySource(properties = "spring.application.name=varve-problems") // a log of its own
 @ExtendWith(OutputCaptureExtension.class)
 final class ProblemIT {
   private final JobRunner<FlushResult> flush;

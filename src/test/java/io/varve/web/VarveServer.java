@@ -10,7 +10,13 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.context.annotation.Import;
 import org.springframework.test.context.ContextConfiguration;
 
-/** A test of the whole server, on a free port and an empty store. */
+/**
+ * A test of the whole server, on a free port and an empty store.
+ *
+ * <p>Classes that add no settings use the {@link SharedServer}. Each of them starts with a new
+ * store, but meters and other beans keep their state. A class that depends on that state gets a
+ * server of its own by setting a property, such as {@code spring.application.name}.
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @SpringBootTest(

@@ -15,10 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.context.TestPropertySource;
 import tools.jackson.databind.JsonNode;
 
 /** Status, limits and maintenance on demand. */
 @VarveServer
+@TestPropertySource(properties = "spring.application.name=varve-status") // job counts of its own
 final class StatusIT {
   @LocalServerPort private int port;
   private Api api = new Api(0);

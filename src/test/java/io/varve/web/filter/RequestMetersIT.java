@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.context.TestPropertySource;
 
 /** Requests are counted, and nothing that a client chooses becomes a tag. */
 @VarveServer
+@TestPropertySource(properties = "spring.application.name=varve-meters") // meters of its own
 final class RequestMetersIT {
   @LocalServerPort private int port;
   private Api api = new Api(0);

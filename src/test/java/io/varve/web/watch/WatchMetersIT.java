@@ -12,9 +12,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.context.TestPropertySource;
 
 /** What monitors are told of a client that watches and does not read. */
 @VarveServer
+@TestPropertySource(properties = "spring.application.name=varve-watches") // meters of its own
 @Timeout(60)
 final class WatchMetersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(15);
