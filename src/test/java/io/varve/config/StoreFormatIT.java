@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,6 +32,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /** Stores and checkpoints of another format are refused, and no file changes. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -39,7 +41,20 @@ final class StoreFormatIT {
   private static final String OLD_STORE =
       "The store has format version 2; this program knows version 6. Open it once with Varve 0.2.0";
 
+  /** Has a store with one key and a checkpoint of it. Tests work on copies. */
+  @TempDir private static Path original;
+
+  private static String checkpointId = "";
+
   @TempDir private Path data;
+
+  @BeforeAll
+  static void writeOriginal() {
+    try (var context = startIn(original)) {
+      api(context).put("/v1/kv/k", "first");
+      checkpointId = context.getBean(CheckpointService.class).create(CheckpointOrigin.MANUAL).id();
+    }
+  }
 
   @ParameterizedTest
   @CsvSource({
@@ -89,7 +104,7 @@ final class StoreFormatIT {
 
   /** This is the way back after an upgrade. */
   @Test
-  void store_isReplacedByARestore() {
+  void store_isReplacedByARestore() throws IOException {
     String id = checkpoint();
     ForeignStores.write(data.resolve("db"), 7);
 
@@ -100,7 +115,7 @@ final class StoreFormatIT {
 
   /** Varve 0.2.0 leaves it after a crash at the end of an upgrade, and on every cluster node. */
   @Test
-  void store_withTheColumnFamilyOfFormat2_works() {
+  void store_withTheColumnFamilyOfFormat2_works() throws IOException {
     var _ = checkpoint();
     ForeignStores.addFamily(data.resolve("db"), "log");
 
@@ -161,11 +176,9 @@ final class StoreFormatIT {
   }
 
   /** Leaves a store with one key and a checkpoint of it, whose id is returned. */
-  private String checkpoint() {
-    try (var context = start()) {
-      api(context).put("/v1/kv/k", "first");
-      return context.getBean(CheckpointService.class).create(CheckpointOrigin.MANUAL).id();
-    }
+  private String checkpoint() throws IOException {
+    FileSystemUtils.copyRecursively(original, data);
+    return checkpointId;
   }
 
   /** Leaves files that a start removes, among them the log of an upgrade that was cut short. */
@@ -211,7 +224,11 @@ final class StoreFormatIT {
   }
 
   private ConfigurableApplicationContext start(String... settings) {
-    Stream<String> common = Stream.of("--varve.data-dir=" + data, "--server.port=0");
+    return startIn(data, settings);
+  }
+
+  private static ConfigurableApplicationContext startIn(Path directory, String... settings) {
+    Stream<String> common = Stream.of("--varve.data-dir=" + directory, "--server.port=0");
     return SpringApplication.run(
         VarveApplication.class, Stream.concat(common, Stream.of(settings)).toArray(String[]::new));
   }
