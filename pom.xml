@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.4</version>
+    <version>4.1.3</version>
     <relativePath/>
   </parent>
 
@@ -58,8 +58,8 @@
     <!-- Patch releases that are newer than those that Spring Boot manages. -->
     <grpc-java.version>1.84.3</grpc-java.version>
     <jackson-bom.version>3.1.10</jackson-bom.version>
-    <!-- The version that Spring Boot 4.1.4 names, 5.1.13, cannot be resolved. -->
-    <protobuf-maven-plugin.version>5.1.12</protobuf-maven-plugin.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <tomcat.version>11.0.30</tomcat.version>
     <!-- grpc-core needs a newer one than Spring Boot manages. -->
     <gson.version>2.14.0</gson.version>
 
