@@ -52,8 +52,9 @@ final class TransactionsRestartIT {
     start(arguments);
   }
 
+  /** Begins a transaction that only the test or a restart ends, and not its timeout. */
   private String begin() {
-    Response begun = api.post("/v1/transactions", "{}");
+    Response begun = api.post("/v1/transactions", "{\"timeout\":\"PT5M\"}");
     assertThat(begun.status()).as(begun.body()).isEqualTo(201);
     return begun.header("Location");
   }

@@ -160,6 +160,7 @@ public final class Api {
     for (int i = 0; i < headers.length; i += 2) {
       request.header(headers[i], headers[i + 1]);
     }
+    Contract.prepareFor(path);
     try {
       HttpResponse<byte[]> response = CLIENT.send(request.build(), BodyHandlers.ofByteArray());
       Response received = new Response(response.statusCode(), response.headers(), response.body());

@@ -50,7 +50,7 @@ final class Contract {
   private static final Pattern KEY =
       Pattern.compile("^(/v1/(?:transactions/[^/]+/)?(?:kv|entries)(?:-b64)?/).*$");
 
-  /** Loaded with the first response to check, so that an unsound document can be written anew. */
+  /** Loaded for the first request to check, so that an unsound document can be written anew. */
   private static final class OfDocument {
     static final Map<String, Schema> LINES = new ConcurrentHashMap<>();
     static final OpenApiInteractionValidator VALIDATOR =
@@ -79,6 +79,16 @@ final class Contract {
       return new String(file.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Loads the validator, if the response to {@code target} will be checked. Loading takes seconds.
+   * After the request, those would count against the timeout of a transaction that it has begun.
+   */
+  static void prepareFor(String target) {
+    if (target.startsWith("/v1/")) {
+      var _ = OfDocument.VALIDATOR;
     }
   }
 
