@@ -1,7 +1,6 @@
 package io.varve;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.RetryPolicy;
@@ -20,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -50,6 +50,9 @@ final class ExactlyOnceIT {
 
   @TempDir private Path temp;
 
+  /** Has a permit for each increment. A client that fails releases enough to end every wait. */
+  private final Semaphore counted = new Semaphore(0);
+
   /** Ways to add one to the counter, exactly once; each gives what it came to. */
   private interface Increments extends AutoCloseable {
     long inOneRequest(String name) throws Exception;
@@ -79,10 +82,7 @@ final class ExactlyOnceIT {
       }
       for (int kill = 1; kill <= KILLS; kill++) {
         int when = killAt(kill, new Random(seed - kill));
-        await()
-            .atMost(PATIENCE)
-            .pollInterval(Duration.ofMillis(1))
-            .until(() -> values.size() >= when || isAnyFailed(clients));
+        awaitIncrements(when);
         server.kill();
         assertThat(server.log()).doesNotContain(" ERROR ");
         server = start("server-" + kill, port);
@@ -104,18 +104,25 @@ final class ExactlyOnceIT {
     }
   }
 
-  private static boolean isAnyFailed(List<Future<?>> clients) {
-    return clients.stream().anyMatch(client -> client.state() == Future.State.FAILED);
+  private void awaitIncrements(int total) throws InterruptedException {
+    assertThat(counted.tryAcquire(total, PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .as("%d increments are made", total)
+        .isTrue();
+    counted.release(total);
   }
 
-  private static Void increment(
-      Increments increments, String name, Random random, Queue<Long> values) throws Exception {
+  private Void increment(Increments increments, String name, Random random, Queue<Long> values)
+      throws Exception {
     try (increments) {
       for (int i = 0; i < INCREMENTS / CLIENTS; i++) {
         boolean isInteractive = random.nextInt(INTERACTIVE_ONE_IN) == 0;
         String each = name + "-" + i;
         values.add(isInteractive ? increments.inTransaction(each) : increments.inOneRequest(each));
+        counted.release();
       }
+    } catch (Exception | AssertionError e) {
+      counted.release(INCREMENTS);
+      throw e;
     }
     return null;
   }

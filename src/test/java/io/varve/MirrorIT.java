@@ -4,19 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.client.BreakingNetwork;
+import io.varve.client.LoadPacer;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +32,8 @@ final class MirrorIT {
 
   /** Commits that come through between two faults. */
   private static final int COMMITS = 50;
+
+  private final LoadPacer pacer = new LoadPacer(4 * COMMITS);
 
   @TempDir Path directory;
 
@@ -97,9 +98,10 @@ final class MirrorIT {
   }
 
   /** Sends transfers, whether the server is there or not. */
-  private static void transfer(Api source, AtomicBoolean isDone) {
+  private void transfer(Api source, AtomicBoolean isDone) {
     Random random = new Random(12);
     while (!isDone.get()) {
+      pacer.awaitTurn();
       int from = random.nextInt(ACCOUNTS);
       int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
       try {
@@ -114,24 +116,25 @@ final class MirrorIT {
         if (!(e.getCause() instanceof IOException)) {
           throw e;
         }
-        // It was killed. Trying again at once would take the processor from its start.
-        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        // The source was killed. Failed transfers use up the burst too.
       }
     }
   }
 
   /** Waits until more transfers have come through, and looks at the sum all the while. */
-  private static void awaitCommits(Api mirror) {
+  private void awaitCommits(Api mirror) {
     long before = applied(mirror);
     await()
         .atMost(ServerProcess.PATIENCE)
         .until(
             () -> {
+              pacer.renewBurst();
               long sum =
                   entries(mirror, "mirror/").values().stream().mapToLong(Long::parseLong).sum();
               assertThat(sum).as("money there is").isZero();
               return applied(mirror) - before >= COMMITS;
             });
+    pacer.renewBurst(); // for the next fault
   }
 
   private static long applied(Api mirror) {

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A client of a few lines that sends a request again until it has a response. For one thread. */
 final class RetryingClient implements AutoCloseable {
-  private static final long PAUSE_MS = 20;
+  private static final long FIRST_PAUSE_MS = 20;
+
+  /** Pauses grow, because frequent attempts take the processor from a server that starts. */
+  private static final long LONGEST_PAUSE_MS = 500;
+
   private static final Set<String> TRANSIENT =
       Set.of("IDEMPOTENCY_IN_PROGRESS", "TRANSACTION_BUSY");
 
@@ -43,6 +47,7 @@ final class RetryingClient implements AutoCloseable {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
     head.append("Content-Length: ").append(bytes.length).append("\r\n\r\n").append(body);
     long deadline = System.nanoTime() + patience.toNanos();
+    long pauseMs = FIRST_PAUSE_MS;
     while (true) {
       RawMessage response = tryOnce(method, head.toString());
       if (response != null) {
@@ -51,7 +56,8 @@ final class RetryingClient implements AutoCloseable {
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("no response to " + method + " " + target);
       }
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+      TimeUnit.MILLISECONDS.sleep(pauseMs);
+      pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
     }
   }
 

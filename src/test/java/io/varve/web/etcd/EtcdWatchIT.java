@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -181,17 +180,11 @@ final class EtcdWatchIT {
   @Test
   void progress_separatesTheEventsOfAllWatchesWhileWritesGoOn() {
     long first = etcd.put("busy/n", "");
-    AtomicBoolean isDone = new AtomicBoolean();
-    CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              while (!isDone.get()) {
-                var _ = etcd.put("busy/n", "");
-              }
-            });
     Map<Long, Long> positions = new HashMap<>();
     try (Watches stream = etcd.watches()) {
       for (long id = 0; id < 60; id++) {
+        // Each new watch reads all earlier writes, so the writes of a round are limited.
+        var writer = CompletableFuture.runAsync(() -> putRepeatedly("busy/n", 20), THREADS);
         positions.put(id, first - 1);
         stream.request(watchOf("busy").setStartRevision(first));
         stream.requestProgress();
@@ -202,10 +195,14 @@ final class EtcdWatchIT {
           }
         }
         assertThat(positions.values()).containsOnly(response.getHeader().getRevision());
+        writer.join();
       }
-    } finally {
-      isDone.set(true);
-      writer.join();
+    }
+  }
+
+  private void putRepeatedly(String key, int times) {
+    for (int i = 0; i < times; i++) {
+      var _ = etcd.put(key, "");
     }
   }
 

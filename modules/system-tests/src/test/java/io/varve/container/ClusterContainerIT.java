@@ -42,7 +42,6 @@ final class ClusterContainerIT {
   @Test
   void faultsAndUpgrade_loseNothing() throws Exception {
     try (PersistentWriters writers = new PersistentWriters(cluster::uris)) {
-      writers.awaitSome();
       killLeader(writers);
       pauseLeader(writers);
       cutOffLeader(writers);
@@ -55,6 +54,7 @@ final class ClusterContainerIT {
   }
 
   private void killLeader(PersistentWriters writers) {
+    writers.awaitSome();
     String victim = cluster.awaitLeader();
     cluster.node(victim).kill();
     log.info("{} was killed, {} leads", victim, cluster.awaitLeaderOtherThan(victim));
@@ -64,6 +64,7 @@ final class ClusterContainerIT {
   }
 
   private void pauseLeader(PersistentWriters writers) {
+    writers.awaitSome();
     String victim = cluster.awaitLeader();
     cluster.node(victim).pause();
     log.info("{} stands still, {} leads", victim, cluster.awaitLeaderOtherThan(victim));
@@ -73,6 +74,7 @@ final class ClusterContainerIT {
   }
 
   private void cutOffLeader(PersistentWriters writers) {
+    writers.awaitSome();
     String victim = cluster.awaitLeader();
     cluster.cutOff(victim);
     log.info("{} is cut off, {} leads", victim, cluster.awaitLeaderOtherThan(victim));
@@ -94,6 +96,7 @@ final class ClusterContainerIT {
   /** As {@code docs/operate/cluster.md} has it: one node after the other. */
   private void upgrade(PersistentWriters writers) {
     String next = VarveImage.ofNextVersion();
+    writers.awaitSome();
     for (String id : cluster.ids()) {
       cluster.replace(id, next);
       cluster.node(id).awaitReady();

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.client.LoadPacer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,6 +46,9 @@ final class PersistentWriters implements AutoCloseable {
   /** Writes that show that a cluster goes on. */
   private static final int SOME = 40;
 
+  /** Writes that follow {@link #awaitSome} at full speed, so that a fault meets some of them. */
+  private static final int BURST = 500;
+
   private static final int OK = 200;
 
   /** The first try is still under way; too many requests; no leader, or an unknown outcome. */
@@ -55,6 +59,7 @@ final class PersistentWriters implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(ONE_TRY).build();
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> writers = new ArrayList<>();
+  private final LoadPacer pacer = new LoadPacer(BURST);
 
   /** What was acknowledged, by key. */
   private final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
@@ -74,6 +79,7 @@ final class PersistentWriters implements AutoCloseable {
 
   private void write(int writer) {
     for (int i = 0; !isOver; i++) {
+      pacer.awaitTurn();
       String key = PREFIX + writer + "/" + i;
       String value = "value " + i;
       AtomicInteger tries = new AtomicInteger(writer + i);
@@ -127,13 +133,15 @@ final class PersistentWriters implements AutoCloseable {
             groupingBy(PersistentWriters::counter, collectingAndThen(counting(), String::valueOf)));
   }
 
-  /** Waits until writes that begin from now on are acknowledged. */
+  /** Waits until writes that begin from now on are acknowledged, and starts a burst. */
   void awaitSome() {
     int before = acknowledged.size();
+    pacer.renewBurst();
     await()
         .atMost(HardenedContainer.PATIENCE)
         .failFast(() -> writers.stream().anyMatch(Future::isDone))
         .until(() -> acknowledged.size() >= before + SOME);
+    pacer.renewBurst();
   }
 
   /** Ends the writers once their last writes are acknowledged, and returns all that they wrote. */
