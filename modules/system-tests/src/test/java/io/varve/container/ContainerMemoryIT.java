@@ -3,10 +3,13 @@ package io.varve.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.BulkResult;
+import io.varve.client.RetryPolicy;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -43,8 +46,10 @@ final class ContainerMemoryIT {
   @Test
   void limit_holdsUnderLoad() throws Exception {
     try (HardenedContainer varve = HardenedContainer.startAsShipped(volume);
-        VarveClient client = VarveClient.connect(varve.uri())) {
-      try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+        VarveClient client = connect(varve)) {
+      // Virtual threads are not preempted. A loader that waited for a carrier would send nothing,
+      // and the server closes the connection of a silent client.
+      try (ExecutorService executor = Executors.newCachedThreadPool()) {
         List<Future<?>> work = new ArrayList<>();
         for (int i = 0; i < LOADERS; i++) {
           int loader = i;
@@ -73,6 +78,17 @@ final class ContainerMemoryIT {
       }
       assertThat(varve.log()).doesNotContain(" ERROR ", "OutOfMemoryError");
     }
+  }
+
+  /** The server may delay or refuse this load, so the client must not give up after 30 s. */
+  private static VarveClient connect(HardenedContainer varve) {
+    Duration patience = HardenedContainer.PATIENCE;
+    Duration firstPause = RetryPolicy.DEFAULT.firstPause();
+    Duration longestPause = RetryPolicy.DEFAULT.longestPause();
+    return VarveClient.builder(varve.uri())
+        .requestTimeout(patience)
+        .retry(new RetryPolicy(Integer.MAX_VALUE, firstPause, longestPause, patience))
+        .build();
   }
 
   private static void load(VarveClient client, int loader) {
@@ -105,9 +121,11 @@ final class ContainerMemoryIT {
 
   /** Letters in no order, so that compression is of little use. */
   private static String text(Random random, int length) {
-    return random
-        .ints(length, 'a', 'z' + 1)
-        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-        .toString();
+    byte[] letters = new byte[length];
+    random.nextBytes(letters);
+    for (int i = 0; i < length; i++) {
+      letters[i] = (byte) ('a' + Byte.toUnsignedInt(letters[i]) % 26);
+    }
+    return new String(letters, StandardCharsets.US_ASCII);
   }
 }
