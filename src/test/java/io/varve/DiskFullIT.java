@@ -112,7 +112,10 @@ final class DiskFullIT {
             () ->
                 api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}").status()
                     == 200);
-    assertThat(api.post("/v1/admin/compact", "").status()).isEqualTo(202);
+    // The server may be compacting by itself, after a prune of its own.
+    Response compaction =
+        patiently().until(() -> api.post("/v1/admin/compact", ""), each -> each.status() != 409);
+    assertThat(compaction.status()).isEqualTo(202);
     awaitWritable("again");
     assertReadable(List.of("k0", "again"));
     assertThat(server.log()).doesNotContain("The store is read-only");

@@ -53,7 +53,7 @@ final class HoldsIT {
   }
 
   private void pruneAll() {
-    api.post("/v1/admin/flush", "");
+    api.flush();
     Response prune = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     assertThat(prune.status()).isEqualTo(200);
   }

@@ -116,7 +116,7 @@ final class RestoreIT {
   }
 
   private void pruneEverything() {
-    api().post("/v1/admin/flush", "");
+    api().flush();
     Response pruned = api().post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     assertThat(pruned.status()).as(pruned.body()).isEqualTo(200);
   }
@@ -126,7 +126,7 @@ final class RestoreIT {
     long kept = api().put("/v1/kv/restore/why", "1", "Varve-Message", "kept").revision();
     String id = checkpoint();
     long lost = api().put("/v1/kv/restore/why", "2", "Varve-Message", "lost").revision();
-    api().post("/v1/admin/flush", "");
+    api().flush();
 
     assertThat(restore(id, storeId()).status()).isEqualTo(200);
 
@@ -249,14 +249,17 @@ final class RestoreIT {
                     }
                   }));
     }
-    await().until(() -> seen.size() > 100);
-    Response restored = restore(id, storeId());
-    assertThat(restored.status()).as(restored.body()).isEqualTo(200);
-    int before = seen.size();
-    await().until(() -> seen.size() > before + 100);
-    ended.set(true);
-    for (Thread thread : threads) {
-      thread.join();
+    try {
+      await().until(() -> seen.size() > 100);
+      Response restored = restore(id, storeId());
+      assertThat(restored.status()).as(restored.body()).isEqualTo(200);
+      int before = seen.size();
+      await().until(() -> seen.size() > before + 100);
+    } finally {
+      ended.set(true);
+      for (Thread thread : threads) {
+        thread.join();
+      }
     }
     assertThat(seen).containsOnly(200, 201, 503);
     assertThat(api().get("/v1/kv/load/fixed").body()).isEqualTo("kept");

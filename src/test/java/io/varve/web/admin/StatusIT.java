@@ -63,7 +63,7 @@ final class StatusIT {
 
   @Test
   void status_tellsRevisionsAndLag() {
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/admin/prune", "");
     long keys = api.get("/v1/status").json().get("keys").asLong();
     long revision = api.put("/v1/kv/status", "v").revision();
@@ -88,7 +88,7 @@ final class StatusIT {
 
   @Test
   void flush_tellsWhatItDid() {
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.put("/v1/kv/flushed", "1");
     long revision = api.put("/v1/kv/flushed", "2").revision();
     Response flush = api.send("POST", "/v1/admin/flush", "");
@@ -180,7 +180,7 @@ final class StatusIT {
   private long superseded(String key) {
     long first = api.put("/v1/kv/" + key, "1").revision();
     api.put("/v1/kv/" + key, "2");
-    api.send("POST", "/v1/admin/flush", "");
+    api.flush();
     return first;
   }
 

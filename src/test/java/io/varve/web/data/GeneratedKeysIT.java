@@ -94,7 +94,7 @@ final class GeneratedKeysIT {
   @Test
   void put_behindFlushedAndDeletedKeys_ignoresKeysOfAnotherForm() {
     api.txn(success(put("generated/b/7000000000000000-999999"), put("generated/b/8/other")));
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/pop", "{\"prefix\":\"generated/b/\"}");
 
     assertThat(generate("generated/b/")).isEqualTo("generated/b/7000000000000001-000000");

@@ -239,7 +239,7 @@ final class KvIT {
   void get_prunedRevision_isGone() {
     long first = api.put("/v1/kv/pruned", "1").revision();
     long second = api.put("/v1/kv/pruned", "2").revision();
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     Response get = api.get("/v1/kv/pruned?revision=" + first);
     assertProblem(

@@ -235,7 +235,7 @@ final class IdempotencyIT {
     String body = "{\"success\":[{\"pop\":{\"prefix\":\"idem/large/\"}}]}";
     Response first = txn(body, "large-1");
     assertThat(first.json().at("/results/0/pop/entries/0/value").asString()).isEqualTo(value);
-    api.post("/v1/admin/flush", "");
+    api.flush();
     assertSame(txn(body, "large-1"), first);
     assertThat(api.get("/v1/kv/idem/large/2").status()).isEqualTo(200);
   }

@@ -415,7 +415,7 @@ final class ConsoleIT {
     long listed = api.get("/v1/kv/note").revision();
     api.put("/v1/kv/note", "second");
     IntStream.range(0, 3).forEach(i -> api.put("/v1/kv/busy", "" + i));
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/admin/prune", "{\"keepVersions\":2,\"keepAge\":\"PT0S\"}");
     open("#keys?key=note&revision=" + listed);
     browser.awaitText("No longer retained");

@@ -76,7 +76,7 @@ final class DiffIT {
     long beforeRangeDelete = put("until", "v", "Varve-Expires", "2100-01-01T00:00:00Z");
     api.delete("/v1/entries?prefix=" + prefix + "range/");
     if (isFlushed) {
-      api.post("/v1/admin/flush", "");
+      api.flush();
     }
 
     assertThat(changes(diff("from=" + from + "&to=" + beforeRangeDelete)))
@@ -137,7 +137,7 @@ final class DiffIT {
   }
 
   private void prune() {
-    api.post("/v1/admin/flush", "");
+    api.flush();
     assertThat(api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}").status())
         .isEqualTo(200);
   }
@@ -216,7 +216,7 @@ final class DiffIT {
     api.put("/v1/kv/" + prefix.replace('/', '0'), "just outside");
     api.delete("/v1/entries?prefix=" + prefix.replace("/", ""));
     if (isFlushed) {
-      api.post("/v1/admin/flush", "");
+      api.flush();
     }
 
     JsonNode all = timeline("buckets=1000");

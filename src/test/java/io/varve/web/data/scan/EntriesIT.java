@@ -111,7 +111,7 @@ final class EntriesIT {
       api.put("/v1/kv/" + prefix + i, "new");
       api.put("/v1/kv/" + prefix + i + "x", "new");
     }
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     int pages = 1;
     while (token(page) != null) {
@@ -191,7 +191,7 @@ final class EntriesIT {
   void prunedRevision_isGone() {
     long first = api.put("/v1/kv/old-range/a", "1").revision();
     api.put("/v1/kv/old-range/a", "2");
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     Response page = api.get("/v1/entries?prefix=old-range/&revision=" + first);
     assertThat(page.status()).isEqualTo(410);

@@ -125,7 +125,7 @@ final class EntriesStreamIT {
         .isEqualTo(keys("many/", MANY).reversed());
     assertThat(keysOf(stream("prefix=many/&limit=2001"))).isEqualTo(keys("many/", 2001));
     assertThat(keysOf(stream("prefix=many/&limit=100000"))).hasSize(MANY);
-    api.post("/v1/admin/flush", "");
+    api.flush();
     assertThat(keysOf(stream("prefix=many/"))).isEqualTo(keys("many/", MANY));
   }
 
@@ -306,7 +306,7 @@ final class EntriesStreamIT {
       await().until(() -> openSnapshots() == 1);
       write("slow/", MANY, "new");
       write("slow/x", 10, "new");
-      api.post("/v1/admin/flush", "");
+      api.flush();
       api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
       assertThat(openSnapshots()).as("the client has not read it all").isEqualTo(1);
 
@@ -325,7 +325,7 @@ final class EntriesStreamIT {
         api.get("/v1/entries?prefix=late/&limit=1").json().get("nextPageToken").asString();
     awaitNoSnapshots();
     write("late/", 3, "new");
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     Response late = api.get("/v1/entries?pageToken=" + token);
     assertThat(late.status()).isEqualTo(410);

@@ -63,7 +63,7 @@ final class PagesIT {
     api.delete("/v1/kv/" + prefix + "b");
     api.delete("/v1/entries?start=" + prefix + "y&end=" + prefix + "zz");
     if (flushed) {
-      api.post("/v1/admin/flush", "");
+      api.flush();
     }
     String query = "/entries?limit=1&prefix=" + prefix + "&reverse=" + reverse;
     String scan =

@@ -101,7 +101,7 @@ final class RevisionsIT {
   void revision_thatIsTrimmed_isGone() {
     long first = api.put("/v1/kv/trim", "1").revision();
     long second = api.put("/v1/kv/trim", "2".repeat(100_000)).revision();
-    api.post("/v1/admin/flush", "");
+    api.flush();
     api.post("/v1/admin/prune", "");
     assertThat(api.get("/v1/revisions/" + second).status()).isEqualTo(200);
     assertProblem(
