@@ -12,12 +12,16 @@
 
   <artifactId>varve-test-support</artifactId>
   <name>Varve test support</name>
-  <description>What the tests of all modules share: their sizes in each tier, and the record of their times</description>
+  <description>What the tests of all modules share: their sizes in each tier, their patience, and the record of their times</description>
 
   <dependencies>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
     </dependency>
   </dependencies>
 </project>

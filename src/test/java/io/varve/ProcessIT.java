@@ -80,7 +80,7 @@ final class ProcessIT {
   @Test
   void start_doesNotStartHibernateValidator() throws Exception {
     Path loaded = temp.resolve("classes.log");
-    startAndKill("server", ServerProcess.command("-Xlog:class+load:file=" + loaded));
+    ServerProcess.start(temp, "server", List.of("-Xlog:class+load:file=" + loaded)).kill();
 
     assertThat(Files.readAllLines(loaded))
         .anyMatch(line -> line.contains("KvController"))
