@@ -44,7 +44,9 @@ public final class TestCertificate {
         new ProcessBuilder(
                 List.of(
                     Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                    "-genkeypair",
+                    "-J-XX:TieredStopAtLevel=1",
+"-J-XX:+UseSerialGC",
+"-genkeypair",
                     "-keyalg",
                     "EC",
                     "-groupname",

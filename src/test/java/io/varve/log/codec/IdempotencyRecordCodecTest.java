@@ -2,6 +2,7 @@ package io.varve.log.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
@@ -132,7 +133,8 @@ final class IdempotencyRecordCodecTest {
       }
 
       assertThat(IdempotencyRecordCodec.read(bytes(written(records))))
-          .usingRecursiveFieldByFieldElementComparator()
+          .usingRecursiveComparison()
+          .withEqualsForType(Arrays::equals, byte[].class) // not each byte by reflection
           .isEqualTo(records);
     }
   }

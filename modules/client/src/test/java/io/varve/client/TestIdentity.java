@@ -29,7 +29,9 @@ record TestIdentity(KeyStore keys) {
     Process keytool =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
+                "-J-XX:TieredStopAtLevel=1",
+"-J-XX:+UseSerialGC",
+"-genkeypair",
                 "-keyalg",
                 "EC",
                 "-alias",

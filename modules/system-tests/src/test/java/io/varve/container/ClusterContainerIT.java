@@ -21,6 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Three containers lose nothing that was acknowledged, whatever a container engine does to them.
+ * {@code ClusterFaultsIT} kills leaders, and {@link ContainerCrashIT} kills a container.
  */
 @ContainerTest
 @Timeout(600)
@@ -42,7 +43,6 @@ final class ClusterContainerIT {
   @Test
   void faultsAndUpgrade_loseNothing() throws Exception {
     try (PersistentWriters writers = new PersistentWriters(cluster::uris)) {
-      killLeader(writers);
       pauseLeader(writers);
       cutOffLeader(writers);
       slowLeaderDown(writers);
@@ -51,16 +51,6 @@ final class ClusterContainerIT {
       log.info("{}", writers.summary());
       assertAllHave(written);
     }
-  }
-
-  private void killLeader(PersistentWriters writers) {
-    writers.awaitSome();
-    String victim = cluster.awaitLeader();
-    cluster.node(victim).kill();
-    log.info("{} was killed, {} leads", victim, cluster.awaitLeaderOtherThan(victim));
-    writers.awaitSome();
-    cluster.startAgain(victim);
-    cluster.awaitWhole();
   }
 
   private void pauseLeader(PersistentWriters writers) {

@@ -145,12 +145,6 @@ final class ContainerCluster implements AutoCloseable {
     return node(id).api().get("/v1/cluster").json().path("leader").asString("").equals(id);
   }
 
-  /** Starts a node again that has ended. */
-  void startAgain(String id) {
-    node(id).startAgain();
-    uris.put(id, node(id).uri());
-  }
-
   /** Has no other node reach this one, and this one no other. */
   void cutOff(String id) {
     engine

@@ -195,11 +195,6 @@ final class HardenedContainer implements AutoCloseable {
     awaitExit();
   }
 
-  /** As {@code docker start} does after it has ended. Its port is another one then. */
-  void startAgain() {
-    container.getDockerClient().startContainerCmd(id()).exec();
-  }
-
   /** Has its process stand still. {@code docker pause} may fail to freeze a busy one. */
   void pause() {
     container.getDockerClient().killContainerCmd(id()).withSignal("STOP").exec();
