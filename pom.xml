@@ -75,7 +75,6 @@
 
     <!-- The default tier of tests. The profiles "system" and "lab" select the others. -->
     <varve.tier/>
-    <varve.tier.processes>3</varve.tier.processes>
     <varve.tags>!system &amp; !lab</varve.tags>
     <varve.tags.system>system | seeded</varve.tags.system>
     <varve.tags.smoke>(!system &amp; !lab) | smoke</varve.tags.smoke>
@@ -276,7 +275,6 @@
       </modules>
       <properties>
         <varve.tier>system</varve.tier>
-        <varve.tier.processes>2</varve.tier.processes>
         <varve.tags>${varve.tags.system}</varve.tags>
       </properties>
     </profile>
@@ -289,7 +287,6 @@
       </modules>
       <properties>
         <varve.tier>lab</varve.tier>
-        <varve.tier.processes>2</varve.tier.processes>
         <varve.tags>lab</varve.tags>
       </properties>
     </profile>
@@ -331,7 +328,7 @@
       <id>parallel-tests</id>
       <activation><jdk>[25,)</jdk></activation>
       <properties>
-        <varve.test.processes>${varve.tier.processes}</varve.test.processes>
+        <varve.test.processes>2</varve.test.processes>
       </properties>
     </profile>
 

@@ -23,6 +23,9 @@ final class ServerCache {
   private static final Path DIRECTORY = Path.of("target", "server").toAbsolutePath();
   private static final Path AOT_CACHE = DIRECTORY.resolve("server.aot");
 
+  /** That training takes half as long again, which only a tier with many clusters repays. */
+  private static final boolean WITH_CLUSTER = "system".equals(System.getProperty("varve.tier"));
+
   private final Path executableJar;
   private final String input;
 
@@ -43,7 +46,7 @@ final class ServerCache {
 
   /** Returns the options of a JVM that uses the cache. If it cannot, it only starts more slowly. */
   List<String> options() {
-    OncePerBuild.run("server-cache", input, ServerCache::train);
+    OncePerBuild.run("server-cache", input + " " + WITH_CLUSTER, ServerCache::train);
     return List.of("-XX:AOTCache=" + AOT_CACHE, "-Xlog:aot=off", "-Xlog:cds=off");
   }
 
@@ -95,16 +98,19 @@ final class ServerCache {
   }
 
   /**
-   * Has a server serve some requests and end, which is when the JVM writes the cache. It is a node
-   * of a cluster, so that the cache has the classes of Ratis too.
+   * Has a server serve some requests and end, which is when the JVM writes the cache. In the system
+   * tier it is a node of a cluster, so that the cache has the classes of Ratis too.
    */
   private static void train(Path directory) throws IOException, InterruptedException {
     // As docker/bin/train-cache does; other collectors can read what this one writes.
     List<String> options = List.of("-XX:+UseG1GC", "-XX:AOTCacheOutput=" + AOT_CACHE);
     List<String> command = ServerProcess.commandWithoutCache(options);
-    try (ServerProcess server =
-        ServerProcess.run(directory, "server", command, ServerProcess.clusterOfOne())) {
-      server.awaitStarted().awaitLeader();
+    String[] settings = WITH_CLUSTER ? ServerProcess.clusterOfOne() : new String[0];
+    try (ServerProcess server = ServerProcess.run(directory, "server", command, settings)) {
+      server.awaitStarted();
+      if (WITH_CLUSTER) {
+        server.awaitLeader();
+      }
       Api api = server.api();
       assertThat(api.put("/v1/kv/key", "value").status()).isEqualTo(201);
       assertThat(api.get("/v1/kv/key").status()).isEqualTo(200);

@@ -52,7 +52,7 @@ final class MemTableHeapTest {
             ProcessHandle.current().info().command().orElse("java"),
             "-Xmx512m",
             "-XX:+UseSerialGC",
-"-XX:TieredStopAtLevel=1",
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
             Probe.class.getName(),

@@ -45,8 +45,8 @@ public final class TestCertificate {
                 List.of(
                     Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                     "-J-XX:TieredStopAtLevel=1",
-"-J-XX:+UseSerialGC",
-"-genkeypair",
+                    "-J-XX:+UseSerialGC",
+                    "-genkeypair",
                     "-keyalg",
                     "EC",
                     "-groupname",

@@ -2,7 +2,6 @@ package io.varve.log.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Arrays;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
@@ -13,6 +12,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;

@@ -121,8 +121,8 @@ final class RocksDbLibraryTest {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "--enable-native-access=ALL-UNNAMED",
-"-XX:+UseSerialGC",
-"-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
         "-Djava.io.tmpdir=" + temporary,
         "-cp",
         System.getProperty("java.class.path"),

@@ -50,7 +50,7 @@ import tools.jackson.databind.node.ObjectNode;
 @DirtiesContext // its tokens are not those of the others
 final class AccessPropertyIT {
   private static final JsonMapper JSON = JsonMapper.shared();
-  private static final int CALLERS = 25;
+  private static final int CALLERS = TestSize.of("varve.access.callers", 8, 25);
   private static final int REQUESTS = 30;
   private static final String OWNER = "everything";
   private static final String CALLER = "some-things";

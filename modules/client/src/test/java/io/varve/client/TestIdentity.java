@@ -30,8 +30,8 @@ record TestIdentity(KeyStore keys) {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1",
-"-J-XX:+UseSerialGC",
-"-genkeypair",
+                "-J-XX:+UseSerialGC",
+                "-genkeypair",
                 "-keyalg",
                 "EC",
                 "-alias",
