@@ -36,8 +36,10 @@ final class ShardsTest {
     }
 
     private static TestMethod of(JavaClass type, JavaMethod method) {
-      List<JavaClass> outwards =
-          Stream.iterate(type, c -> c != null, c -> c.getEnclosingClass().orElse(null)).toList();
+      List<JavaClass> outwards = new ArrayList<>(List.of(type));
+      while (outwards.getLast().getEnclosingClass().isPresent()) {
+        outwards.add(outwards.getLast().getEnclosingClass().orElseThrow());
+      }
       Set<String> tags =
           Stream.concat(
                   method.getAnnotations().stream(),
