@@ -75,6 +75,7 @@
 
     <!-- The default tier of tests. The profiles "system" and "lab" select the others. -->
     <varve.tier/>
+    <varve.tier.processes>2</varve.tier.processes>
     <varve.tags>!system &amp; !lab</varve.tags>
     <varve.tags.system>system | seeded</varve.tags.system>
     <varve.tags.smoke>(!system &amp; !lab) | smoke</varve.tags.smoke>
@@ -288,6 +289,8 @@
       <properties>
         <varve.tier>lab</varve.tier>
         <varve.tags>lab</varve.tags>
+        <!-- Some of its tests need an idle machine. -->
+        <varve.tier.processes>1</varve.tier.processes>
       </properties>
     </profile>
     <!-- ./mvnw -Pbench -DskipTests package && java -jar target/benchmarks.jar -->
@@ -328,7 +331,7 @@
       <id>parallel-tests</id>
       <activation><jdk>[25,)</jdk></activation>
       <properties>
-        <varve.test.processes>2</varve.test.processes>
+        <varve.test.processes>${varve.tier.processes}</varve.test.processes>
       </properties>
     </profile>
 

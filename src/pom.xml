@@ -303,6 +303,7 @@
             <configuration>
               <argLine>@{argLine} ${varve.test.jvm-args}</argLine>
               <groups>(${varve.tags}) &amp; race</groups>
+              <reportNameSuffix>race</reportNameSuffix>
             </configuration>
           </execution>
         </executions>

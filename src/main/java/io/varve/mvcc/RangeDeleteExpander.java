@@ -10,8 +10,8 @@ import io.varve.mvcc.read.FlushedCursor;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.SortedRowWriter;
-import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -108,18 +108,19 @@ final class RangeDeleteExpander {
   }
 
   /**
-   * Reads the next live keys of a range. Opens a cursor for a limited number of keys, since an open
-   * one keeps the files that compactions replace.
+   * Reads the next live keys of a range. Opens a cursor for a limited number of keys and bytes,
+   * since an open one keeps the files that compactions replace.
    */
   private void readAhead(KeyRange range) {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
       FlushedCursor flushed = new FlushedCursor(rows, range, Revision.MAX_VALUE, KEYS);
       int seen = 0;
       for (Key key = flushed.key(); key != null; key = flushed.key()) {
-        if (seen++ == KEYS_AT_A_TIME) {
+        if (seen == KEYS_AT_A_TIME || (seen > 0 && rows.isStepFull())) {
           ranges.addFirst(new KeyRange(key, range.end()));
           return;
         }
+        seen++;
         if (flushed.value() != null) {
           live.add(new Live(key, flushed.revision()));
         }

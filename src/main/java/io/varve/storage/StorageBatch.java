@@ -20,6 +20,7 @@ public final class StorageBatch {
   public record Mutation(ColumnFamily family, byte[] key, byte @Nullable [] value) {}
 
   private final List<Mutation> mutations = new ArrayList<>();
+  private long bytes;
 
   /** Adds a put; {@link ColumnFamily#VERSIONS} is refused, since it is only ever ingested. */
   public StorageBatch put(ColumnFamily family, byte[] key, byte[] value) {
@@ -37,12 +38,19 @@ public final class StorageBatch {
           "A batch cannot write the column family VERSIONS; use ingest.");
     }
     mutations.add(mutation);
+    byte[] value = mutation.value();
+    bytes += mutation.key().length + (value == null ? 0L : value.length);
     return this;
   }
 
   /** The changes in the order in which they were added. */
   public List<Mutation> mutations() {
     return mutations;
+  }
+
+  /** Returns the bytes of the keys and values that were added. */
+  public long bytes() {
+    return bytes;
   }
 
   public boolean isEmpty() {

@@ -42,7 +42,7 @@ public final class GeneratedKeys {
    */
 
   private static final ScanOptions LAST = new ScanOptions(1, Long.MAX_VALUE, true, true);
-  private static final ScanOptions LAST_PAGE = new ScanOptions(1000, Long.MAX_VALUE, true, true);
+  private static final ScanOptions LAST_PAGE = new ScanOptions(1000, 4 << 20, true, true);
 
   private final List<Key> pending;
   private final boolean isAlwaysStored;

@@ -116,7 +116,7 @@ final class ShardsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"etc", "0/4", "1/99", "1"})
+  @ValueSource(strings = {"etc", "0/4", "1/99", "1", "cluster,etcd"})
   void unknownPart_isRefused(String part) throws Exception {
     assertThat(shards(2, "system", "etcd", part))
         .singleElement()

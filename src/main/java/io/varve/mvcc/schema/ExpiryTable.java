@@ -121,7 +121,7 @@ public final class ExpiryTable {
           Expiry expiry = new Expiry(atMs, new Revision(written), VersionedKeyCodec.key(version));
           rows.put(ColumnFamily.META, row(expiry), new byte[0]);
         }
-        if (rows.mutations().size() == STEP_ROWS) {
+        if (isFull(rows)) {
           write(rows);
           rows = new StorageBatch();
         }
@@ -139,7 +139,10 @@ public final class ExpiryTable {
     }
   }
 
-  /** Returns up to {@code limit} expiries that are due and {@code wanted}, the earliest first. */
+  /**
+   * Returns up to {@code limit} expiries that are due and {@code wanted}, the earliest first.
+   * Returns fewer if the keys that it has to load fill a step of maintenance.
+   */
   public List<Expiry> due(int limit, Predicate<Expiry> wanted) {
     long now = clock.millis();
     List<Expiry> due = new ArrayList<>();
@@ -160,13 +163,15 @@ public final class ExpiryTable {
     try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
       rows.seek(from);
       lowest.compareAndSet(from, StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : END);
+      long keyBytes = 0;
       for (int found = 0; found < limit && StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         Expiry expiry = expiry(rows.key());
-        if (expiry.atMs() > now) {
+        if (expiry.atMs() > now || keyBytes >= MeteredIterator.MAX_STEP_BYTES) {
           break;
         }
         if (wanted.test(expiry)) {
           due.add(expiry);
+          keyBytes += expiry.key().length();
           found++;
         }
       }
@@ -193,7 +198,7 @@ public final class ExpiryTable {
       if (storage.get(ColumnFamily.META, row) != null) {
         delete(rows, row);
       }
-      if (rows.mutations().size() == STEP_ROWS) {
+      if (isFull(rows)) {
         write(rows);
         rows = new StorageBatch();
       }
@@ -225,7 +230,10 @@ public final class ExpiryTable {
         var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
       rows.seek(from);
       for (int i = 0;
-          i < STEP_ROWS && !versions.isStepFull() && StoreMeta.hasPrefix(rows, PREFIX);
+          i < STEP_ROWS
+              && !isFull(removals)
+              && !versions.isStepFull()
+              && StoreMeta.hasPrefix(rows, PREFIX);
           i++) {
         Expiry expiry = expiry(rows.key());
         byte[] version = VersionedKeyCodec.encode(expiry.key(), expiry.revision().value());
@@ -243,6 +251,10 @@ public final class ExpiryTable {
   /** Bytes of the rows that were removed since the store was opened. */
   public long removedBytes() {
     return removedBytes.get();
+  }
+
+  private static boolean isFull(StorageBatch rows) {
+    return rows.mutations().size() >= STEP_ROWS || rows.bytes() >= MeteredIterator.MAX_STEP_BYTES;
   }
 
   private void delete(StorageBatch rows, byte[] row) {

@@ -6,11 +6,13 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.RangeMap;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
@@ -26,6 +28,8 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -87,6 +91,28 @@ final class LongKeysTest {
     assertThat(plan.step(storage)).isTrue();
 
     assertThat(plan.removals.count()).isBetween(1, KEYS_PER_STEP);
+  }
+
+  @Test
+  void expiries_areWrittenLoadedAndRemovedInStepsOfBoundedBytes() {
+    try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
+      for (Key key : keys(KEYS, KEY_BYTES)) {
+        files.put(
+            VersionedKeyCodec.encode(key, 1),
+            VersionValueCodec.encode(Value.of("v").expiringAt(1)));
+      }
+      files.commit();
+    }
+    var table = new ExpiryTable(storage, InstantSource.fixed(Instant.ofEpochMilli(2)));
+    table.rebuildAbove(0);
+
+    assertThat(table.due(KEYS, _ -> true).size()).isEqualTo(KEYS_PER_STEP);
+
+    table.removePruned(
+        keys(KEYS, KEY_BYTES).stream().map(key -> new Expiry(1, new Revision(1), key)).toList());
+
+    assertThat(mostRowsOfAWrite).isEqualTo(KEYS_PER_STEP);
+    assertThat(table.due(KEYS, _ -> true).size()).isZero();
   }
 
   @Test

@@ -5,9 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -23,13 +24,12 @@ import org.junit.platform.launcher.TestPlan;
  */
 public final class TestTimesListener implements TestExecutionListener {
   private static final Path DIRECTORY = Path.of("target", "test-times");
-  private static final TestTag SMOKE = TestTag.create("smoke");
 
+  private final Set<String> tags = new HashSet<>();
   private Duration processorTimeAtStart = Duration.ZERO;
   private long startNanos;
   private int passedTests;
   private int failedTests;
-  private boolean smoke;
 
   /** Creates a listener. */
   public TestTimesListener() {}
@@ -41,7 +41,7 @@ public final class TestTimesListener implements TestExecutionListener {
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-    smoke |= test.getTags().contains(SMOKE);
+    test.getTags().forEach(tag -> tags.add(tag.getName()));
     switch (result.getStatus()) {
       case SUCCESSFUL -> passedTests += test.isTest() ? 1 : 0;
       case FAILED -> failedTests++;
@@ -59,13 +59,13 @@ public final class TestTimesListener implements TestExecutionListener {
     startNanos = System.nanoTime();
     passedTests = 0;
     failedTests = 0;
-    smoke = false;
+    tags.clear();
   }
 
   private void write(String className) {
     String tier = System.getProperty("varve.tier", "");
     if (tier.isEmpty()) {
-      tier = smoke ? "smoke" : "default";
+      tier = tags.contains("smoke") ? "smoke" : "default";
     }
     String line =
         String.format(
@@ -78,7 +78,9 @@ public final class TestTimesListener implements TestExecutionListener {
             tier,
             className);
     try {
-      Files.writeString(Files.createDirectories(DIRECTORY).resolve(tier + "-" + className), line);
+      // A class with a few tests of races runs twice, with different tests.
+      String name = tier + (tags.contains("race") ? "-race-" : "-") + className;
+      Files.writeString(Files.createDirectories(DIRECTORY).resolve(name), line);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
