@@ -7,9 +7,9 @@ import java.io.FilenameFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -32,6 +32,9 @@ final class LauncherIT {
 
   /** With this mode, the JVM refuses to start without a cache that fits. */
   private static final String REQUIRE_CACHE = QUICK_START + " -XX:AOTMode=on";
+
+  /** A training is a start, a load, and a second JVM that writes the cache. */
+  private static final Duration TRAINING_PATIENCE = ServerProcess.PATIENCE.multipliedBy(4);
 
   @TempDir private Path directory;
 
@@ -161,7 +164,7 @@ final class LauncherIT {
             "VARVE_LOG_DIR=" + usersStore);
 
     assertThat(serve("first", environment, QUICK_START, script)).contains("Preparing ");
-    await().atMost(ServerProcess.PATIENCE.multipliedBy(4)).until(() -> hasCache(caches));
+    await().atMost(TRAINING_PATIENCE).until(() -> hasCache(caches));
 
     // The settings of the Helm chart add classes, and leave the cache valid.
     List<String> settings = new ArrayList<>(List.of(ServerProcess.clusterOfOne()));
@@ -451,7 +454,7 @@ final class LauncherIT {
             .redirectOutput(output.toFile())
             .start();
     try {
-      assertThat(process.waitFor(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(TRAINING_PATIENCE)).isTrue();
       return new Result(process.exitValue(), Files.readString(output).strip());
     } finally {
       process.destroyForcibly();

@@ -2,7 +2,6 @@ package io.varve.evm.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.TestSize;
 import io.varve.web.VarveServer;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -32,10 +30,9 @@ import org.springframework.test.context.TestPropertySource;
       "varve.evm.rpc.max-filters-per-caller=512"
     })
 @DirtiesContext
-@Tag("seeded")
 final class JsonRpcFuzzIT {
   private static final String PATH = "/v1/evm/dev";
-  private static final int REQUESTS = TestSize.of("varve.evm.fuzz.requests", 700, 2_000);
+  private static final int REQUESTS = Integer.getInteger("varve.evm.fuzz.requests", 2000);
   private static final int RESET_INTERVAL = 17;
   private static final long SEED = Long.getLong("varve.fuzz.seed", 1);
 
