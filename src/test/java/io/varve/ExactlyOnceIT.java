@@ -65,7 +65,7 @@ final class ExactlyOnceIT {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = 42)
-  @Timeout(value = 180, unit = TimeUnit.SECONDS)
+  @Timeout(900) // ends a test that hangs; awaitIncrements notices a stall
   void increments_throughLostResponsesAndKills_areCounted(long seed) throws Exception {
     int port = FreePorts.find(1).getFirst();
     ServerProcess server = start("server-0", port);
@@ -104,10 +104,13 @@ final class ExactlyOnceIT {
     }
   }
 
+  /** Limits the wait for each increment, because their rate depends on the machine. */
   private void awaitIncrements(int total) throws InterruptedException {
-    assertThat(counted.tryAcquire(total, PATIENCE.toSeconds(), TimeUnit.SECONDS))
-        .as("%d increments are made", total)
-        .isTrue();
+    for (int made = 0; made < total; made++) {
+      assertThat(counted.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+          .as("an increment follows the first %d", made)
+          .isTrue();
+    }
     counted.release(total);
   }
 
