@@ -434,7 +434,7 @@ final class LauncherIT {
     command.addAll(
         List.of(javaOptions, script.toString(), "serve", "--varve.log.dir=" + home.resolve("log")));
     try (ServerProcess server = ServerProcess.run(home, name, command, settings)) {
-      server.awaitStarted();
+      server.awaitStarted(TRAINING_PATIENCE); // without a cache, it starts beside a training
       await()
           .atMost(ServerProcess.PATIENCE)
           .until(() -> server.api().put("/v1/kv/key", "value").status() < 300);
