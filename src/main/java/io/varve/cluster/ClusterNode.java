@@ -228,7 +228,7 @@ public final class ClusterNode implements AutoCloseable {
     try {
       if (now.selfCheck.isDuplicate()) {
         lifecycle.enter(MemberState.DUPLICATE);
-      } else if (now.node.isStopped()) {
+      } else if (now.node.isStopped() || now.node.needsRestart()) {
         fail();
       }
       switch (lifecycle.state()) {
@@ -367,8 +367,6 @@ public final class ClusterNode implements AutoCloseable {
                   if (reply == null || !reply.isSuccess()) {
                     log.debug("Ratis has refused a proposal; this node steps down", error);
                     store.proposalFailed(proposal.log()); // it is unknown which members have it
-                  } else {
-                    now.reads.onCommit(reply.getLogIndex());
                   }
                 });
   }

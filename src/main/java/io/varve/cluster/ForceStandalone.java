@@ -1,9 +1,9 @@
 package io.varve.cluster;
 
+import io.varve.cluster.corrections.TornWriteRepair;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.raft.RaftEntry;
-import io.varve.cluster.raft.TornWriteRepair;
 import io.varve.cluster.replica.AppliedIndex;
 import io.varve.cluster.replica.Quarantine;
 import io.varve.cluster.replica.ReplicatedStore;

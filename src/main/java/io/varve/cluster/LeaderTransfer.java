@@ -7,16 +7,13 @@ import io.varve.cluster.model.MemberState;
 import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
-import io.varve.cluster.raft.RaftEntry;
 import io.varve.model.StoreErrors;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +45,7 @@ final class LeaderTransfer {
 
   /** Transfers leadership to a node that can lead at once, or leaves the choice to an election. */
   void toAny() {
-    successor().ifPresentOrElse(this::transferTo, () -> node.transferLeadership(null));
+    successor().ifPresentOrElse(node::transferLeadership, () -> node.transferLeadership(null));
   }
 
   /** Whether another node can lead at once. */
@@ -87,16 +84,6 @@ final class LeaderTransfer {
     if (isOutOfService(next)) {
       throw StoreErrors.unavailable(
           "Node " + id + " is " + next.state() + ". Try again when it is a follower.");
-    }
-    transferTo(id);
-  }
-
-  private void transferTo(String id) {
-    RaftServer.Division division = node.division();
-    if (division != null && matchIndex(id) < division.getRaftLog().getLastCommittedIndex()) {
-      // If only its acknowledgment was lost, a quiet cluster never learns that (see
-      // FollowerAckRefresher), and each transfer would wait in vain.
-      var _ = node.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER);
     }
     node.transferLeadership(id);
   }
@@ -157,12 +144,6 @@ final class LeaderTransfer {
     } finally {
       isSteppingDown.set(false);
     }
-  }
-
-  /** Whether most members respond to this leader, itself included. */
-  boolean hasResponsiveMajority() {
-    List<MemberStatus> members = clusterMonitor.status().members();
-    return members.stream().filter(this::isResponsive).count() > members.size() / 2;
   }
 
   /** Whether most of the members other than {@code id} respond to this leader, itself included. */

@@ -49,7 +49,6 @@ final class MemberStateMonitor implements AutoCloseable {
   private final BooleanSupplier isDiskFull;
   private final LeaderStallDetector detector = new LeaderStallDetector(PERIOD);
   private final LeaderStallDetector snapshotDetector = new LeaderStallDetector(PERIOD);
-  private final FollowerAckRefresher acknowledgments;
   private final AtomicLong stalls = new AtomicLong();
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
@@ -77,7 +76,6 @@ final class MemberStateMonitor implements AutoCloseable {
     this.store = store;
     this.lifecycle = lifecycle;
     this.isDiskFull = isDiskFull;
-    this.acknowledgments = new FollowerAckRefresher(node, peers, transfer, PERIOD);
   }
 
   void start() {
@@ -104,8 +102,6 @@ final class MemberStateMonitor implements AutoCloseable {
     boolean wasStalled = lifecycle.state() == MemberState.STALLED;
     Pending pending = division == null ? null : pending(division, wasStalled);
     boolean needsFollowers = division != null && waitsForFollowers(division.getRaftLog());
-    acknowledgments.check(
-        needsFollowers ? pending : null, division != null && division.getInfo().isLeaderReady());
     checkSnapshot(needsFollowers && store.isSnapshotWaitingForCommit() ? pending : null);
     // A leader that waits for its last follower is not at fault, and still serves reads.
     boolean isToBlame = pending != null && (!needsFollowers || transfer.canStepDown());

@@ -104,7 +104,7 @@ final class FollowerCatchUpTest {
         () -> {
           while (!isOver.get()) {
             leader.put("x", "new");
-            raft.announceCommitIndex();
+            raft.announceCommit(appliedIndex(leader));
           }
         };
     var writer = CompletableFuture.runAsync(writeAndAnnounce, Thread.ofPlatform()::start);

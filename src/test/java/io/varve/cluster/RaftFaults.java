@@ -3,7 +3,6 @@ package io.varve.cluster;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.PeerTestAccess;
-import io.varve.cluster.raft.DurableAckInterceptor;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,10 +30,10 @@ final class RaftFaults implements AutoCloseable {
 
   private RaftFaults() {}
 
-  /** Holds back all messages of Raft to and from a node. Its other calls get through. */
+  /** Stops all messages of Raft to and from a node. Its other calls get through. */
   static RaftFaults isolate(String nodeId) {
     RaftFaults faults = new RaftFaults();
-    faults.holdAppends(nodeId, _ -> true);
+    faults.dropAppends(nodeId, _ -> true);
     CodeInjectionForTesting.put(
         VOTE,
         (receiver, sender, _) ->
@@ -42,17 +41,22 @@ final class RaftFaults implements AutoCloseable {
     return faults;
   }
 
-  /** Holds back the entries to and from a node. Heartbeats and votes get through. */
+  /** Drops the entries to and from a node. Heartbeats and votes get through. */
   static RaftFaults dropEntries(String nodeId) {
     RaftFaults faults = new RaftFaults();
-    faults.holdAppends(nodeId, request -> request.getEntriesCount() > 0);
+    faults.dropAppends(nodeId, request -> request.getEntriesCount() > 0);
     return faults;
   }
 
-  /** Holds back the heartbeats to and from a node. Entries and votes get through. */
-  static RaftFaults dropHeartbeats(String nodeId) {
+  /** Holds back the entries that arrive at {@code follower}, as a slow disk does. */
+  static RaftFaults holdEntries(RaftPeerId follower) {
     RaftFaults faults = new RaftFaults();
-    faults.holdAppends(nodeId, request -> request.getEntriesCount() == 0);
+    CodeInjectionForTesting.put(
+        APPEND,
+        (local, _, args) ->
+            follower.equals(local)
+                && ((AppendEntriesRequestProto) args[1]).getEntriesCount() > 0
+                && faults.mended.join());
     return faults;
   }
 
@@ -111,14 +115,17 @@ final class RaftFaults implements AutoCloseable {
     return new RaftFaults();
   }
 
-  private void holdAppends(String nodeId, Predicate<AppendEntriesRequestProto> isAffected) {
+  private void dropAppends(String nodeId, Predicate<AppendEntriesRequestProto> isAffected) {
     CodeInjectionForTesting.put(
-        DurableAckInterceptor.INJECTION_POINT,
+        APPEND,
         (_, _, args) -> {
-          AppendEntriesRequestProto request = (AppendEntriesRequestProto) args[0];
+          AppendEntriesRequestProto request = (AppendEntriesRequestProto) args[1];
           String receiver = request.getServerRequest().getReplyId().toStringUtf8();
           String sender = request.getServerRequest().getRequestorId().toStringUtf8();
-          return isOfNode(nodeId, receiver, sender) && isAffected.test(request) && mended.join();
+          if (isOfNode(nodeId, receiver, sender) && isAffected.test(request)) {
+            throw new IllegalStateException("The test drops this request.");
+          }
+          return false;
         });
   }
 
@@ -153,7 +160,6 @@ final class RaftFaults implements AutoCloseable {
   public void close() {
     CodeInjectionForTesting.remove(APPEND);
     CodeInjectionForTesting.remove(VOTE);
-    CodeInjectionForTesting.remove(DurableAckInterceptor.INJECTION_POINT);
     CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
     mended.complete(true);
   }

@@ -245,6 +245,25 @@ final class RepairTest {
     }
   }
 
+  @Test
+  void repairOfANodeThatGetsNoEntries_givesUp_andSucceedsLater() {
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(cluster, 0);
+      try (RaftFaults _ = RaftFaults.dropEntries(bad.asMember().id())) {
+        put(cluster, "right");
+        bad.replicated()
+            .quarantine()
+            .recordCorruption(StoreErrors.corrupted("the test says so.", null));
+
+        await().until(() -> bad.member().repairs() == 1);
+        log.await("the log of this node has stayed at entry");
+      }
+
+      awaitRepaired(bad);
+      assertHealthy(cluster, bad);
+    }
+  }
+
   /** The damage of the sources is in the middle of old versions, which a digest skips. */
   @Test
   void corruptCopy_replacesNothing() throws IOException {

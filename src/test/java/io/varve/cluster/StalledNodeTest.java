@@ -81,9 +81,9 @@ final class StalledNodeTest {
     }
   }
 
-  /** Ratis learns what a follower has only from the acknowledgment of an entry. */
+  /** Plain Ratis learns what a follower has only from the acknowledgment of an entry. */
   @Test
-  void lostAcknowledgmentOfTheLastFollower_isAskedForAgain() {
+  void lostAcknowledgmentOfTheLastFollower_isRepeatedWithAHeartbeat() {
     try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = cluster.leader();
       List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
@@ -97,6 +97,28 @@ final class StalledNodeTest {
         assertThat(write).succeedsWithin(TestCluster.TIMEOUT);
       }
       assertThat(others.getLast().getCurrent("x")).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void lostAcknowledgmentOfALeadersFirstEntry_needsNoFurtherElection() {
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
+      Node old = cluster.leader();
+      List<Node> others = cluster.nodes().stream().filter(node -> node != old).toList();
+      Node next = others.getFirst();
+      others.getLast().stop();
+      old.put("x", "old");
+      assertThat(next.getCurrent("x")).isEqualTo("old");
+      LocalRaftServer raft = next.member().raftServer();
+      long term = raft.term();
+      var follower = old.member().raftServer().id();
+
+      try (RaftFaults _ = RaftFaults.loseAcknowledgment(follower, () -> raft.reconnect(follower))) {
+        assertThat(raft.campaign(term)).isEqualTo(term);
+        await().atMost(TestCluster.TIMEOUT).until(() -> next.member().isLeader());
+      }
+
+      assertThat(raft.term()).isEqualTo(term + 1);
     }
   }
 
@@ -172,18 +194,22 @@ final class StalledNodeTest {
 
   /**
    * A follower that has not synced an entry yet ignores the heartbeat that announces its commit.
+   * Regular heartbeats come every 2 s here, and a read gives up after 1 s.
    */
   @Test
-  void followerThatMissesTheHeartbeat_readsAWrite() {
+  void followerThatSyncsAfterTheCommit_readsTheWrite_withoutWaitingForTheNextHeartbeat() {
     try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
       Node leader = cluster.leader();
       Node slow = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
-      leader.put("x", "old");
-      assertThat(slow.getCurrent("x")).isEqualTo("old");
-      try (RaftFaults _ = RaftFaults.dropHeartbeats(slow.member().nodeId())) {
-        leader.put("x", "new");
-        assertThat(slow.getCurrent("x")).isEqualTo("new");
-      }
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(
+              () -> {
+                try (RaftFaults _ = RaftFaults.holdEntries(slow.member().raftServer().id())) {
+                  leader.put("x", "new");
+                }
+                return slow.member().awaitCurrent();
+              });
     }
   }
 

@@ -46,6 +46,9 @@ final class StoreRepair {
 
   private static final Duration LONGEST_PAUSE_WHILE_SERVING = Duration.ofMinutes(15);
 
+  /** Longer than an election takes, after which a leader sends entries again. */
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(15);
+
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final ReplicatedStore store;
@@ -130,13 +133,30 @@ final class StoreRepair {
         throw new IOException(
             "The Raft log may have been trimmed beyond the copy, so a newer copy is needed.");
       }
-      while (isInProgress(repair) && committedIndex() < index) {
-        Thread.sleep(POLL);
-      }
+      awaitCommit(index, repair);
       var _ = host.supervisor().submit(() -> install(copy, repair)).get();
     } finally {
       quarantine.setAwaitingCopy(false);
       DurableFiles.deleteTree(copy);
+    }
+  }
+
+  /** Waits until the Raft log here is committed up to the copy, as long as the log advances. */
+  private void awaitCommit(long index, long repair) throws IOException, InterruptedException {
+    long committed = committedIndex();
+    long advancedNanos = System.nanoTime();
+    while (isInProgress(repair) && committed < index) {
+      if (System.nanoTime() - advancedNanos > COMMIT_TIMEOUT.toNanos()) {
+        throw new IOException(
+            ("The copy is at Raft entry %s, but the log of this node has stayed at entry %s for %s"
+                 + " s. Check that the leader reaches this node; if it does, remove this node and"
+                 + " add it again with an empty disk.")
+                .formatted(index, committed, COMMIT_TIMEOUT.toSeconds()));
+      }
+      Thread.sleep(POLL);
+      long committedNow = committedIndex();
+      advancedNanos = committedNow > committed ? System.nanoTime() : advancedNanos;
+      committed = committedNow;
     }
   }
 

@@ -1,8 +1,10 @@
 package io.varve.cluster.raft;
 
+import io.varve.cluster.corrections.CorrectedRaftServer;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.StartRefusedException;
 import io.varve.cluster.peer.Handshake;
 import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.RpcExecutorSupplier;
@@ -40,10 +42,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.RaftException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.util.MutableHandlerRegistry;
@@ -66,7 +69,7 @@ public final class LocalRaftServer implements AutoCloseable {
   private final String process = UUID.randomUUID().toString();
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
-  private volatile RaftServer server;
+  private volatile CorrectedRaftServer server;
   private volatile boolean areElectionsPaused;
 
   /** Starts the node; {@code stateMachines} creates one each time. Throws {@code STORAGE_IO}. */
@@ -104,9 +107,7 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Whether another node, which is in the cluster, does not know this one as a member of it. */
   public boolean isRemovedFor(Handshake other) {
-    return other.isInCluster()
-        && !other.members().contains(server.getId().toString())
-        && members().size() > 1;
+    return other.isInCluster() && !other.members().contains(id.toString()) && members().size() > 1;
   }
 
   /** Whether one of these nodes leads, and has removed this one or is about to. */
@@ -116,42 +117,21 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /** Starts a server, with the Raft group in its directory if there is one. */
-  private RaftServer start() {
+  private CorrectedRaftServer start() {
     return call(
         "start the Raft server",
-        () -> {
-          // Requests arrive before this method returns, so they cannot use the field.
-          CompletableFuture<RaftServer> built = new CompletableFuture<>();
-          RaftServer started =
-              RaftServer.newBuilder()
-                  .setServerId(id)
-                  .setProperties(RaftOptions.of(settings))
-                  .setParameters(parameters(() -> divisionOf(built.join())))
-                  .setStateMachineRegistry(_ -> stateMachines.get())
-                  .build();
-          built.complete(started);
-          try {
-            started.start();
-            for (RaftGroupId each : started.getGroupIds()) {
-              JointConsensusWorkaround.complete(started.getDivision(each));
-            }
-          } catch (IOException | RuntimeException e) {
-            started.close(); // it has locked its directory
-            throw e;
-          }
-          return started;
-        });
+        () ->
+            new CorrectedRaftServer(
+                id, groupId, RaftOptions.of(settings), parameters(), _ -> stateMachines.get()));
   }
 
-  private Parameters parameters(Supplier<RaftServer.@Nullable Division> division) {
+  private Parameters parameters() {
     Parameters parameters = ClusterSettings.Tls.parameters(settings.tls());
     GrpcTlsConfig tls = GrpcConfigKeys.TLS.conf(parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, _) -> {
           server.fallbackHandlerRegistry(services);
-          server.intercept(new DurableAckInterceptor(division));
-          server.intercept(new RecipientCheckInterceptor(id));
           server.directExecutor().callExecutor(new RpcExecutorSupplier());
           // Firewalls drop idle connections, and those for entries are idle without writes.
           server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
@@ -169,9 +149,15 @@ public final class LocalRaftServer implements AutoCloseable {
       return call.run();
     } catch (IOException | CompletionException e) {
       Throwable cause = e instanceof CompletionException ? e.getCause() : e;
-      throw cause instanceof StartRefusedException refusal
-          ? StoreErrors.unavailable(String.valueOf(refusal.getMessage()))
-          : StoreErrors.io(operation, String.valueOf(e.getMessage()), e);
+      throw switch (cause) {
+        case StartRefusedException refusal ->
+            StoreErrors.unavailable(String.valueOf(refusal.getMessage()));
+        case ReconfigurationTimeoutException _ ->
+            refused(
+                operation, "a node does not respond, or its copy of the store makes no progress");
+        case RaftException refusal -> refused(operation, String.valueOf(refusal.getMessage()));
+        case null, default -> StoreErrors.io(operation, String.valueOf(e.getMessage()), e);
+      };
     }
   }
 
@@ -180,11 +166,16 @@ public final class LocalRaftServer implements AutoCloseable {
    * because the process was suspended for long.
    */
   public boolean isStopped() {
-    if (server.getLifeCycleState().isClosingOrClosed()) {
+    if (server.ratis().getLifeCycleState().isClosingOrClosed()) {
       return true;
     }
     RaftServer.Division division = division();
     return division != null && !division.getInfo().isAlive();
+  }
+
+  /** Whether the server still runs, but cannot take part in the cluster until it is restarted. */
+  public boolean needsRestart() {
+    return server.needsRestart();
   }
 
   /** Whether Ratis is still shutting down on this node: its directory is locked until then. */
@@ -229,7 +220,7 @@ public final class LocalRaftServer implements AutoCloseable {
 
   private void manage(LeaderElectionManagementRequest request) {
     try {
-      var _ = server.leaderElectionManagement(request);
+      var _ = server.ratis().leaderElectionManagement(request);
     } catch (IOException | CompletionException _) {
       // The server has ended. The next one starts without a pause, or gets it in restart.
     }
@@ -237,20 +228,7 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Returns the Ratis division of this node; null if it is in no cluster. */
   public RaftServer.@Nullable Division division() {
-    return divisionOf(server);
-  }
-
-  private RaftServer.@Nullable Division divisionOf(RaftServer started) {
-    try {
-      for (RaftGroupId each : started.getGroupIds()) {
-        if (each.equals(groupId)) {
-          return started.getDivision(groupId);
-        }
-      }
-      return null;
-    } catch (IOException _) {
-      return null; // it is being closed
-    }
+    return server.division();
   }
 
   /** The members as this node knows them; empty if it has no cluster. */
@@ -308,30 +286,23 @@ public final class LocalRaftServer implements AutoCloseable {
             .setLeaderLastEntry(TermIndex.valueOf(term, 0).toProto())
             .build();
     boolean isStarted =
-        call("start an election", () -> server.startLeaderElection(request))
+        call("start an election", () -> server.protocol().startLeaderElection(request))
             .getServerReply()
             .getSuccess();
     return isStarted ? term : PeerCall.NONE;
   }
 
   /**
-   * Makes this leader send heartbeats, which carry its commit index. Otherwise followers learn of
-   * the last commit up to half an election timeout later. Ratis has no call for this, but does it
-   * for its first read after a commit, whose result is ignored. Returns at once.
+   * Makes this leader tell its followers of a commit without the usual delay of a few milliseconds,
+   * because a read waits for that entry. Returns at once.
    */
-  public void announceCommitIndex() {
-    RaftClientRequest.Type read = RaftClientRequest.readRequestType();
-    Thread.ofVirtual()
-        .name("varve-announce")
-        .start(
-            () -> {
-              var _ = submit(read, Message.EMPTY);
-            });
+  public void announceCommit(long index) {
+    server.announceCommit(index);
   }
 
   /** Replaces the connections of Ratis to a member, and resolves its name anew. Returns at once. */
   public void reconnect(RaftPeerId member) {
-    RaftServerRpc connections = server.getServerRpc();
+    RaftServerRpc connections = server.ratis().getServerRpc();
     Thread.ofVirtual()
         .name("varve-reconnect")
         .start(
@@ -360,7 +331,7 @@ public final class LocalRaftServer implements AutoCloseable {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
-            .setServerId(server.getId())
+            .setServerId(id)
             .setGroupId(groupId)
             .setCallId(calls.incrementAndGet())
             .setType(type)
@@ -399,9 +370,11 @@ public final class LocalRaftServer implements AutoCloseable {
     requireSuccess(
         "remove the Raft group of this node",
         () ->
-            server.groupManagement(
-                GroupManagementRequest.newRemove(
-                    clientId, server.getId(), nextCallId(), groupId, true, false)));
+            server
+                .ratis()
+                .groupManagement(
+                    GroupManagementRequest.newRemove(
+                        clientId, id, nextCallId(), groupId, true, false)));
   }
 
   /** Waits to be made a member of the cluster. */
@@ -415,11 +388,16 @@ public final class LocalRaftServer implements AutoCloseable {
     requireSuccess(
         "create the Raft group on this node",
         () ->
-            server.groupManagement(
-                GroupManagementRequest.newAdd(clientId, server.getId(), nextCallId(), members)));
+            server
+                .ratis()
+                .groupManagement(
+                    GroupManagementRequest.newAdd(clientId, id, nextCallId(), members)));
   }
 
-  /** Changes the members; this node must lead. Returns once most of the new ones have agreed. */
+  /**
+   * Changes the members; this node must lead. Returns once most of the new ones have agreed. Throws
+   * {@code STORE_UNAVAILABLE} if the change fails, or has made no progress for a minute.
+   */
   public void setMembers(List<RaftPeer> members) {
     SetConfigurationRequest.Arguments changed =
         SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(members).build();
@@ -427,8 +405,7 @@ public final class LocalRaftServer implements AutoCloseable {
         "change the members",
         () ->
             server.setConfiguration(
-                new SetConfigurationRequest(
-                    clientId, server.getId(), groupId, nextCallId(), changed)));
+                new SetConfigurationRequest(clientId, id, groupId, nextCallId(), changed)));
   }
 
   /**
@@ -444,9 +421,11 @@ public final class LocalRaftServer implements AutoCloseable {
     reconfigure(
         to == null ? "transfer leadership" : "transfer leadership to node " + to,
         () ->
-            server.transferLeadership(
-                new TransferLeadershipRequest(
-                    clientId, server.getId(), groupId, nextCallId(), next, TRANSFER_TIMEOUT_MS)));
+            server
+                .ratis()
+                .transferLeadership(
+                    new TransferLeadershipRequest(
+                        clientId, id, groupId, nextCallId(), next, TRANSFER_TIMEOUT_MS)));
   }
 
   private long nextCallId() {
@@ -466,10 +445,15 @@ public final class LocalRaftServer implements AutoCloseable {
     RaftClientReply reply = call(operation, call);
     if (!reply.isSuccess()) {
       Exception why = reply.getException();
-      throw StoreErrors.unavailable(
-          "Cannot %s: %s. Check the state of the nodes with GET /v1/cluster, and try again."
-              .formatted(operation, why == null ? "Ratis gave no reason" : why.getMessage()));
+      throw refused(
+          operation, why == null ? "Ratis gave no reason" : String.valueOf(why.getMessage()));
     }
+  }
+
+  private static StoreException refused(String operation, String reason) {
+    return StoreErrors.unavailable(
+        "Cannot %s: %s. Check the state of the nodes with GET /v1/cluster, and try again."
+            .formatted(operation, reason));
   }
 
   /**
@@ -481,14 +465,7 @@ public final class LocalRaftServer implements AutoCloseable {
     call(
         "stop the Raft server",
         () -> {
-          RaftServer.Division ended = division();
           server.close();
-          if (ended != null) {
-            long flushedIndex = ended.getRaftLog().getFlushIndex();
-            for (LogSegmentPath each : LogSegmentPath.getLogSegmentPaths(ended.getRaftStorage())) {
-              TornWriteRepair.repair(each, flushedIndex);
-            }
-          }
           return true;
         });
   }

@@ -1,5 +1,6 @@
 package io.varve.cluster.raft;
 
+import io.varve.cluster.corrections.TornWriteRepair;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,8 +13,7 @@ import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 /** Verifies the Raft log of a stopped node as a start does, and changes nothing. */
 public final class RaftLogCheck {
   /** What an operator does about a corrupt segment. */
-  public static final String REMEDY =
-      "Remove the node from the cluster, and add it again with an empty disk.";
+  public static final String REMEDY = TornWriteRepair.REMEDY;
 
   private RaftLogCheck() {}
 

@@ -1,10 +1,10 @@
 package io.varve.cluster.raft;
 
+import io.varve.cluster.corrections.TornWriteRepair;
 import io.varve.cluster.model.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -17,7 +17,7 @@ public final class RaftOptions {
    * An entry holds one batch of commits, or one large commit: a value of 8 MiB, a transaction of
    * 16 MB and its idempotency record. Each limit on the way must be above the one before it.
    */
-  public static final SizeInBytes ENTRY_BYTES = SizeInBytes.valueOf("32MB");
+  public static final SizeInBytes ENTRY_BYTES = TornWriteRepair.MAX_ENTRY_BYTES;
   private static final SizeInBytes BUFFER_BYTES = SizeInBytes.valueOf("40MB");
   private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
 
@@ -28,14 +28,11 @@ public final class RaftOptions {
 
   static RaftProperties of(ClusterSettings settings) {
     RaftProperties options = new RaftProperties();
-    RaftConfigKeys.Rpc.setType(options, new LogAppenderWorkaround());
     GrpcConfigKeys.Server.setPort(options, settings.port());
     GrpcConfigKeys.setMessageSizeMax(options, MESSAGE_BYTES);
     RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));
     setTimes(options, settings.electionTimeout());
     setLog(options);
-    // Only for its heartbeats, see LocalRaftServer.announceCommitIndex.
-    RaftServerConfigKeys.Read.setOption(options, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     return options;
   }
 
@@ -46,7 +43,7 @@ public final class RaftOptions {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         options, time(electionTimeout.multipliedBy(2)));
     // After this time an entry that is still on its way is sent again, and heartbeats wait behind
-    // it.
+    // it. A follower that has not synced an entry by then restarts its Raft server.
     RaftServerConfigKeys.Rpc.setRequestTimeout(options, time(electionTimeout.plusSeconds(20)));
     // A node that is being added has only just started, and is slow to respond at first.
     RaftServerConfigKeys.setStagingTimeout(
@@ -63,8 +60,6 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(options, "10ms,20, 200ms,100000");
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(options, BUFFER_BYTES);
-    // It acknowledges entries that it has dropped; DurableAckInterceptor orders the appends.
-    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(options, false);
     // Otherwise each entry is followed by another one, with a sync of its own.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(options, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(

@@ -31,8 +31,6 @@ public final class ReadIndex {
   private final PeerRegistry peers;
   private final LongSupplier appliedTerm;
   private final LeaderLease lease;
-  private final CommitIndexAdvancer followerCommit;
-  private final CommitIndexAnnouncer announcer;
   private final CallCoalescer<Long> fromLeader = new CallCoalescer<>(this::askLeader);
 
   /** {@code appliedTerm} returns the term of the last entry that this node has applied. */
@@ -45,8 +43,6 @@ public final class ReadIndex {
     this.node = node;
     this.peers = peers;
     this.appliedTerm = appliedTerm;
-    this.announcer = new CommitIndexAnnouncer(node);
-    this.followerCommit = new CommitIndexAdvancer(peers);
     this.lease = new LeaderLease(this::askMajority, usesLease, wallClock, System::nanoTime);
   }
 
@@ -69,13 +65,8 @@ public final class ReadIndex {
 
   /** The follower applies an entry only when Ratis tells it that the entry is committed. */
   private long announce(long index) {
-    announcer.announce(index);
+    node.announceCommit(index);
     return index;
-  }
-
-  /** Notes a commit of this leader, which followers must apply also if none of them reads. */
-  public void onCommit(long index) {
-    announcer.announceIfLast(index);
   }
 
   private CompletableFuture<Long> asLeader(RaftServer.Division division) {
@@ -92,16 +83,10 @@ public final class ReadIndex {
   private CompletableFuture<Long> askLeader() {
     RaftServer.Division division = node.division();
     RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
-    if (division == null || leader == null) {
+    if (leader == null) {
       return UNKNOWN;
     }
-    return peers
-        .call(leader, PeerCall.READ_INDEX, node.term())
-        .thenApply(
-            index -> {
-              followerCommit.raiseLater(division.getRaftLog(), leader, index);
-              return index;
-            });
+    return peers.call(leader, PeerCall.READ_INDEX, node.term());
   }
 
   /** Completes with the term of this node if a majority is still in it. */

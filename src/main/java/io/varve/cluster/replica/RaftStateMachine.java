@@ -1,8 +1,8 @@
 package io.varve.cluster.replica;
 
+import io.varve.cluster.corrections.TornWriteRepair;
+import io.varve.cluster.model.StartRefusedException;
 import io.varve.cluster.raft.RaftEntry;
-import io.varve.cluster.raft.StartRefusedException;
-import io.varve.cluster.raft.TornWriteRepair;
 import io.varve.cluster.read.LeaseExpiryWait;
 import io.varve.model.StoreException;
 import java.io.IOException;
@@ -94,7 +94,7 @@ public final class RaftStateMachine extends BaseStateMachine {
               + " again.");
     }
     for (LogSegmentPath segment : segments) {
-      TornWriteRepair.repair(segment, TornWriteRepair.UNKNOWN);
+      TornWriteRepair.recover(segment);
     }
   }
 

@@ -1,5 +1,6 @@
 package org.apache.ratis.util;
 
+import io.varve.cluster.corrections.RatisVersionCheck;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FilterOutputStream;
@@ -19,7 +20,8 @@ import java.nio.file.StandardOpenOption;
  * findings/ratis-erases-its-vote-on-a-full-disk.sh. Ratis has no way to plug in another writer.
  * Delete this class once Ratis is fixed.
  */
-public final class AtomicFileOutputStream extends FilterOutputStream {
+public final class AtomicFileOutputStream extends FilterOutputStream
+    implements RatisVersionCheck.Shadowing {
   public static final String TMP_EXTENSION = ".tmp";
 
   private final ByteArrayOutputStream content;

@@ -1,8 +1,8 @@
-package io.varve.cluster.raft;
+package io.varve.cluster.model;
 
 import java.io.IOException;
 
-/** Thrown if the data on this node's disk does not let it start; the message has the remedy. */
+/** Thrown if this node's disk or class path does not let it start; the message has the remedy. */
 public final class StartRefusedException extends IOException {
   private static final long serialVersionUID = 1;
 

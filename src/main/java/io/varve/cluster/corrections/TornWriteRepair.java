@@ -1,5 +1,6 @@
-package io.varve.cluster.raft;
+package io.varve.cluster.corrections;
 
+import io.varve.cluster.model.StartRefusedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -16,6 +17,7 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.SizeInBytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class TornWriteRepair {
   private static final Logger log = LoggerFactory.getLogger(TornWriteRepair.class);
+
+  /** The size of the largest entry that a segment can hold. */
+  public static final SizeInBytes MAX_ENTRY_BYTES = SizeInBytes.valueOf("32MB");
+
+  /** What an operator does about a corrupt segment. */
+  public static final String REMEDY =
+      "Remove the node from the cluster, and add it again with an empty disk.";
 
   /** The unit that a disk writes either completely or not at all. */
   private static final int SECTOR_BYTES = 512;
@@ -65,7 +74,7 @@ public final class TornWriteRepair {
       if (!tail.isUnacknowledged(flushedIndex)) {
         throw new StartRefusedException(
             "Segment %s of the Raft log is corrupt on this node after entry %s. %s"
-                .formatted(tail.file.getFileName(), tail.lastIndex, RaftLogCheck.REMEDY));
+                .formatted(tail.file.getFileName(), tail.lastIndex, REMEDY));
       }
       log.warn(
           "Segment {} of the Raft log ends with a torn write after entry {}, and is truncated"
@@ -77,8 +86,22 @@ public final class TornWriteRepair {
     }
   }
 
+  /**
+   * Prepares a segment for a start: repairs it as {@link #repair} does, and syncs it. Ratis counts
+   * every entry that it reads as synced, but a killed process leaves its last entries in the page
+   * cache. Ratis syncs a segment before it gives the segment its final name.
+   */
+  public static void recover(LogSegmentPath segment) throws IOException {
+    repair(segment, UNKNOWN);
+    if (new TornWriteRepair(segment.getPath()).isOpen()) {
+      try (FileChannel channel = FileChannel.open(segment.getPath(), StandardOpenOption.WRITE)) {
+        channel.force(true);
+      }
+    }
+  }
+
   /** Whether a start would refuse the file. Changes nothing. */
-  static boolean isCorrupt(LogSegmentPath segment) throws IOException {
+  public static boolean isCorrupt(LogSegmentPath segment) throws IOException {
     TornWriteRepair tail = new TornWriteRepair(segment.getPath());
     try {
       read(segment, tail::add);
@@ -101,7 +124,7 @@ public final class TornWriteRepair {
         LogSegment.readSegmentFile(
             segment.getPath().toFile(),
             segment.getStartEnd(),
-            RaftOptions.ENTRY_BYTES,
+            MAX_ENTRY_BYTES,
             CorruptionPolicy.EXCEPTION,
             null,
             action);
@@ -129,7 +152,7 @@ public final class TornWriteRepair {
     byte[] rest;
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(end);
-      rest = in.readNBytes(bytesOf(RaftOptions.ENTRY_BYTES.getSizeInt()));
+      rest = in.readNBytes(bytesOf(MAX_ENTRY_BYTES.getSizeInt()));
     }
     int entryBytes;
     try {

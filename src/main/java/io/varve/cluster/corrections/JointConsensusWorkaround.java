@@ -1,4 +1,4 @@
-package io.varve.cluster.raft;
+package io.varve.cluster.corrections;
 
 import java.lang.reflect.Method;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;

@@ -1,4 +1,4 @@
-package io.varve.cluster.raft;
+package io.varve.cluster.corrections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
@@ -70,7 +72,7 @@ final class TornWriteRepairTest {
     LogSegment.readSegmentFile(
         file.toFile(),
         LogSegmentPath.matchLogSegment(file).getStartEnd(),
-        RaftOptions.ENTRY_BYTES,
+        TornWriteRepair.MAX_ENTRY_BYTES,
         CorruptionPolicy.EXCEPTION,
         null,
         entry -> found.add(entry.getIndex()));
@@ -90,6 +92,22 @@ final class TornWriteRepairTest {
     byte[] before = Files.readAllBytes(file);
     repair(TornWriteRepair.UNKNOWN);
     assertThat(Files.readAllBytes(file)).isEqualTo(before);
+  }
+
+  /** A killed process leaves its last entries in the page cache. */
+  @Test
+  void recover_syncsTheOpenSegment() throws IOException {
+    Path events = directory.resolve("events.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      TornWriteRepair.recover(LogSegmentPath.matchLogSegment(file));
+      recording.dump(events);
+    }
+
+    assertThat(RecordingFile.readAllEvents(events))
+        .extracting(event -> event.getString("path"))
+        .contains(file.toString());
   }
 
   /** The power failed while the last two entries were written: a sector of the first is missing. */

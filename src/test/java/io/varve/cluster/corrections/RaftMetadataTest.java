@@ -1,4 +1,4 @@
-package io.varve.cluster.raft;
+package io.varve.cluster.corrections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,7 +40,7 @@ final class RaftMetadataTest {
   @Test
   void ourClass_comesFirstOnTheClassPath() {
     assertThat(AtomicFileOutputStream.class.getProtectionDomain().getCodeSource())
-        .isEqualTo(LocalRaftServer.class.getProtectionDomain().getCodeSource());
+        .isEqualTo(CorrectedRaftServer.class.getProtectionDomain().getCodeSource());
   }
 
   @Test

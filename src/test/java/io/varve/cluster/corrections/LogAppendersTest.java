@@ -1,0 +1,137 @@
+package io.varve.cluster.corrections;
+
+import static io.varve.cluster.corrections.ScriptedNode.eventually;
+import static io.varve.cluster.corrections.ScriptedNode.time;
+import static io.varve.cluster.corrections.ScriptedPeers.SILENT;
+import static io.varve.cluster.corrections.ScriptedPeers.recipientOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A leader that sends no regular heartbeat during a test, with scripted followers. */
+@Timeout(120)
+final class LogAppendersTest {
+  @TempDir private Path directory;
+
+  @AfterEach
+  void removeFault() {
+    CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
+  }
+
+  private static void shortenStagingTimeout(RaftProperties options) {
+    RaftServerConfigKeys.setStagingTimeout(options, time(Duration.ofSeconds(1)));
+  }
+
+  @Test
+  void followerWhoseAppenderHasThrown_staysAMemberThatCountsForTheMajority() throws Exception {
+    try (ScriptedNode leader = ScriptedNode.leader(directory, _ -> {})) {
+      AtomicBoolean hasThrown = new AtomicBoolean();
+      CodeInjectionForTesting.put(
+          GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
+          (_, _, args) -> {
+            if (args[0] instanceof AppendEntriesRequestProto request
+                && recipientOf(request).equals("a")
+                && !hasThrown.getAndSet(true)) {
+              throw new IllegalStateException("call was cancelled");
+            }
+            return false;
+          });
+      assertThat(leader.propose().get().isSuccess()).isTrue();
+      eventually(hasThrown::get);
+      leader.peers.syncedIndex = id -> id.equals("c") ? SILENT : Long.MAX_VALUE;
+
+      assertThat(leader.propose().get().isSuccess()).isTrue();
+      assertThat(leader.peers.appends).noneMatch(AppendEntriesRequestProto::getInitializing);
+    }
+  }
+
+  /** A follower ignores the commit of an entry that it has not synced. */
+  @Test
+  void followerThatSyncsLate_isToldOfTheCommitAfterwards() throws Exception {
+    try (ScriptedNode leader = ScriptedNode.leader(directory, _ -> {})) {
+      eventually(() -> hasHeardOfCommit(leader, "c", 1));
+      CompletableFuture<Long> sync = new CompletableFuture<>();
+      leader.peers.syncedIndex = id -> id.equals("c") ? sync.join() : Long.MAX_VALUE;
+      long index = leader.propose().get().getLogIndex();
+      leader.server.announceCommit(index);
+      eventually(
+          () -> hasHeardOfCommit(leader, "a", index) && hasHeardOfCommit(leader, "b", index));
+
+      assertThat(hasHeardOfCommit(leader, "c", index)).isFalse();
+      sync.complete(index);
+      eventually(() -> hasHeardOfCommit(leader, "c", index));
+    }
+  }
+
+  private static boolean hasHeardOfCommit(ScriptedNode leader, String follower, long index) {
+    return leader.peers.appends.stream()
+        .filter(request -> recipientOf(request).equals(follower) && request.getEntriesCount() == 0)
+        .anyMatch(request -> request.getLeaderCommit() == index);
+  }
+
+  @Test
+  void addition_ofANodeThatRespondsWithoutProgress_failsAndCanBeRepeated() throws Exception {
+    try (ScriptedNode leader =
+        ScriptedNode.leader(
+            directory,
+            options -> {
+              shortenStagingTimeout(options);
+              // Heartbeats keep the new node from counting as silent.
+              RaftServerConfigKeys.Rpc.setTimeoutMin(options, time(Duration.ofMillis(200)));
+              RaftServerConfigKeys.Rpc.setTimeoutMax(options, time(Duration.ofHours(1)));
+            })) {
+      leader.peers.syncedIndex = id -> id.equals("d") ? -1 : Long.MAX_VALUE;
+
+      assertThatThrownBy(() -> addNode(leader)).isInstanceOf(ReconfigurationTimeoutException.class);
+
+      leader.peers.syncedIndex = _ -> Long.MAX_VALUE;
+      assertThat(addNode(leader).isSuccess()).isTrue();
+    }
+  }
+
+  @Test
+  void addition_ofASilentNode_failsAlsoWhileEntriesAreCommitted() throws Exception {
+    try (ScriptedNode leader =
+        ScriptedNode.leader(directory, LogAppendersTest::shortenStagingTimeout)) {
+      leader.peers.syncedIndex = id -> id.equals("d") ? SILENT : Long.MAX_VALUE;
+      FutureTask<RaftClientReply> addition = new FutureTask<>(() -> addNode(leader));
+      Thread.ofPlatform().daemon().start(addition);
+
+      eventually(() -> leader.propose().get().isSuccess() && addition.isDone());
+
+      assertThatThrownBy(addition::get).hasMessageContaining("NOPROGRESS");
+    }
+  }
+
+  @Test
+  void changeOfMembers_thatIsNeverCommitted_endsItsWait() throws Exception {
+    try (ScriptedNode leader =
+        ScriptedNode.leader(directory, LogAppendersTest::shortenStagingTimeout)) {
+      leader.peers.syncedIndex = _ -> ScriptedNode.LAST.getIndex();
+
+      assertThatThrownBy(() -> leader.server.setConfiguration(leader.setMembers("self", "a", "b")))
+          .hasMessageContaining("makes no progress");
+    }
+  }
+
+  private static RaftClientReply addNode(ScriptedNode leader) throws IOException {
+    return leader.server.setConfiguration(leader.setMembers("self", "a", "b", "c", "d"));
+  }
+}
