@@ -44,7 +44,9 @@ leader() {
   echo "$found"
 }
 
-until [[ "$(ask 3 GET /v1/cluster | grep -o '"id"' | wc -l)" -eq 3 ]]; do sleep 0.2; done
+for node in 1 2 3; do
+  until [[ "$(ask "$node" GET /v1/cluster)" == *'"leader":'* ]]; do sleep 0.2; done
+done
 echo "Three nodes are a cluster."
 ask 1 PUT /v1/kv/greeting hello >/dev/null
 echo "Written through n1, read at n2: $(ask 2 GET /v1/kv/greeting)"

@@ -1639,6 +1639,32 @@ tests:
         eval_time: 20m
         exp_samples: []
 
+  - name: VarveNoMargin fires for a failover problem that only a follower sees, and ends with it
+    interval: 1m
+    input_series:
+      - series: 'varve_cluster_leading{job="varve",instance="a"}'
+        values: '1x30'
+      - series: 'varve_cluster_members{job="varve",instance="a"}'
+        values: '3x30'
+      - series: 'varve_cluster_reachable{job="varve",instance="a"}'
+        values: '3x30'
+      - series: 'varve_cluster_failover_problems{job="varve",instance="a"}'
+        values: '0x30'
+      - series: 'varve_cluster_failover_problems{job="varve",instance="b"}'
+        values: '0x5 1x14 0x9'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNoMargin",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNoMargin",alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - labels: '{alertname="VarveNoMargin",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNoMargin",alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []
+
   - name: VarveNoMargin fires for three of five nodes
     interval: 1m
     input_series:

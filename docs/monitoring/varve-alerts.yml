@@ -688,11 +688,13 @@ groups:
           description: Writes and reads of the latest state get 503 on every node. Reads at a revision continue.
           runbook_url: docs/monitoring/runbooks.md#varvenoleader
 
-      # A majority is two of three nodes, or three of five. A cluster of one never has a margin.
+      # A majority is two of three nodes, or three of five. A cluster of one never has a margin. The second
+      # condition covers what the leader does not notice, such as a broken link between two followers.
       - alert: VarveNoMargin
         expr: >-
-          max by (namespace, job) (varve_cluster_reachable)
+          (max by (namespace, job) (varve_cluster_reachable)
           < 2 + floor(0.5 * max by (namespace, job) (varve_cluster_members))
+          or max by (namespace, job) (varve_cluster_failover_problems) > 0)
           and max by (namespace, job) (varve_cluster_members) > 1
           and max by (namespace, job) (varve_cluster_leading) == 1
         for: 5m
@@ -700,7 +702,7 @@ groups:
           severity: warning
         annotations:
           summary: The cluster {{ $labels.job }} cannot lose another node.
-          description: Only {{ $value }} nodes respond to the leader, which is a bare majority. If one more fails, writes stop.
+          description: If one more node fails, writes may stop. GET /v1/cluster lists the reasons in failoverProblems.
           runbook_url: docs/monitoring/runbooks.md#varvenomargin
 
       # While the lead changes, two nodes may report it for a moment.

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,11 @@ final class ClusterBootstrap {
    * So the store of a cluster has one origin, and a store that has run alone becomes a cluster in
    * the same way.
    *
+   * Until all are members, the first one has priority in elections. That priority is in the Raft
+   * configuration, so it tells every node, also after a restart, that the cluster still forms. No
+   * store leads meanwhile, so nothing is written that the loss of one node could take along. Any
+   * node that Raft elects continues the bootstrap, and ends it by resetting the priority.
+   *
    * A member that has lost its disk looks like one that was never there. If it could vote, the
    * cluster might lose writes that it has acknowledged. So a node without a cluster never
    * bootstraps one unless all others respond that they have none either, and it never makes itself
@@ -44,8 +50,7 @@ final class ClusterBootstrap {
   private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
 
   /**
-   * The file that exists while this node has bootstrapped the cluster, and not all members are in
-   * it yet.
+   * The file that marks the store here as the origin of the cluster, until the cluster has formed.
    */
   private static final String FORMING_FILE = "FORMING";
 
@@ -64,7 +69,7 @@ final class ClusterBootstrap {
   private final Path formingFile;
   private final long createdNanos = System.nanoTime();
   private long nextAttemptNanos = createdNanos;
-  private String lastLogged = "";
+  private volatile String lastLogged = "";
 
   /** The nodes that had a cluster when they last responded, even if they are no longer listed. */
   private final SequencedSet<String> inCluster;
@@ -82,7 +87,7 @@ final class ClusterBootstrap {
     this.formingFile = settings.directory().resolve(FORMING_FILE);
   }
 
-  /** Whether this node has bootstrapped the cluster, and not all of its members are in it yet. */
+  /** Whether this node has bootstrapped the cluster, and has not yet seen it formed. */
   static boolean isUnfinished(ClusterSettings settings) {
     return Files.exists(settings.directory().resolve(FORMING_FILE));
   }
@@ -213,51 +218,52 @@ final class ClusterBootstrap {
     }
   }
 
-  /**
-   * Adds the next member of the settings, if this node has bootstrapped the cluster. Thread-safe.
-   */
-  void continueBootstrap() {
-    if (Files.exists(formingFile)) {
-      addNextOrFinish();
-    }
+  /** Returns why this node has no members yet, without a period; empty before its first attempt. */
+  String joinObstacle() {
+    return lastLogged;
+  }
+
+  /** Returns the listed nodes that are not members yet. Thread-safe. */
+  List<Member> missing() {
+    List<String> here = memberIds();
+    return otherNodes().stream().filter(other -> !here.contains(other.id())).toList();
+  }
+
+  private List<String> memberIds() {
+    return node.members().stream().map(peer -> Member.idOf(peer.getId())).toList();
   }
 
   /**
-   * Throws {@code STORE_UNAVAILABLE} unless the bootstrap is complete or can be completed now.
-   * Until then this node has priority, and no other can lead.
+   * Adds the next listed node to a cluster that forms, or ends the forming if none is missing. Raft
+   * must have elected this node.
    */
-  void requireFinished() {
-    continueBootstrap();
-    if (Files.exists(formingFile)) {
-      throw StoreErrors.unavailable(
-          "The cluster is still adding its initial members. Try again when all of them have"
-              + " joined.");
+  synchronized void continueBootstrap() {
+    RaftServer.Division division = node.division();
+    if (division == null || !division.getRaftConf().getPreviousPeers().isEmpty()) {
+      return; // Ratis still completes an earlier change
+    }
+    List<Member> missing = missing();
+    if (missing.isEmpty()) {
+      node.resetPriorities();
+      log.info("The bootstrap of the cluster is complete; its members are {}", memberIds());
+    } else {
+      add(missing.getFirst());
     }
   }
 
-  private synchronized void addNextOrFinish() {
+  /** Deletes {@link #FORMING_FILE} once the cluster has formed, whichever node has completed it. */
+  void forgetBootstrap() {
     if (!Files.exists(formingFile)) {
       return;
     }
-    List<String> here = node.members().stream().map(peer -> Member.idOf(peer.getId())).toList();
-    for (Member other : otherNodes()) {
-      if (!here.contains(other.id())) {
-        add(other);
-        return;
-      }
-    }
-    node.resetPriorities();
-    var _ =
-        store
-            .position()
-            .flushAndPersist(); // from now on the store is known to be that of a cluster
+    // From now on the store is known to be that of a cluster.
+    var _ = store.position().flushAndPersist();
     try {
       Files.delete(formingFile);
     } catch (IOException e) {
       throw StoreErrors.io(
           "complete the bootstrap of the cluster", String.valueOf(e.getMessage()), e);
     }
-    log.info("The bootstrap of the cluster is complete; its members are {}", here);
   }
 
   /**
@@ -280,7 +286,7 @@ final class ClusterBootstrap {
       throw cannotJoin(member, incompatibility);
     }
     List<RaftPeer> members = new ArrayList<>(node.members());
-    RaftPeer joining = member.toPeer(handshake.incarnation());
+    RaftPeer joining = member.joiningWith(handshake.httpPort()).toPeer(handshake.incarnation());
     if (members.stream().anyMatch(peer -> isSame(peer, joining))) {
       return; // a repeated request; taking it out first might leave too few nodes
     }
@@ -315,9 +321,7 @@ final class ClusterBootstrap {
   }
 
   private static boolean isSame(RaftPeer one, RaftPeer other) {
-    return one.getId().equals(other.getId())
-        && one.getAddress().equals(other.getAddress())
-        && one.getDataStreamAddress().equals(other.getDataStreamAddress());
+    return one.getId().equals(other.getId()) && Member.of(one).equals(Member.of(other));
   }
 
   private static StoreException cannotJoin(Member member, String why) {

@@ -12,6 +12,7 @@ import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.replica.ReplicatedStore;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,15 @@ final class ClusterMonitor {
   /** The state that it must reach next. Used by one thread. */
   private CommitPoint next = reached;
 
+  /** Whether a priority was seen in the configuration, and no commit of one without it since. */
+  private volatile boolean wasForming;
+
+  /** The members of the last configuration that was seen committed; null if none was. */
+  private volatile @Nullable Collection<RaftPeer> committedMembers;
+
+  /** The port on which the web server listens; 0 until it has started. */
+  private volatile int boundHttpPort;
+
   ClusterMonitor(
       ClusterSettings settings,
       LocalRaftServer node,
@@ -71,6 +82,10 @@ final class ClusterMonitor {
         || division.getInfo().getCurrentRole() == null // while it starts
         || division.getInfo().getLeaderId() == null) {
       return;
+    }
+    RaftConfiguration members = division.getRaftConf();
+    if (members.getPreviousPeers().isEmpty() && isCommitted(members, division)) {
+      committedMembers = members.getCurrentPeers();
     }
     CommitPoint now = leaderCommit(division);
     long applied = store.position().applied().entry().getIndex();
@@ -117,14 +132,70 @@ final class ClusterMonitor {
     return silentMs;
   }
 
+  /**
+   * Whether this node is in a new cluster that could not lose a node yet; see {@link
+   * ClusterBootstrap}.
+   */
+  boolean isForming() {
+    RaftServer.Division division = node.division();
+    if (division == null) {
+      return false;
+    }
+    RaftConfiguration members = division.getRaftConf();
+    if (hasPriority(members.getCurrentPeers()) || hasPriority(members.getPreviousPeers())) {
+      wasForming = true;
+      return true;
+    }
+    if (wasForming && isCommitted(members, division)) {
+      wasForming = false;
+    }
+    return wasForming;
+  }
+
+  private static boolean isCommitted(RaftConfiguration members, RaftServer.Division division) {
+    return division.getInfo().getCurrentRole() != null // it has no log while it starts
+        && members.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
+  }
+
+  /**
+   * A cluster that forms shows a member only once that is committed: until then, the cluster does
+   * not survive the loss of a node although it lists three.
+   */
+  private Collection<RaftPeer> shownMembers() {
+    Collection<RaftPeer> committed = committedMembers;
+    return committed != null && isForming() ? committed : node.members();
+  }
+
+  private static boolean hasPriority(Collection<RaftPeer> members) {
+    return members.stream().anyMatch(member -> member.getPriority() > 0);
+  }
+
+  void setBoundHttpPort(int port) {
+    boundHttpPort = port;
+  }
+
+  /** The HTTP port that this node tells the others; 0 if it is not known yet. */
+  int httpPort() {
+    Member self = settings.self();
+    return self.isHttpStated() || boundHttpPort == 0 ? self.httpPort() : boundHttpPort;
+  }
+
+  /** Returns a member with the HTTP port that it reports, unless its address was stated. */
+  private Member memberOf(RaftPeer peer) {
+    PeerConnection other = peers.get(peer.getId());
+    int reported = isSelf(peer.getId()) ? httpPort() : other == null ? 0 : other.httpPort();
+    return Member.of(peer).reporting(reported, settings.listed());
+  }
+
+  /** The node that takes the writes; null if none is known. A cluster that forms has none. */
   @Nullable Member leader() {
     RaftServer.Division division = node.division();
     RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
-    if (division == null || id == null || (isSelf(id) && !store.isLeading())) {
+    if (division == null || id == null || (isSelf(id) && !store.isLeading()) || isForming()) {
       return null;
     }
     RaftPeer leader = division.getRaftConf().getPeer(id);
-    return leader == null ? null : Member.of(leader);
+    return leader == null ? null : memberOf(leader);
   }
 
   private static String idOf(RaftPeerProto peer) {
@@ -192,10 +263,10 @@ final class ClusterMonitor {
       }
     }
     long committed = division.getRaftLog().getLastCommittedIndex();
-    return node.members().stream()
+    return shownMembers().stream()
         .map(
             peer -> {
-              Member member = Member.of(peer);
+              Member member = memberOf(peer);
               Long index = commitIndexes.get(member.id());
               Long missing = index == null ? null : Math.max(0, committed - index);
               PeerConnection other = peers.get(peer.getId());

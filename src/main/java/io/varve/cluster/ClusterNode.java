@@ -5,6 +5,7 @@ import io.varve.cluster.consistency.ConsistencyChecker;
 import io.varve.cluster.consistency.DigestComparison;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.HttpProbe;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberLifecycle;
 import io.varve.cluster.model.MemberState;
@@ -34,6 +35,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -74,6 +76,9 @@ public final class ClusterNode implements AutoCloseable {
   /** Null until it is started. */
   private volatile @Nullable Running running;
 
+  /** Lets the store lead in the term in which this node was elected while its cluster formed. */
+  private final AtomicReference<@Nullable Runnable> deferredLead = new AtomicReference<>();
+
   /** When this node last joined its cluster again. Used by one thread. */
   private long rejoinedNanos = System.nanoTime() - REJOIN_INTERVAL_NANOS;
 
@@ -86,6 +91,7 @@ public final class ClusterNode implements AutoCloseable {
       PeerRegistry peers,
       ClusterBootstrap bootstrap,
       ClusterMonitor clusterMonitor,
+      FailoverCheck failover,
       MembershipAndClockCheck selfCheck,
       ReadIndex reads,
       LeaderTransfer transfer,
@@ -140,7 +146,8 @@ public final class ClusterNode implements AutoCloseable {
     var monitor = new ClusterMonitor(settings, node, peers, store, lifecycle);
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
     var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
-    servePeers(node, peerClient, peers, reads);
+    var failover = new FailoverCheck(settings.nodeId(), monitor, peers);
+    servePeers(node, peerClient, peers, reads, failover);
     var bootstrap = new ClusterBootstrap(settings, node, peerClient, store);
     var selfCheck = new MembershipAndClockCheck(settings, node, peers, peerClient, clock);
     var transfer = new LeaderTransfer(settings, node, peers, monitor);
@@ -150,6 +157,7 @@ public final class ClusterNode implements AutoCloseable {
         peers,
         bootstrap,
         monitor,
+        failover,
         selfCheck,
         reads,
         transfer,
@@ -162,7 +170,11 @@ public final class ClusterNode implements AutoCloseable {
 
   /** Responds to handshakes and to each {@link PeerCall} from now on. */
   private void servePeers(
-      LocalRaftServer node, PeerClient peerClient, PeerRegistry peers, ReadIndex reads) {
+      LocalRaftServer node,
+      PeerClient peerClient,
+      PeerRegistry peers,
+      ReadIndex reads,
+      FailoverCheck failover) {
     node.serve(
         PeerStream.service(
             node.id(),
@@ -178,7 +190,8 @@ public final class ClusterNode implements AutoCloseable {
     node.serve(
         peerClient.service(
             () ->
-                node.handshake()
+                failover
+                    .addTo(node.handshake())
                     .with(lifecycle.state(), lifecycle.shutdownPhase(), store.oldestRead()),
             node::prepareToJoin,
             peers::recordCaller));
@@ -235,10 +248,11 @@ public final class ClusterNode implements AutoCloseable {
         case DUPLICATE -> leave(now.node);
         case FAILED -> rejoin(now);
         case JOINING -> now.bootstrap.join();
-        case ELECTED -> transferIfNotWritable(now);
+        case ELECTED -> tickAsElected(now);
         case REPAIRING -> transferIfElected(now);
         case LEADER -> tickAsLeader(now);
-        case STARTING, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED -> {}
+        case FOLLOWER -> now.bootstrap.forgetBootstrap();
+        case STARTING, CANDIDATE, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED -> {}
       }
       lastProblem = "";
     } catch (RuntimeException e) {
@@ -261,9 +275,10 @@ public final class ClusterNode implements AutoCloseable {
     return switch (state) {
       case DUPLICATE -> "stop its Raft server";
       case FAILED, STARTING -> "restart its Raft server";
-      case JOINING -> "join or bootstrap the cluster";
-      case ELECTED, REPAIRING -> "transfer leadership";
-      case LEADER, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED ->
+      case JOINING, FOLLOWER -> "join or bootstrap the cluster";
+      case ELECTED -> "add the initial members or transfer leadership";
+      case REPAIRING -> "transfer leadership";
+      case LEADER, CANDIDATE, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED ->
           "complete a task of the leader";
     };
   }
@@ -294,6 +309,20 @@ public final class ClusterNode implements AutoCloseable {
             lifecycle.enter(MemberState.STARTING);
             onQuarantineChange();
           });
+    }
+  }
+
+  /** Completes a cluster that forms, and only then lets the store take writes. */
+  private void tickAsElected(Running now) {
+    boolean wasForming = now.clusterMonitor.isForming();
+    if (wasForming) {
+      now.bootstrap.continueBootstrap();
+    }
+    Runnable lead = deferredLead.getAndSet(null);
+    if (lead != null) {
+      lead.run(); // defers itself again while the cluster forms
+    } else if (!wasForming) {
+      transferIfNotWritable(now);
     }
   }
 
@@ -331,13 +360,21 @@ public final class ClusterNode implements AutoCloseable {
           nodeId());
       now.transfer.toAny();
     } else {
-      now.bootstrap.continueBootstrap();
+      now.bootstrap.forgetBootstrap();
       store.raiseSafePoint(now.clusterMonitor.oldestReadOfFollowers());
     }
   }
 
   private void becomeLeader(long term, BooleanSupplier isElected) {
-    if (running != null && !running().selfCheck.mayLead()) {
+    Running now = running;
+    if (now == null || now.clusterMonitor.isForming()) {
+      // Of two calls that race, the one for the later term must remain.
+      var _ =
+          deferredLead.updateAndGet(
+              other -> isElected.getAsBoolean() ? () -> becomeLeader(term, isElected) : other);
+      return;
+    }
+    if (!now.selfCheck.mayLead()) {
       return; // the next ticks transfer leadership
     }
     try {
@@ -380,7 +417,7 @@ public final class ClusterNode implements AutoCloseable {
     return running != null && store.isLeading();
   }
 
-  /** The node that leads; null if none is known, or it is this one and not ready. */
+  /** The node that leads; null if none is known, the cluster forms, or this one is not ready. */
   public @Nullable Member leader() {
     Running now = running;
     return now == null ? null : now.clusterMonitor.leader();
@@ -403,6 +440,59 @@ public final class ClusterNode implements AutoCloseable {
         && now.node.isMember()
         && now.clusterMonitor.leader() != null
         && !now.clusterMonitor.isLagging();
+  }
+
+  /** Whether this node adds the initial members of a new cluster, which takes no writes yet. */
+  public boolean isFormingCluster() {
+    Running now = running;
+    RaftServer.Division division = now == null ? null : now.node.division();
+    return division != null && division.getInfo().isLeader() && isForming();
+  }
+
+  /** A cluster of one forms too, but awaits no other node. */
+  private boolean isForming() {
+    return settings.listed().size() > 1 && running().clusterMonitor.isForming();
+  }
+
+  /** Returns what this node waits for before it is in a complete cluster, or null if it is. */
+  public @Nullable String awaited() {
+    Running now = running;
+    if (now != null && isForming()) {
+      List<String> missing = now.bootstrap.missing().stream().map(Member::id).toList();
+      return "The cluster is forming, and takes no writes until it could lose a node. It waits for "
+          + (missing.isEmpty()
+              ? "its members to commit the final configuration."
+              : "these nodes to join: " + String.join(", ", missing) + ".");
+    }
+    String obstacle =
+        now == null || state() != MemberState.JOINING ? "" : now.bootstrap.joinObstacle();
+    return obstacle.isEmpty() ? null : obstacle + ".";
+  }
+
+  /**
+   * Returns what would keep the cluster from serving after the loss of a node; empty if nothing.
+   */
+  public List<String> failoverProblems() {
+    Running now = running;
+    String awaited = awaited();
+    if (awaited != null) {
+      return List.of(awaited);
+    }
+    return now == null ? List.of() : now.failover.problems();
+  }
+
+  /**
+   * Tells the other nodes that the HTTP API of this node listens on {@code port}, and checks theirs
+   * with {@code probe} from now on. Called once, after {@link #start}.
+   */
+  public void onHttpStarted(int port, HttpProbe probe) {
+    running().clusterMonitor.setBoundHttpPort(port);
+    running().failover.start(probe);
+  }
+
+  /** The unique id of this process, with which it responds to an {@link HttpProbe}. */
+  public String processId() {
+    return running().node.handshake().process();
   }
 
   /** Whether the leader runs a version that cannot confirm the reads of followers. */
@@ -524,7 +614,6 @@ public final class ClusterNode implements AutoCloseable {
    */
   public void transferLeadershipTo(@Nullable String to) {
     requireLeader();
-    running().bootstrap.requireFinished();
     if (to == null) {
       running().transfer.toAny();
     } else {
@@ -580,6 +669,7 @@ public final class ClusterNode implements AutoCloseable {
     now.reconciler.close();
     now.consistency.close();
     now.selfCheck.close();
+    now.failover.close();
     transferLeadership();
     lifecycle.enter(MemberState.CLOSED);
     now.stateMonitor.close();

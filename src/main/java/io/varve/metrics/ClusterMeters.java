@@ -46,6 +46,10 @@ public final class ClusterMeters implements MeterBinder {
     gauge("varve.cluster.missing", ClusterMeters::missingEntries)
         .description("Raft log entries that the slowest member lacks; 0 on followers")
         .register(registry);
+    Gauge.builder("varve.cluster.failover.problems", node, ClusterMeters::failoverProblems)
+        .description(
+            "Problems that would keep the cluster from surviving a failover; 0 unless ready")
+        .register(registry);
     bindStalls(registry);
     bindRepairs(registry);
   }
@@ -76,6 +80,11 @@ public final class ClusterMeters implements MeterBinder {
 
   private Gauge.Builder<ClusterNode> gauge(String name, ToDoubleFunction<ClusterStatus> value) {
     return Gauge.builder(name, node, self -> value.applyAsDouble(self.status()));
+  }
+
+  /** A node that waits to be added, or was removed, must not raise an alert for the cluster. */
+  private static double failoverProblems(ClusterNode node) {
+    return node.isReady() ? node.failoverProblems().size() : 0;
   }
 
   private static double reachable(ClusterStatus cluster) {

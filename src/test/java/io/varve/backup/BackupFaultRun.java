@@ -91,9 +91,8 @@ final class BackupFaultRun implements AutoCloseable {
     }
     try (RecordedLoad load = new RecordedLoad(client, seed)) {
       // A node that joins has no earlier log, and would leave a gap if it led at once.
-      patiently()
-          .until(
-              () -> ports.size() == 1 || client.admin().cluster().members().size() == ports.size());
+      // A new cluster has a leader only after all nodes have joined.
+      patiently().until(() -> ports.size() == 1 || client.admin().cluster().leader() != null);
       awaitBackupOf(client.admin().status().revision());
       for (int round = 0; round < rounds; round++) {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));

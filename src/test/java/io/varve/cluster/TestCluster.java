@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
@@ -90,7 +91,7 @@ final class TestCluster implements AutoCloseable {
     private volatile boolean isDiskFull;
 
     /** How much its clock is ahead. */
-    private volatile Duration ahead = Duration.ZERO;
+    private volatile Supplier<Duration> ahead = () -> Duration.ZERO;
 
     private Node(ClusterSettings settings, Path directory) {
       this.settings = settings;
@@ -118,7 +119,8 @@ final class TestCluster implements AutoCloseable {
       // Both clocks move, as if the node had been started with the wrong time.
       var clock =
           new StoreClock(
-              () -> Instant.now().plus(ahead), () -> System.nanoTime() + ahead.toNanos());
+              () -> Instant.now().plus(ahead.get()),
+              () -> System.nanoTime() + ahead.get().toNanos());
       ClusterNode joined =
           new ClusterNode(settings, store, clock, new CheckpointFixture.Engine(), () -> isDiskFull);
       joined.start(opened);
@@ -152,7 +154,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     void setClockAhead(Duration ahead) {
-      this.ahead = ahead;
+      this.ahead = () -> ahead;
     }
 
     void put(String key, String value) {
@@ -366,7 +368,29 @@ final class TestCluster implements AutoCloseable {
     return begin(directory, size, ELECTION_TIMEOUT, Duration.ZERO);
   }
 
+  /**
+   * A cluster of {@code size} nodes, all started, that forms until {@link Node#setClockAhead} has
+   * corrected the clock of the last one. All others are members.
+   */
+  static TestCluster beginWithoutLast(Path directory, int size) {
+    TestCluster cluster = create(directory, size, ELECTION_TIMEOUT, Duration.ZERO);
+    Node last = cluster.nodes.getLast();
+    // Its clock is read for each handshake. The first node bootstraps only if it is right.
+    Path forming = cluster.nodes.getFirst().raftDirectory().resolve("FORMING");
+    last.ahead = () -> Files.exists(forming) ? Duration.ofHours(1) : Duration.ZERO;
+    cluster.nodes.forEach(Node::start);
+    cluster.nodes.subList(0, size - 1).forEach(node -> node.awaitMembers(size - 1));
+    return cluster;
+  }
+
   private static TestCluster begin(
+      Path directory, int size, Duration electionTimeout, Duration compareInterval) {
+    TestCluster cluster = create(directory, size, electionTimeout, compareInterval);
+    cluster.nodes.forEach(Node::start);
+    return cluster;
+  }
+
+  private static TestCluster create(
       Path directory, int size, Duration electionTimeout, Duration compareInterval) {
     TestCluster cluster = new TestCluster(directory, electionTimeout, compareInterval);
     List<Member> members = new ArrayList<>();
@@ -374,7 +398,6 @@ final class TestCluster implements AutoCloseable {
       members.add(member(members.size() + 1, port));
     }
     members.forEach(member -> cluster.nodes.add(cluster.node(member, members)));
-    cluster.nodes.forEach(Node::start);
     return cluster;
   }
 

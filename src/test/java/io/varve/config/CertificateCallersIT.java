@@ -61,11 +61,7 @@ final class CertificateCallersIT {
     }
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                nodes.stream()
-                    .allMatch(
-                        each -> each.getBean(ClusterNode.class).status().members().size() == SIZE));
+        .until(() -> nodes.stream().allMatch(each -> each.getBean(ClusterNode.class).isReady()));
   }
 
   /** The certificate of the nodes is a caller too, whose rights no forwarded request may get. */

@@ -113,7 +113,9 @@ final class ClusterTlsIT {
   }
 
   private static void awaitMembers(ConfigurableApplicationContext node, int count) {
-    await().atMost(PATIENCE).until(() -> status(node).members().size() == count);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> status(node).members().size() == count && status(node).leader() != null);
   }
 
   private HttpResponse<String> send(TestCertificate server, HttpRequest.Builder request)

@@ -232,7 +232,7 @@ final class EvmStartIT {
               TestRpc.at(ports.get(8), "/"));
       await()
           .atMost(ServerProcess.PATIENCE)
-          .until(() -> members.stream().allMatch(member -> member.status().members().size() == 3));
+          .until(() -> members.stream().allMatch(ClusterNode::isReady));
       long nonce = 0;
       for (int leader : List.of(0, 1, 0)) {
         lead(members, members.get(leader));

@@ -96,9 +96,10 @@ final class MembersFileIT {
   }
 
   private static void awaitMembers(ConfigurableApplicationContext node, int count) {
+    ClusterNode member = node.getBean(ClusterNode.class);
     await()
         .atMost(PATIENCE)
-        .until(() -> node.getBean(ClusterNode.class).status().members().size() == count);
+        .until(() -> member.status().members().size() == count && member.leader() != null);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.varve.cluster.model;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
@@ -9,10 +10,49 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * @param address where it listens for the other members
  * @param http where it serves the HTTP API: host and port
+ * @param isHttpStated whether an operator has stated {@code http}; otherwise its port is a guess,
+ *     which the port that the node reports replaces
  */
-public record Member(String id, InetSocketAddress address, String http) {
+public record Member(String id, InetSocketAddress address, String http, boolean isHttpStated) {
   /** Separates the id of a node from its incarnation, which names its disk; no id contains it. */
   private static final char INCARNATION_SEPARATOR = '~';
+
+  /** Creates a member whose HTTP port is a guess. */
+  public Member(String id, InetSocketAddress address, String http) {
+    this(id, address, http, false);
+  }
+
+  /** Returns the port of {@link #http}, which must have one, as the members of the settings do. */
+  public int httpPort() {
+    return Integer.parseInt(http.substring(http.lastIndexOf(':') + 1));
+  }
+
+  /**
+   * Returns this member as the cluster records it when the node joins and reports {@code port}, or
+   * 0 for none. A stated address that the node reports anyway is free to change with the node.
+   */
+  public Member joiningWith(int port) {
+    boolean differs = isHttpStated && !http.equals(httpAt(port));
+    return port == 0 || differs ? this : new Member(id, address, httpAt(port));
+  }
+
+  /**
+   * Returns this recorded member as it is reached while the node reports {@code port}, or 0 for
+   * none. An address stays if it was stated when the node joined, or is stated in {@code listed}.
+   */
+  public Member reporting(int port, List<Member> listed) {
+    boolean stays =
+        port == 0
+            || isHttpStated
+            || listed.stream()
+                .anyMatch(
+                    each -> each.isHttpStated && each.id.equals(id) && each.http.equals(http));
+    return stays ? this : new Member(id, address, httpAt(port));
+  }
+
+  private String httpAt(int port) {
+    return address.getHostString() + ":" + port;
+  }
 
   /** Returns the id by which Ratis knows the node {@code id} with this incarnation. */
   public static RaftPeerId peerId(String id, String incarnation) {
@@ -38,6 +78,7 @@ public record Member(String id, InetSocketAddress address, String http) {
         .setId(peerId(id, incarnation))
         .setAddress(address)
         .setDataStreamAddress(http) // a protocol of Ratis that is not used here
+        .setClientAddress(isHttpStated ? http : null) // only a mark: no Ratis client is used
         .build();
   }
 
@@ -48,11 +89,16 @@ public record Member(String id, InetSocketAddress address, String http) {
   public static Member of(RaftPeer peer) {
     String address = peer.getAddress();
     int colon = address.lastIndexOf(':');
+    String http = peer.getDataStreamAddress();
+    // Version 0.3.0 sets no mark, but never guesses another host.
+    boolean isStated =
+        http.equals(peer.getClientAddress()) || !http.startsWith(address.substring(0, colon + 1));
     return new Member(
         idOf(peer.getId()),
         InetSocketAddress.createUnresolved(
             address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
-        peer.getDataStreamAddress());
+        http,
+        isStated);
   }
 
   /** Returns the id and the cluster address for a message, as in {@code n2 at 10.0.0.2:9600}. */

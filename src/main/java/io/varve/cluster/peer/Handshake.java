@@ -12,7 +12,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * @param oldestRead the oldest revision that it reads, or may start to read
  * @param storeFormat the newest version of the on-disk format that it reads
  * @param shutdownPhase whether it was told to stop
+ * @param httpPort the port at which others reach its HTTP API; 0 if it does not know that yet, or
+ *     its version reports none
+ * @param linkProblems a sentence for each member that it cannot reach, by the id of that member
  */
 public record Handshake(
     int format,
@@ -47,7 +52,9 @@ public record Handshake(
     @Nullable MemberState state,
     long oldestRead,
     int storeFormat,
-    ShutdownPhase shutdownPhase) {
+    ShutdownPhase shutdownPhase,
+    int httpPort,
+    Map<String, String> linkProblems) {
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
@@ -82,7 +89,9 @@ public record Handshake(
         null,
         Long.MAX_VALUE,
         StoreFormat.NEWEST,
-        ShutdownPhase.RUNNING);
+        ShutdownPhase.RUNNING,
+        0,
+        Map.of());
   }
 
   /** Returns this handshake with the current state of its node. */
@@ -99,7 +108,30 @@ public record Handshake(
         now,
         oldestReadNow,
         storeFormat,
-        shutdownPhaseNow);
+        shutdownPhaseNow,
+        httpPort,
+        linkProblems);
+  }
+
+  /**
+   * Returns this handshake with the HTTP port of its node, and the members that it cannot reach.
+   */
+  public Handshake withLinks(int httpPortNow, Map<String, String> linkProblemsNow) {
+    return new Handshake(
+        format,
+        clusterName,
+        nodeId,
+        incarnation,
+        process,
+        isInCluster,
+        members,
+        aheadMs,
+        state,
+        oldestRead,
+        storeFormat,
+        shutdownPhase,
+        httpPortNow,
+        linkProblemsNow);
   }
 
   /** Returns the id by which Ratis knows the node. */
@@ -123,6 +155,12 @@ public record Handshake(
       target.writeLong(oldestRead);
       target.writeInt(storeFormat);
       target.writeUTF(shutdownPhase.name());
+      target.writeInt(httpPort);
+      target.writeInt(linkProblems.size());
+      for (Map.Entry<String, String> problem : linkProblems.entrySet()) {
+        target.writeUTF(problem.getKey());
+        target.writeUTF(problem.getValue());
+      }
       // Later versions may add fields here: this one ignores them.
     } catch (IOException e) {
       throw new IllegalStateException(
@@ -152,10 +190,18 @@ public record Handshake(
           source.available() == 0 ? null : stateOf(source.readUTF()),
           source.available() == 0 ? Long.MAX_VALUE : source.readLong(),
           source.available() == 0 ? StoreFormat.INITIAL : source.readInt(),
-          source.available() == 0
-              ? ShutdownPhase.RUNNING
-              : ShutdownPhase.valueOf(source.readUTF()));
+          source.available() == 0 ? ShutdownPhase.RUNNING : ShutdownPhase.valueOf(source.readUTF()),
+          source.available() == 0 ? 0 : source.readInt(),
+          source.available() == 0 ? Map.of() : readLinkProblems(source));
     }
+  }
+
+  private static Map<String, String> readLinkProblems(DataInputStream source) throws IOException {
+    Map<String, String> problems = new HashMap<>();
+    for (int left = source.readInt(); left > 0; left--) {
+      problems.put(source.readUTF(), source.readUTF());
+    }
+    return Map.copyOf(problems);
   }
 
   private static @Nullable MemberState stateOf(String name) {
@@ -165,7 +211,8 @@ public record Handshake(
         .orElse(null);
   }
 
-  boolean isClockSkewed() {
+  /** Whether its clock is too far from that of the asking node. */
+  public boolean isClockSkewed() {
     return Math.abs(aheadMs) > MAX_CLOCK_SKEW_MS;
   }
 

@@ -67,6 +67,7 @@ public final class PeerConnection implements AutoCloseable {
 
   private volatile @Nullable Handshake handshake;
   private volatile boolean isReachable = true;
+  private volatile int httpPort;
 
   /** The address of the last call in the member's name, until the member is looked for there. */
   private final AtomicReference<@Nullable InetAddress> calledFrom = new AtomicReference<>();
@@ -84,6 +85,11 @@ public final class PeerConnection implements AutoCloseable {
   /** The response to the last probe; null if there was none. */
   public @Nullable Handshake handshake() {
     return handshake;
+  }
+
+  /** The HTTP port that the member has last reported, even if it is down now; 0 if none. */
+  public int httpPort() {
+    return httpPort;
   }
 
   public Member member() {
@@ -247,6 +253,7 @@ public final class PeerConnection implements AutoCloseable {
         if (!response.nodeId().equals(member.id())) {
           throw new IOException("node " + response.nodeId() + " responds at that address");
         }
+        httpPort = response.httpPort();
         handshake = response;
         calledFrom.set(null);
         if (!isReachable) {

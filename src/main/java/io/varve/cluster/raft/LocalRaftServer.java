@@ -353,7 +353,7 @@ public final class LocalRaftServer implements AutoCloseable {
    * {@link #resetPriorities}, since only this node completes the cluster.
    */
   public void bootstrap() {
-    RaftPeer self = settings.self().toPeer(incarnation);
+    RaftPeer self = settings.self().joiningWith(settings.self().httpPort()).toPeer(incarnation);
     addRaftGroup(RaftGroup.valueOf(groupId, RaftPeer.newBuilder(self).setPriority(1).build()));
   }
 

@@ -29,7 +29,8 @@ import org.springframework.boot.ssl.SslBundles;
  * @param enabled whether this node is a member of a cluster
  * @param name name of the cluster, the same on all members
  * @param nodeId id of this node among the members
- * @param members initial members, each as id=host:port; append /port for a different HTTP port
+ * @param members initial members, each as id=host:port; append /port if the others must use another
+ *     HTTP port than the node's own
  * @param membersFile file of members that the leader applies continually; replaces enabled and
  *     members
  * @param port port on which this node listens for members; from members by default
@@ -218,6 +219,7 @@ public record ClusterProperties(
     return new Member(
         parts.group(1),
         InetSocketAddress.createUnresolved(host, Integer.parseInt(parts.group(3))),
-        host + ":" + http);
+        host + ":" + http,
+        parts.group(4) != null);
   }
 }

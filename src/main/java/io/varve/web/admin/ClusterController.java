@@ -73,8 +73,8 @@ final class ClusterController {
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
   ClusterJson getCluster() {
     return member == null
-        ? new ClusterJson(null, null, null, null, null, null, null, List.of())
-        : ClusterJson.of(member.status());
+        ? new ClusterJson(null, null, null, null, null, null, null, List.of(), null)
+        : ClusterJson.of(member.status(), member.failoverProblems());
   }
 
   @Operation(
@@ -92,7 +92,8 @@ final class ClusterController {
         new Member(
             text("id", added.id()),
             address(text("address", added.address())),
-            text("http", added.http())));
+            text("http", added.http()),
+            true));
   }
 
   private static String text(String field, @Nullable String text) {
@@ -183,8 +184,15 @@ final class ClusterController {
               description = "The maximum age of the newest state on this node; 0 on the leader.",
               example = "PT0.05S")
           @Nullable Duration lag,
-      @Schema(description = "The nodes of the cluster.") List<MemberJson> members) {
-    static ClusterJson of(ClusterStatus status) {
+      @Schema(description = "The nodes of the cluster.") List<MemberJson> members,
+      @Schema(
+              description =
+                  "What would keep the cluster from serving after the loss of a node, as sentences"
+                      + " for operators. Empty if this node knows of nothing; omitted for a"
+                      + " standalone store.",
+              example = "[\"Node n2 cannot reach the HTTP API of node n3 at 10.0.0.3:8080.\"]")
+          @Nullable List<String> failoverProblems) {
+    static ClusterJson of(ClusterStatus status, List<String> failoverProblems) {
       return new ClusterJson(
           status.clusterName(),
           status.clusterName(),
@@ -193,7 +201,8 @@ final class ClusterController {
           status.term(),
           status.leader(),
           Duration.ofMillis(status.lagMs()),
-          status.members().stream().map(MemberJson::of).toList());
+          status.members().stream().map(MemberJson::of).toList(),
+          failoverProblems);
     }
   }
 

@@ -24,10 +24,13 @@ final class LeaderRoutingConfiguration {
   }
 
   @Bean
-  ApplicationListener<WebServerInitializedEvent> forwarderWarmUp(RequestForwarder forwarder) {
+  ApplicationListener<WebServerInitializedEvent> forwardingStart(
+      ClusterNode node, RequestForwarder forwarder) {
     return event -> {
       if (event.getApplicationContext().getServerNamespace() == null) { // not the management port
-        forwarder.warmUp(event.getWebServer().getPort());
+        int port = event.getWebServer().getPort();
+        forwarder.warmUp(port);
+        node.onHttpStarted(port, forwarder::processAt);
       }
     };
   }

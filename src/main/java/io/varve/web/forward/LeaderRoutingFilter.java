@@ -92,6 +92,11 @@ public final class LeaderRoutingFilter implements ApiFilter {
   private boolean route(ApiRequest request, HttpServletResponse response)
       throws IOException, InterruptedException {
     long startedNanos = System.nanoTime();
+    if (request.area() == RawRequestPath.Area.HEALTH
+        && request.getHeader(ForwardingHeaders.PROBE) != null) {
+      response.setHeader(ForwardingHeaders.PROCESS, node.processId());
+      return true;
+    }
     if (request.area() != RawRequestPath.Area.API) {
       // The routing decodes a path and drops its parameters, and may then find a call of the API.
       boolean isPlain = request.getRequestURI().chars().noneMatch(c -> c == '%' || c == ';');
@@ -216,11 +221,12 @@ public final class LeaderRoutingFilter implements ApiFilter {
   }
 
   /**
-   * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if there is no time for one.
+   * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if there is no time for one, or
+   * this node forms the cluster, which takes as long as the copies of its store do.
    */
   private void pause(long startedNanos) throws InterruptedException {
     Duration timeout = node.state().isOutOfService() ? OUT_OF_SERVICE_TIMEOUT : LEADER_TIMEOUT;
-    if (System.nanoTime() - startedNanos >= timeout.toNanos()) {
+    if (node.isFormingCluster() || System.nanoTime() - startedNanos >= timeout.toNanos()) {
       throw unavailable();
     }
     Thread.sleep(POLL_INTERVAL_MS);
@@ -230,6 +236,10 @@ public final class LeaderRoutingFilter implements ApiFilter {
     MemberState state = node.state();
     if (state.isOutOfService() || state == MemberState.LAGGING) {
       return StoreErrors.unavailable("This node is " + state + ". Try another node.");
+    }
+    String awaited = node.awaited();
+    if (awaited != null) {
+      return StoreErrors.unavailable(awaited + " Try again.");
     }
     return StoreErrors.unavailable(
         node.leader() == null

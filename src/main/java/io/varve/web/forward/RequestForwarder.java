@@ -79,6 +79,8 @@ final class RequestForwarder {
   private static final Pattern LONG_CALLS =
       Pattern.compile("GET /v1/(?:count|watch)|POST /v1/(?:bulk|admin/cluster/members)");
 
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+
   static final long POLL_INTERVAL_MS = 500;
 
   private final String scheme;
@@ -108,6 +110,24 @@ final class RequestForwarder {
         client.sendAsync(
             HttpRequest.newBuilder(probe).timeout(timeout).build(),
             HttpResponse.BodyHandlers.discarding());
+  }
+
+  /** Implements {@link io.varve.cluster.model.HttpProbe}. The path needs no token. */
+  @Nullable String processAt(Member member) throws IOException, InterruptedException {
+    URI uri;
+    try {
+      uri = new URI(scheme + "://" + member.http() + "/livez").parseServerAuthority();
+    } catch (URISyntaxException e) {
+      throw new IOException("The HTTP address is invalid.", e);
+    }
+    HttpRequest probe = HttpRequest.newBuilder(uri).header(ForwardingHeaders.PROBE, nodeId).build();
+    long deadlineNanos = System.nanoTime() + PROBE_TIMEOUT.toNanos();
+    return await(
+            client.sendAsync(probe, HttpResponse.BodyHandlers.discarding()),
+            () -> System.nanoTime() - deadlineNanos < 0)
+        .headers()
+        .firstValue(ForwardingHeaders.PROCESS)
+        .orElse(null);
   }
 
   /** A request that can be sent more than once. Used by the thread of the request. */

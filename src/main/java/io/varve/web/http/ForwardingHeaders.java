@@ -11,5 +11,11 @@ public final class ForwardingHeaders {
   /** Marks the response of a node that is not the leader and has done nothing. */
   public static final String NOT_LEADING = "Varve-Not-Leading";
 
+  /** Marks a request with which a node checks the HTTP address of another node. */
+  public static final String PROBE = "Varve-Probe";
+
+  /** Carries the id of the process that responds to a {@link #PROBE}. */
+  public static final String PROCESS = "Varve-Process";
+
   private ForwardingHeaders() {}
 }

@@ -7,8 +7,10 @@ import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.ShutdownPhase;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +31,9 @@ final class HandshakeTest {
         MemberState.FOLLOWER,
         7,
         4,
-        ShutdownPhase.RUNNING);
+        ShutdownPhase.RUNNING,
+        8081,
+        Map.of());
   }
 
   private static final Handshake HERE = handshake(1, "varve", "n1", false);
@@ -63,6 +67,21 @@ final class HandshakeTest {
   }
 
   @Test
+  void links_comeAsTheyWereSent() throws IOException {
+    Handshake sent = HERE.withLinks(8082, Map.of("n2", "first", "n3", "second"));
+    assertThat(Handshake.decode(sent.encode(1_000), 900, 1_100)).isEqualTo(sent);
+  }
+
+  /** Version 0.3.0 writes the fields up to the shutdown phase, and reads no further. */
+  @Test
+  void handshake_ofAVersionThatReportsNoLinks_hasNoHttpPort() throws IOException {
+    byte[] bytes = HERE.encode(1_000);
+    byte[] older = Arrays.copyOf(bytes, bytes.length - 2 * Integer.BYTES);
+    assertThat(older).asString(StandardCharsets.ISO_8859_1).endsWith("RUNNING");
+    assertThat(Handshake.decode(older, 900, 1_100)).isEqualTo(HERE.withLinks(0, Map.of()));
+  }
+
+  @Test
   void handshake_ofAVersionThatReportsNoState_holdsNothingBack() throws IOException {
     byte[] bytes = HERE.encode(1_000);
     int added =
@@ -71,7 +90,8 @@ final class HandshakeTest {
             + Long.BYTES
             + Integer.BYTES
             + Short.BYTES
-            + "RUNNING".length();
+            + "RUNNING".length()
+            + 2 * Integer.BYTES;
     assertThat(Handshake.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
         .extracting(
             Handshake::nodeId, Handshake::state, Handshake::oldestRead, Handshake::storeFormat)

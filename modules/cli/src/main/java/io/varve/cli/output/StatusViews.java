@@ -99,7 +99,10 @@ public final class StatusViews {
     return table.toString();
   }
 
-  /** Returns a table of the members in a response to {@code GET /v1/cluster}. */
+  /**
+   * Returns a table of the members, and the failover problems, in a response to {@code GET
+   * /v1/cluster}.
+   */
   public static String members(JsonNode cluster) {
     Table table = new Table().row("ID", "STATE", "ADDRESS", "HTTP");
     for (JsonNode member : cluster.path("members")) {
@@ -110,7 +113,11 @@ public final class StatusViews {
           member.path("address").asString(),
           member.path("http").asString());
     }
-    return table.toString();
+    StringJoiner lines = new StringJoiner("\n").add(table.toString());
+    for (JsonNode problem : cluster.path("failoverProblems")) {
+      lines.add("Failover at risk: " + problem.asString());
+    }
+    return lines.toString();
   }
 
   private static String count(long number) {

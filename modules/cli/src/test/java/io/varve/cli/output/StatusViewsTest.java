@@ -23,7 +23,8 @@ final class StatusViewsTest {
     String cluster =
         """
         {"members":[{"id":"n1","address":"a:9600","http":"a:80","state":"LEADER","reachable":true},
-                    {"id":"n2","address":"b:9600","http":"b:80","reachable":false}]}
+                    {"id":"n2","address":"b:9600","http":"b:80","reachable":false}],
+         "failoverProblems":["Node n2 is down."]}
         """;
     JsonMapper json = JsonMapper.shared();
     List<HotKey> hot = List.of(new HotKey(VarveKey.of("stock"), 4200, "{}"));
@@ -44,6 +45,7 @@ final class StatusViewsTest {
             ID  STATE        ADDRESS  HTTP
             n1  LEADER       a:9600   a:80
             n2  UNREACHABLE  b:9600   b:80
+            Failover at risk: Node n2 is down.
 
             CONFLICTS  KEY
                 4,200  stock\

@@ -1,0 +1,185 @@
+package io.varve.cluster;
+
+import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.ClusterStatus.MemberStatus;
+import io.varve.cluster.model.HttpProbe;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.ShutdownPhase;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerRegistry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks ahead of a failover what the nodes will need after it. Thread-safe. */
+final class FailoverCheck implements AutoCloseable {
+  /*
+   * A cluster in service uses only the links to its leader. After a failover it needs:
+   *
+   *  - a majority without the lost node, whose members keep up and could lead;
+   *  - clocks that agree, because a node with a skewed clock does not lead;
+   *  - the cluster port of each node from each other node, for votes, entries and the etcd API;
+   *  - the HTTP address of each node from each other node, for forwarded requests.
+   *
+   * Each node checks its own links, and reports the broken ones in its handshake, so that any node
+   * can show them all. A link to a node that is down is not listed: that node is missing from the
+   * majority, which a cluster of five can afford.
+   */
+  private static final Logger log = LoggerFactory.getLogger(FailoverCheck.class);
+
+  private static final long INTERVAL_MS = 2_000;
+
+  private final String nodeId;
+  private final ClusterMonitor monitor;
+  private final PeerRegistry peers;
+  private final ScheduledExecutorService executor =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofVirtual().name("varve-failover-check").factory());
+
+  /** The broken links from this node, as in {@link Handshake#linkProblems}. */
+  private volatile Map<String, String> linkProblems = Map.of();
+
+  FailoverCheck(String nodeId, ClusterMonitor monitor, PeerRegistry peers) {
+    this.nodeId = nodeId;
+    this.monitor = monitor;
+    this.peers = peers;
+  }
+
+  /** Checks the links from this node at intervals. */
+  void start(HttpProbe probe) {
+    var _ =
+        executor.scheduleWithFixedDelay(
+            () -> checkLinks(probe), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns the handshake of this node with what the others need for their checks. */
+  Handshake addTo(Handshake own) {
+    return own.withLinks(monitor.httpPort(), linkProblems);
+  }
+
+  private void checkLinks(HttpProbe probe) {
+    try {
+      Map<String, String> found = new HashMap<>();
+      for (MemberStatus other : monitor.status().members()) {
+        String id = other.member().id();
+        String problem = linkProblem(other, handshakeOf(id, peers.handshakes()), probe);
+        if (problem != null) {
+          found.put(id, "Node " + nodeId + " " + problem + ".");
+        }
+      }
+      linkProblems = Map.copyOf(found);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt(); // it is closed
+    } catch (RuntimeException e) {
+      log.debug("The links cannot be checked while the Raft server starts or stops", e);
+    }
+  }
+
+  /** Returns what is wrong with the link to a member, as the predicate of a sentence, or null. */
+  static @Nullable String linkProblem(
+      MemberStatus other, @Nullable Handshake handshake, HttpProbe probe)
+      throws InterruptedException {
+    Member member = other.member();
+    if (!other.isReachable()) {
+      return "cannot reach the cluster port of node " + member.describe();
+    }
+    if (handshake == null) {
+      return null; // it is this node, or its first probe is on the way
+    }
+    String api = "the HTTP API of node " + member.id() + " at " + member.http();
+    try {
+      String process = probe.processAt(member);
+      boolean isOlder = handshake.httpPort() == 0 && process == null;
+      return isOlder || handshake.process().equals(process)
+          ? null
+          : "finds another server in place of " + api;
+    } catch (IOException e) {
+      log.debug("Cannot reach {}", api, e);
+      return "cannot reach " + api + (e instanceof SSLException ? " (TLS handshake failed)" : "");
+    }
+  }
+
+  /** Returns what would keep the cluster from serving after the loss of a node. */
+  List<String> problems() {
+    return problems(monitor.status(), peers.handshakes(), linkProblems);
+  }
+
+  /**
+   * Returns the problems of a cluster. A cluster of one has no failover, and so no problems.
+   *
+   * @param others the handshakes of the members that respond to this node
+   * @param ownLinks the broken links from this node
+   */
+  static List<String> problems(
+      ClusterStatus status, Collection<Handshake> others, Map<String, String> ownLinks) {
+    List<String> problems = new ArrayList<>();
+    List<String> unfit = new ArrayList<>();
+    for (MemberStatus member : status.members()) {
+      String id = member.member().id();
+      String reason = unfitness(member, handshakeOf(id, others));
+      if (reason != null) {
+        unfit.add(id + " " + reason);
+      }
+      if (member.isReachable()) {
+        addIfPresent(problems, ownLinks.get(id));
+        others.forEach(other -> addIfPresent(problems, other.linkProblems().get(id)));
+      }
+    }
+    problems.sort(null);
+    int size = status.members().size();
+    int needed = size / 2 + 2;
+    if (size > 1 && size - unfit.size() < needed) {
+      problems.addFirst(
+          "Only %s of %s members could lead, and %s are needed to survive the loss of one%s."
+              .formatted(
+                  size - unfit.size(),
+                  size,
+                  needed,
+                  unfit.isEmpty() ? "" : ": " + String.join(", ", unfit)));
+    }
+    return List.copyOf(problems);
+  }
+
+  private static void addIfPresent(List<String> problems, @Nullable String problem) {
+    if (problem != null) {
+      problems.add(problem);
+    }
+  }
+
+  /** Returns why a member could not take over, or null if it could. */
+  private static @Nullable String unfitness(MemberStatus member, @Nullable Handshake handshake) {
+    MemberState state = member.state();
+    if (!member.isReachable()) {
+      return "is unreachable";
+    }
+    if (state != null && state != MemberState.LEADER && state != MemberState.FOLLOWER) {
+      return "is " + state;
+    }
+    if (handshake != null && handshake.shutdownPhase() != ShutdownPhase.RUNNING) {
+      return "is shutting down";
+    }
+    return handshake != null && handshake.isClockSkewed()
+        ? "has a clock that differs from this node's"
+        : null;
+  }
+
+  private static @Nullable Handshake handshakeOf(String id, Collection<Handshake> handshakes) {
+    return handshakes.stream().filter(each -> each.nodeId().equals(id)).findAny().orElse(null);
+  }
+
+  @Override
+  public void close() {
+    executor.shutdownNow();
+  }
+}
