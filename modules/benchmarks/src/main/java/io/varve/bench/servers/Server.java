@@ -14,8 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** A running server with new data. It stops when it is closed, or when this process ends. */
+/**
+ * A running server or cluster with new data. It stops when it is closed, or when this process ends.
+ */
 final class Server implements AutoCloseable {
   /** The first start of a launcher may train its AOT cache. */
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
@@ -26,25 +29,32 @@ final class Server implements AutoCloseable {
 
   private final ServerSpec spec;
   private final Path log;
-  private final int port;
+  private final @Nullable Cluster cluster;
+  private final int keys;
+  private final int valueBytes;
   private final long startedNanos;
   private final Process process;
   private final ProcessTree tree;
-  private final LoadRun load;
 
-  Server(ServerSpec spec, Path directory, int keys, int valueBytes) throws IOException {
+  /** The port that gets the load. In a cluster, {@link #awaitReady} sets it to the leader's. */
+  private int port;
+
+  Server(ServerSpec spec, int nodes, Path directory, int keys, int valueBytes) throws IOException {
     List<Integer> ports = FreePorts.find(2);
     this.spec = spec;
     this.log = Files.createDirectory(directory).resolve("server.log");
     this.port = ports.getFirst();
-    ProcessBuilder builder = new ProcessBuilder("bash", "-ec", spec.kind().script(spec.command()));
+    this.cluster = nodes == 1 ? null : new Cluster(spec, nodes);
+    this.keys = keys;
+    this.valueBytes = valueBytes;
+    String script = cluster == null ? spec.kind().script(spec.command()) : cluster.script();
+    ProcessBuilder builder = new ProcessBuilder("bash", "-ec", script);
     builder.environment().put("DATA", directory.resolve("data").toAbsolutePath().toString());
     builder.environment().put("PORT", Integer.toString(port));
     builder.environment().put("SECOND_PORT", ports.getLast().toString());
     this.startedNanos = System.nanoTime();
     this.process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     this.tree = new ProcessTree(process.pid());
-    this.load = LoadRun.onLoopback(spec.kind().api(), port, process.pid(), keys, valueBytes);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
@@ -73,8 +83,11 @@ final class Server implements AutoCloseable {
 
   private boolean isReady() throws InterruptedException {
     try {
-      if (!spec.kind().isJava()) {
-        load.preload(1, 1);
+      if (cluster != null) {
+        port = cluster.leaderPort();
+      }
+      if (cluster != null || !spec.kind().isJava()) {
+        load().preload(1, 1);
         return true;
       }
       URI probe = URI.create("http://127.0.0.1:" + port + "/readyz");
@@ -90,19 +103,27 @@ final class Server implements AutoCloseable {
     }
   }
 
-  void preload(int keys, int connections) throws IOException, InterruptedException {
-    load.preload(keys, connections);
+  private LoadRun load() {
+    return LoadRun.onLoopback(spec.kind().api(), port, process.pid(), keys, valueBytes);
   }
 
-  /** Loads the server. Throws unless every response is good. */
+  void preload(int connections) throws IOException, InterruptedException {
+    load().preload(keys, connections);
+  }
+
+  /** Loads the server. Throws unless every response is good, and a cluster has kept its leader. */
   LoadResult run(
       LoadWorkload workload, int connections, int round, double warmupSeconds, double seconds)
       throws IOException, InterruptedException {
-    LoadResult result = load.run(workload, connections, round, warmupSeconds, seconds);
+    LoadResult result = load().run(workload, connections, round, warmupSeconds, seconds);
     if (!result.failures().isEmpty() || result.conflicts() > 0) {
       throw failure(
           "failed at %s: %s, %s conflicts"
               .formatted(workload, result.failures(), result.conflicts()));
+    }
+    // The former leader would forward the requests, and the new leader's code is not warm.
+    if (cluster != null && cluster.leaderPort() != port) {
+      throw failure("has changed its leader");
     }
     return result;
   }
@@ -114,9 +135,14 @@ final class Server implements AutoCloseable {
         "%s %s. Its log ends with:%n%s".formatted(spec.name(), what, String.join("\n", last)));
   }
 
-  /** Stops all its processes, so that their background work does not slow another server. */
+  /**
+   * Stops all its processes, so that their background work does not slow another server. A cluster
+   * keeps running, because it would lose its leader.
+   */
   void suspend() throws IOException, InterruptedException {
-    signal("-STOP");
+    if (cluster == null) {
+      signal("-STOP");
+    }
   }
 
   void resume() throws IOException, InterruptedException {

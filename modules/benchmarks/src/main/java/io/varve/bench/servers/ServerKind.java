@@ -64,6 +64,10 @@ enum ServerKind {
     return script.formatted(command);
   }
 
+  boolean canFormCluster() {
+    return this == VARVE || this == ETCD;
+  }
+
   /** Whether it runs on a JVM. It then has {@code /readyz}, and needs a long warm-up. */
   boolean isJava() {
     return api == Api.VARVE;

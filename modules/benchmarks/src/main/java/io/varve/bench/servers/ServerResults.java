@@ -84,6 +84,11 @@ final class ServerResults {
         "MiB");
   }
 
+  /** Reports the most processor time that the other clusters took during one measurement. */
+  void printIdleUse(double cores) {
+    out.printf(Locale.ROOT, "The idle clusters used at most %.2f cores.%n", cores);
+  }
+
   void printMedians() {
     printHeader("Medians");
     rounds.forEach(this::print);
@@ -116,9 +121,11 @@ final class ServerResults {
   }
 
   /** Writes a line for each workload, number of connections and server. */
-  void write(CsvFile csv, RunEnvironment environment, int keys, int valueBytes) throws IOException {
+  void write(CsvFile csv, RunEnvironment environment, int nodes, int keys, int valueBytes)
+      throws IOException {
     for (Row row : rounds.keySet()) {
       Map<String, Object> cells = cells(row);
+      cells.put("nodes", nodes);
       cells.put("keys", keys);
       cells.put("value_bytes", valueBytes);
       cells.put("time", environment.time());

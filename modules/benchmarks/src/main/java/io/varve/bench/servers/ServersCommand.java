@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
     showDefaultValues = true,
     description = {
       "Compares servers at single puts and gets over loopback, in alternating rounds.",
-      "One server runs at a time; the others are suspended. A bad response ends the run."
+      "One server runs at a time; the others are suspended, or idle if they are clusters.",
+      "A bad response or a change of leader ends the run."
     })
 public final class ServersCommand implements Callable<Integer> {
   private static final List<LoadWorkload> WORKLOADS = List.of(LoadWorkload.PUT, LoadWorkload.GET);
@@ -51,6 +52,18 @@ public final class ServersCommand implements Callable<Integer> {
         "tomcat-, nio2- or jetty-, then virtual or platform: a map behind one servlet."
       })
   private List<ServerSpec> specs = List.of();
+
+  @Option(
+      names = "--nodes",
+      description = "Nodes of each Varve and etcd. The leader gets the load.")
+  private int nodes = 1;
+
+  @Option(
+      names = "--workloads",
+      split = ",",
+      defaultValue = "put,get",
+      description = "put, get or both.")
+  private List<LoadWorkload> workloads = List.of();
 
   @Option(
       names = "--connections",
@@ -115,7 +128,7 @@ public final class ServersCommand implements Callable<Integer> {
     measureStarts(directory);
     results.printMedians();
     if (csv != null) {
-      results.write(new CsvFile(csv), environment, keys, valueBytes);
+      results.write(new CsvFile(csv), environment, nodes, keys, valueBytes);
     }
     return 0;
   }
@@ -138,6 +151,14 @@ public final class ServersCommand implements Callable<Integer> {
     require(
         specs.stream().map(ServerSpec::name).distinct().count() == specs.size(),
         "Two servers have the same name.");
+    require(nodes > 0 && nodes % 2 == 1, "--nodes must be positive and odd.");
+    require(
+        nodes == 1 || specs.stream().allMatch(spec -> spec.kind().canFormCluster()),
+        "Only Varve and etcd can have several --nodes.");
+    require(WORKLOADS.containsAll(workloads), "--workloads must be put, get or both.");
+    require(
+        starts == 0 || workloads.contains(LoadWorkload.PUT),
+        "Timed starts are compared with warm puts. Add put to --workloads, or set --starts 0.");
   }
 
   private void require(boolean holds, String otherwise) {
@@ -150,7 +171,7 @@ public final class ServersCommand implements Callable<Integer> {
     List<Server> servers = new ArrayList<>();
     try {
       for (ServerSpec spec : specs) {
-        servers.add(new Server(spec, directory.next(), keys, valueBytes));
+        servers.add(new Server(spec, nodes, directory.next(), keys, valueBytes));
         warmUp(servers.getLast());
       }
       for (int round = 1; round <= rounds; round++) {
@@ -166,11 +187,11 @@ public final class ServersCommand implements Callable<Integer> {
   private void warmUp(Server server) throws IOException, InterruptedException {
     System.out.println("Starting and warming up " + server.spec().name());
     server.awaitReady();
-    server.preload(keys, Collections.max(connections));
+    server.preload(Collections.max(connections));
     double total = server.spec().kind().isJava() ? warmup : peerWarmup;
-    double each = total / (2 * WORKLOADS.size() * connections.size());
+    double each = total / (2 * workloads.size() * connections.size());
     for (int pass = 0; pass < 2 && each > 0; pass++) {
-      for (LoadWorkload workload : WORKLOADS) {
+      for (LoadWorkload workload : workloads) {
         for (int count : connections) {
           server.run(workload, count, -pass, 0, each);
         }
@@ -182,15 +203,29 @@ public final class ServersCommand implements Callable<Integer> {
   private void measureRound(List<Server> servers, int round)
       throws IOException, InterruptedException {
     results.printHeader("Round %s of %s".formatted(round, rounds));
-    for (LoadWorkload workload : WORKLOADS) {
+    double idleCores = 0;
+    for (LoadWorkload workload : workloads) {
       for (int count : connections) {
         for (Server server : servers) {
+          double idleBefore = cpuSecondsOfOthers(servers, server);
           server.resume();
           results.add(server.spec(), workload, server.run(workload, count, round, leadIn, seconds));
           server.suspend();
+          double idleSeconds = cpuSecondsOfOthers(servers, server) - idleBefore;
+          idleCores = Math.max(idleCores, idleSeconds / (leadIn + seconds));
         }
       }
     }
+    if (nodes > 1) {
+      results.printIdleUse(idleCores);
+    }
+  }
+
+  private static double cpuSecondsOfOthers(List<Server> servers, Server measured) {
+    return servers.stream()
+        .filter(server -> !server.equals(measured))
+        .mapToDouble(server -> server.tree().cpuSeconds())
+        .sum();
   }
 
   /** Comes last, when the generator is warm and a launcher has made its caches. */
@@ -199,7 +234,7 @@ public final class ServersCommand implements Callable<Integer> {
     for (int round = 1; round <= starts && !varves.isEmpty(); round++) {
       results.printHeader("Start %s of %s".formatted(round, starts));
       for (ServerSpec spec : varves) {
-        try (Server server = new Server(spec, directory.next(), keys, valueBytes)) {
+        try (Server server = new Server(spec, nodes, directory.next(), keys, valueBytes)) {
           Duration ready = server.awaitReady();
           Long readyBytes = server.tree().residentBytes();
           LoadResult puts =
