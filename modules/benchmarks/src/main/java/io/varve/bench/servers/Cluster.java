@@ -21,7 +21,7 @@ final class Cluster {
   /** Every node is a child of this shell, which stops all nodes when it or any of them ends. */
   private static final String SUPERVISOR =
       """
-      trap 'kill $(jobs -p) || true; wait' EXIT
+      trap 'trap "" INT TERM; kill $(jobs -p) || true; wait' EXIT
       mkdir "$DATA"
       %s
       wait -n

@@ -27,6 +27,11 @@ final class Server implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
   private static final int LOG_LINES = 20;
 
+  /** The heartbeats of an idle cluster take less than this, and a busy JIT compiler takes more. */
+  private static final double QUIET_CORES = 0.3;
+
+  private static final int MAX_QUIET_WAIT_SECONDS = 60;
+
   private final ServerSpec spec;
   private final Path log;
   private final @Nullable Cluster cluster;
@@ -142,6 +147,17 @@ final class Server implements AutoCloseable {
   void suspend() throws IOException, InterruptedException {
     if (cluster == null) {
       signal("-STOP");
+    }
+  }
+
+  /** Waits until a cluster has finished the compilations that its warm-up queued. */
+  void awaitQuiet() throws InterruptedException {
+    for (int second = 0; cluster != null && second < MAX_QUIET_WAIT_SECONDS; second++) {
+      double before = tree.cpuSeconds();
+      Thread.sleep(Duration.ofSeconds(1));
+      if (tree.cpuSeconds() - before < QUIET_CORES) {
+        return;
+      }
     }
   }
 

@@ -197,6 +197,7 @@ public final class ServersCommand implements Callable<Integer> {
         }
       }
     }
+    server.awaitQuiet();
     server.suspend();
   }
 
