@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# A late request makes a follower of Apache Ratis return to earlier members, although its log has the newer ones.
+# A late or a truncating request leaves a follower of Apache Ratis with earlier members, although its log has the newer ones.
 #
 # Guess:    A node uses the newest configuration in its log. A request that is refused, or that repeats an entry of the log, changes
 #           nothing.
 # Happens:  A snapshot chunk of an old term is answered with NOT_LEADER, but its configuration replaces the newer one, even a committed
 #           one. A duplicate of an uncommitted entry makes the follower forget every configuration after that entry, although the log is
-#           not truncated. In both cases the node is left with the wrong members, by which it would count a majority.
+#           not truncated. A request that does truncate the log loses the configurations among its own entries, and needs no race at all. In
+#           each case the node is left with the wrong members, by which it would count a majority.
 # Version:  org.apache.ratis:ratis-server and ratis-grpc 3.3.0, Java 25, Linux
 # Seen:     2026-12-30
-# Source:   org.apache.ratis.server.impl.SnapshotInstallationHandler (installSnapshotImpl) and ServerState (updateConfiguration)
+# Source:   org.apache.ratis.server.impl.SnapshotInstallationHandler (installSnapshotImpl) and ServerState (updateConfiguration, truncate)
 set -euo pipefail
 
 version=3.3.0
@@ -68,6 +69,14 @@ public class Finding {
         print("a duplicate of entry 1 gets " + server.appendEntries(repeated).getResult(), node);
       }
     }
+    RaftPeer a = peer("a"), b = peer("b"), c = peer("c"), d = peer("d");
+    RaftServer server = start(a, options(), new BaseStateMachine(), a, b, c);
+    LogEntryProto original = configuration(1, 0, List.of(), a, b, c);
+    server.appendEntries(append(b, a, 1, 0, null, original, entry(1, 1)));
+    var replacing = append(c, a, 2, 0, original, configuration(2, 1, List.of(), a, b, c),
+        configuration(2, 2, List.of(a, b, c), a, b, c, d), configuration(2, 3, List.of(), a, b, c, d));
+    print("the addition of d, in a request that replaces entry 1, gets " + server.appendEntries(replacing).getResult(),
+        server.getDivision(GROUP));
   }
 
   static void print(String step, RaftServer.Division node) {
@@ -164,7 +173,7 @@ public class Finding {
 }
 JAVA
 echo "ratis $version"
-echo "A late request makes a follower of Apache Ratis return to earlier members, although its log has the newer ones."
+echo "A late or a truncating request leaves a follower of Apache Ratis with earlier members, although its log has the newer ones."
 timeout 240 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp 'lib/*' Finding.java 2>errors | tee seen || { tail -n 30 errors; exit 1; }
 
 diff seen - <<'SEEN' || { tail -n 30 errors; exit 1; }
@@ -172,5 +181,6 @@ the addition of d is committed: members [a, b, c, d] of entry 3; the log ends wi
 a chunk of term 1 gets NOT_LEADER: members [a, b, c] of entry 0; the log ends with (t:2, i:3)
 the addition of d has begun: members [a, b, c, d] of entry 2; the log ends with (t:2, i:2)
 a duplicate of entry 1 gets SUCCESS: members [a, b, c] of entry 0; the log ends with (t:2, i:2)
+the addition of d, in a request that replaces entry 1, gets SUCCESS: members [a, b, c] of entry 0; the log ends with (t:2, i:3)
 SEEN
 echo "As described."
