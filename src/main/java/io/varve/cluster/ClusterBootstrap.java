@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,9 @@ final class ClusterBootstrap {
    * A node that waits for long contacts the others less often: each attempt opens a new connection.
    */
   private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final Duration VOTER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration VOTER_POLL_INTERVAL = Duration.ofMillis(10);
 
   private final ClusterSettings settings;
   private final LocalRaftServer node;
@@ -244,6 +248,8 @@ final class ClusterBootstrap {
     }
     List<Member> missing = missing();
     if (missing.isEmpty()) {
+      // The first node, which has the priority, has always been a member, and may be down.
+      node.members().stream().filter(each -> each.getPriority() == 0).forEach(this::awaitVoter);
       node.resetPriorities();
       log.info("The bootstrap of the cluster is complete; its members are {}", memberIds());
     } else {
@@ -288,6 +294,7 @@ final class ClusterBootstrap {
     List<RaftPeer> members = new ArrayList<>(node.members());
     RaftPeer joining = member.joiningWith(handshake.httpPort()).toPeer(handshake.incarnation());
     if (members.stream().anyMatch(peer -> isSame(peer, joining))) {
+      awaitVoter(joining);
       return; // a repeated request; taking it out first might leave too few nodes
     }
     if (members.removeIf(peer -> Member.idOf(peer.getId()).equals(member.id()))) {
@@ -301,7 +308,27 @@ final class ClusterBootstrap {
     var _ = store.position().flushAndPersist();
     members.add(joining);
     node.setMembers(members);
+    awaitVoter(joining);
     log.info("Added node {} to the cluster", member.describe());
+  }
+
+  /**
+   * Waits until a member knows the current members. The others can commit its addition without it,
+   * and until it has that entry it refuses to vote.
+   */
+  private void awaitVoter(RaftPeer member) {
+    long startNanos = System.nanoTime();
+    while (!node.knowsMembers(member.getId())) {
+      if (System.nanoTime() - startNanos > VOTER_TIMEOUT.toNanos()
+          || Thread.currentThread().isInterrupted()) {
+        throw StoreErrors.unavailable(
+                ("Node %s was added, but has not confirmed that within %s s, and cannot vote yet."
+                        + " Check that it runs and that the leader reaches it.")
+                    .formatted(Member.of(member).describe(), VOTER_TIMEOUT.toSeconds()))
+            .withUnknownOutcome();
+      }
+      LockSupport.parkNanos(VOTER_POLL_INTERVAL.toNanos());
+    }
   }
 
   /** Removes members in one step; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */

@@ -8,14 +8,20 @@ import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
 import io.varve.model.StoreException;
+import io.varve.model.Value;
+import io.varve.session.StoreManager;
+import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +62,52 @@ final class FirstFailoverTest {
       first.kill();
       cluster.leader().put("b", "2");
       assertThat(cluster.nodes().getLast().getCurrent("a")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void newCluster_takesNoWrites_untilItsLastMemberKnowsThatItIsOne() {
+    try (TestCluster cluster = TestCluster.create(directory, 3);
+        LogLines log = new LogLines()) {
+      Node first = cluster.nodes().getFirst();
+      try (RaftFaults _ = RaftFaults.dropMembership("n3")) {
+        cluster.nodes().forEach(Node::start);
+        log.await("cannot vote yet");
+
+        assertThat(first.member().isLeader()).isFalse();
+      }
+
+      cluster.leader().put("a", "1");
+      first.kill();
+      assertThat(cluster.nodes().getLast().getCurrent("a")).isEqualTo("1");
+    }
+  }
+
+  /** The Raft log of the new cluster has nothing of the store that became the cluster. */
+  @Test
+  void copyThatBreaks_isSentAgain() throws IOException {
+    try (TestCluster cluster = TestCluster.create(directory, 3)) {
+      Files.createDirectories(directory.resolve("n1"));
+      try (StoreManager alone = cluster.nodes().getFirst().openAlone()) {
+        var _ =
+            alone
+                .transactions()
+                .execute(
+                    TransactionOptions.DEFAULTS,
+                    view -> {
+                      view.put(Key.of("old"), Value.of("1"));
+                      return true;
+                    });
+      }
+      Set<String> brokenAt = ConcurrentHashMap.newKeySet();
+
+      try (RaftFaults _ = RaftFaults.breakFirstSnapshots(brokenAt)) {
+        cluster.nodes().forEach(Node::start);
+        await().until(() -> cluster.nodes().stream().allMatch(node -> node.member().isReady()));
+      }
+
+      assertThat(brokenAt).containsExactlyInAnyOrder("n2", "n3");
+      assertThat(cluster.nodes()).allMatch(node -> node.getCurrent("old").equals("1"));
     }
   }
 

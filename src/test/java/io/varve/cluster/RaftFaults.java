@@ -4,11 +4,13 @@ import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.PeerTestAccess;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,6 +26,7 @@ import org.junit.platform.commons.util.ExceptionUtils;
  */
 final class RaftFaults implements AutoCloseable {
   private static final String APPEND = "RaftServerImpl.appendEntries";
+  private static final String SNAPSHOT = "RaftServerImpl.installSnapshot";
   private static final String VOTE = "RaftServerImpl.requestVote";
 
   private final CompletableFuture<Boolean> mended = new CompletableFuture<>();
@@ -80,6 +83,32 @@ final class RaftFaults implements AutoCloseable {
           return isBroken.join();
         });
     return new RaftFaults();
+  }
+
+  /** Breaks the first snapshot that each node gets, at its last chunk. */
+  static RaftFaults breakFirstSnapshots(Set<String> brokenAt) {
+    CodeInjectionForTesting.put(
+        SNAPSHOT,
+        (local, _, args) -> {
+          if (((InstallSnapshotRequestProto) args[0]).getSnapshotChunk().getDone()
+              && brokenAt.add(Member.idOf(local.toString()))) {
+            throw new IllegalStateException("The test breaks this snapshot.");
+          }
+          return false;
+        });
+    return new RaftFaults();
+  }
+
+  /** Lets a new node catch up, but drops all entries from the one that makes it a member. */
+  static RaftFaults dropMembership(String nodeId) {
+    RaftFaults faults = new RaftFaults();
+    faults.dropAppends(
+        nodeId,
+        request ->
+            request.getEntriesList().stream()
+                .flatMap(entry -> entry.getConfigurationEntry().getPeersList().stream())
+                .anyMatch(member -> Member.idOf(member.getId().toStringUtf8()).equals(nodeId)));
+    return faults;
   }
 
   /** Makes followers refuse the entry that ends a change of the members. */
@@ -160,6 +189,7 @@ final class RaftFaults implements AutoCloseable {
   public void close() {
     CodeInjectionForTesting.remove(APPEND);
     CodeInjectionForTesting.remove(VOTE);
+    CodeInjectionForTesting.remove(SNAPSHOT);
     CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
     mended.complete(true);
   }

@@ -390,6 +390,11 @@ final class TestCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** A cluster of {@code size} nodes, none of which is started. */
+  static TestCluster create(Path directory, int size) {
+    return create(directory, size, ELECTION_TIMEOUT, Duration.ZERO);
+  }
+
   private static TestCluster create(
       Path directory, int size, Duration electionTimeout, Duration compareInterval) {
     TestCluster cluster = new TestCluster(directory, electionTimeout, compareInterval);

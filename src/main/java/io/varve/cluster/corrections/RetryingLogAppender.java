@@ -10,6 +10,7 @@ import java.util.stream.StreamSupport;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -35,18 +36,24 @@ final class RetryingLogAppender extends LogAppenderBase {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
   /** In a busy cluster the next entry follows within this time, and carries the commit index. */
-  private static final long ANNOUNCE_DELAY_MS = 2;
+  private static final long ANNOUNCE_DELAY_MS = 5;
+
+  /** A snapshot that has broken this often will probably never arrive, and is no progress. */
+  private static final int MAX_COUNTED_TRANSFERS = 3;
 
   /** A commit index that a read on the follower waits for, so that it is announced at once. */
   private final AtomicLong awaitedIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
-  /** The most chunks that one transfer of a snapshot has sent. */
+  /** The chunks of the first {@link #MAX_COUNTED_TRANSFERS} transfers of a snapshot. */
   private final AtomicLong sentChunks = new AtomicLong();
 
   private volatile boolean isAdditionAbandoned;
 
   /** Whether an entry for the follower could not be read. Used by the thread of the appender. */
   private boolean needsSnapshot;
+
+  /** The transfers of a snapshot that have begun. Used by the thread of the appender. */
+  private long transfers;
 
   RetryingLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
     super(leader, state, follower);
@@ -55,7 +62,7 @@ final class RetryingLogAppender extends LogAppenderBase {
   @Override
   public void run() throws InterruptedException, InterruptedIOException {
     while (isRunning()) {
-      if (maySend()) {
+      if (!isAbandoned()) {
         runAttempt();
       }
       Thread.sleep(RETRY_PAUSE);
@@ -76,8 +83,15 @@ final class RetryingLogAppender extends LogAppenderBase {
     }
   }
 
-  private boolean maySend() {
-    return isRunning() && !(isAdditionAbandoned && isAdding());
+  private boolean isAbandoned() {
+    return isAdditionAbandoned && isAdding();
+  }
+
+  /** An attempt must end by an exception: Ratis takes a transfer that just stops for complete. */
+  private void requireNotAbandoned() {
+    if (isAbandoned()) {
+      throw new IllegalStateException("The addition of the node is abandoned.");
+    }
   }
 
   /** Sends a commit index without delay, as soon as the follower has synced that entry. */
@@ -128,6 +142,7 @@ final class RetryingLogAppender extends LogAppenderBase {
     private long announcedIndex = RaftLog.INVALID_LOG_INDEX;
     private long noticedIndex = RaftLog.INVALID_LOG_INDEX;
     private long noticedNanos;
+    private LogEntryProto snapshotMembers = LogEntryProto.getDefaultInstance();
 
     Attempt(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
       super(leader, state, follower);
@@ -135,7 +150,7 @@ final class RetryingLogAppender extends LogAppenderBase {
 
     @Override
     public boolean isRunning() {
-      return !hasEnded && maySend();
+      return !hasEnded && RetryingLogAppender.this.isRunning();
     }
 
     @Override
@@ -169,6 +184,7 @@ final class RetryingLogAppender extends LogAppenderBase {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
         long callId, boolean heartbeat) throws RaftLogIOException {
+      requireNotAbandoned();
       long index = committedAndSyncedIndex();
       boolean isIdle = !hasPendingDataRequests(); // otherwise a heartbeat has no commit index
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
@@ -178,22 +194,38 @@ final class RetryingLogAppender extends LogAppenderBase {
       return request;
     }
 
+    /**
+     * The log of a cluster lacks the data that its first store already had. So a follower never
+     * gets the log from its start, as it would from Ratis after a transfer has broken.
+     */
     @Override
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {
-      return needsSnapshot || super.shouldInstallSnapshot(hasSnapshot);
+      boolean isAtStart = getFollower().getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX;
+      return needsSnapshot
+          || (hasSnapshot && isAtStart)
+          || super.shouldInstallSnapshot(hasSnapshot);
     }
 
     @Override
     public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(
         String requestId, SnapshotInfo snapshot) {
       needsSnapshot = false;
+      transfers++;
       var chunks = super.newInstallSnapshotRequests(requestId, snapshot);
-      return () -> StreamSupport.stream(chunks.spliterator(), false).map(this::count).iterator();
+      return () -> StreamSupport.stream(chunks.spliterator(), false).map(this::prepare).iterator();
     }
 
-    private InstallSnapshotRequestProto count(InstallSnapshotRequestProto chunk) {
-      sentChunks.accumulateAndGet(chunk.getSnapshotChunk().getRequestIndex() + 1L, Math::max);
-      return chunk;
+    private InstallSnapshotRequestProto prepare(InstallSnapshotRequestProto chunk) {
+      requireNotAbandoned();
+      if (transfers <= MAX_COUNTED_TRANSFERS) {
+        sentChunks.incrementAndGet();
+      }
+      if (chunk.getSnapshotChunk().getRequestIndex() == 0) {
+        long index = chunk.getSnapshotChunk().getTermIndex().getIndex();
+        snapshotMembers =
+            SnapshotMembers.at(index, chunk.getLastRaftConfigurationLogEntryProto(), getRaftLog());
+      }
+      return chunk.toBuilder().setLastRaftConfigurationLogEntryProto(snapshotMembers).build();
     }
 
     void end() {

@@ -289,6 +289,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
       Division division, InstallSnapshotRequestProto request) throws IOException {
     if (request.getSnapshotChunk().getDone()) {
       var _ = awaitSync(division); // Ratis discards the writes that are still queued
+      truncateConflict(division, request);
     }
     // Ratis adopts the members that a chunk names, even if it refuses the chunk.
     if (!hasNewMembers(division, request)) {
@@ -302,6 +303,24 @@ final class SerialRequestHandler implements RaftServerProtocol {
     }
     requireStored(division, request.getLeaderTerm());
     return reply;
+  }
+
+  /**
+   * Truncates the log if it has another entry at the last index of the snapshot. That entry and all
+   * later ones can never be committed. Ratis would keep a log that is longer than the snapshot, and
+   * would vote by it.
+   */
+  private void truncateConflict(Division division, InstallSnapshotRequestProto request)
+      throws IOException {
+    TermIndex last = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
+    TermIndex own = division.getRaftLog().getTermIndex(last.getIndex());
+    if (own != null
+        && !own.equals(last)
+        && last.getIndex() > division.getRaftLog().getLastCommittedIndex()
+        && division.getInfo().isFollower()
+        && request.getLeaderTerm() >= division.getInfo().getCurrentTerm()) {
+      var _ = awaitReply(division, division.getRaftLog().truncate(last.getIndex()));
+    }
   }
 
   /** False if the chunk is of an earlier term, or was overtaken by a change of members. */

@@ -23,6 +23,9 @@
  *   <li>A late snapshot chunk, a repeated append, or an append that truncates the log returns a
  *       follower to earlier members. Script {@code rolls-back-its-members}; {@code
  *       RequestPairsTest}.
+ *   <li>A log that is longer than a snapshot survives it, and decides the next vote. Script {@code
+ *       keeps-a-log-that-its-snapshot-contradicts}; {@code
+ *       SerialRequestHandlerTest.snapshot_replacesALongerLog*}.
  *   <li>A follower acknowledges entries in a term that it could not store. Script {@code
  *       acknowledges-in-a-term-that-it-has-not-stored}; {@code
  *       SerialRequestHandlerTest.termThatCannotBeStored*}.
@@ -44,8 +47,7 @@
  *
  * <h2>{@code RetryingLogAppender}, {@code LogAppenders} and {@code CorrectedTransport}</h2>
  *
- * <p>They can go when these three faults are gone, and no candidate leads a term that it did not
- * win.
+ * <p>They can go when these faults are gone, and no candidate leads a term that it did not win.
  *
  * <ul>
  *   <li>After its appender has thrown, a follower is taken for a new node. Script {@code
@@ -54,6 +56,11 @@
  *       heartbeats-acknowledge-nothing}; {@code LogAppendersTest.followerThatSyncsLate*}.
  *   <li>The addition of a node has no deadline. Script {@code checks-an-addition-only-when-idle};
  *       {@code LogAppendersTest.addition_*}.
+ *   <li>After a snapshot has broken, a new node gets the log alone. Script {@code
+ *       gives-up-a-broken-snapshot}; {@code FirstFailoverTest.copyThatBreaks*}.
+ *   <li>A snapshot names members that are newer than the snapshot, which the follower then discards
+ *       ({@code SnapshotMembers}). Script {@code rolls-back-its-members}; {@code
+ *       SnapshotMembersTest}.
  * </ul>
  *
  * <h2>{@code JointConsensusWorkaround}</h2>

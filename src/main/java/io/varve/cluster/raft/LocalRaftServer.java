@@ -242,6 +242,15 @@ public final class LocalRaftServer implements AutoCloseable {
     return members().stream().anyMatch(member -> member.getId().equals(id()));
   }
 
+  /** Whether a member has told this leader that it has committed the last change of members. */
+  public boolean knowsMembers(RaftPeerId member) {
+    RaftServer.Division division = division();
+    return division != null
+        && division.getCommitInfos().stream()
+            .filter(each -> each.getServer().getId().equals(member.toByteString()))
+            .anyMatch(each -> each.getCommitIndex() >= division.getRaftConf().getLogEntryIndex());
+  }
+
   /** The current term; {@link PeerCall#NONE} if this node has no cluster. */
   public long term() {
     RaftServer.Division division = division();

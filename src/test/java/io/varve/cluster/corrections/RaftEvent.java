@@ -19,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /**
  * Something that can happen to a {@link ScriptedNode}. The other nodes have the logs of figure 8 of
@@ -117,7 +118,9 @@ enum RaftEvent {
     } else if (this == OWN_APPEND) {
       var _ = node.propose();
     } else {
-      var _ = node.server.ratis().setConfigurationAsync(node.setMembers("self", "a", "b"));
+      // The server would pass the call to another thread, whose waits the test cannot see.
+      var request = node.setMembers("self", "a", "b");
+      ReflectionTestUtils.invokeMethod(node.division, "setConfigurationAsync", request);
     }
     return new Nothing();
   }

@@ -143,15 +143,13 @@ final class RequestPairsTest {
                   ? Set.of()
                   : Set.of("awaitSync", "awaitReply", "shutdownAndWait");
           case REQUESTING_VOTES -> Set.of("waitingGet", "awaitReply");
-          case DECIDED -> Set.of("waitingGet");
-          case CHECKED -> Set.of("waitingGet", "stopAndJoin");
           default -> Set.of();
         };
     return Arrays.stream(thread.getStackTrace())
         .anyMatch(frame -> waitingIn.contains(frame.getMethodName()));
   }
 
-  /** Returns the promise of an event. It may fail only if the node is closed, or is changing. */
+  /** Returns the promise of an event. It may fail only if the node is closed. */
   private static Promise promiseOf(Running running, Running other) throws Exception {
     try {
       return running.result.get();

@@ -236,6 +236,20 @@ final class SerialRequestHandlerTest {
   }
 
   @Test
+  void snapshot_replacesALongerLogOfAnEarlierTerm() throws Exception {
+    startFollower(_ -> {});
+    send(node.append("a", 2, LAST, 0, entry(2, 2), entry(2, 3), entry(2, 4), entry(2, 5))).get();
+
+    node.protocol()
+        .installSnapshot(ScriptedNode.snapshot("b", 4, ScriptedNode.SNAPSHOT, node.members(4, 2)));
+    eventually(() -> node.division.getStateMachine().getLatestSnapshot() != null);
+
+    var vote = node.protocol().requestVote(ScriptedNode.vote("c", 5, TermIndex.valueOf(3, 1)));
+    assertThat(vote.getServerReply().getSuccess()).isFalse();
+    assertThat(node.log().getTermIndex(2)).isNull();
+  }
+
+  @Test
   void requestForAnotherNode_isRefused() throws Exception {
     startFollower(_ -> {});
     var request = node.append("a", 2, LAST, 0, entry(2, 2)).toBuilder();
