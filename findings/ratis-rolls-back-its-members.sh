@@ -5,8 +5,9 @@
 #           nothing.
 # Happens:  A snapshot chunk of an old term is answered with NOT_LEADER, but its configuration replaces the newer one, even a committed
 #           one. A duplicate of an uncommitted entry makes the follower forget every configuration after that entry, although the log is
-#           not truncated. A request that does truncate the log loses the configurations among its own entries, and needs no race at all. In
-#           each case the node is left with the wrong members, by which it would count a majority.
+#           not truncated. A request that does truncate the log loses the configurations among its own entries, and needs no race at all.
+#           Nor does the append after a snapshot whose configuration is newer than the snapshot.
+#           In each case the node is left with the wrong members, by which it would count a majority.
 # Version:  org.apache.ratis:ratis-server and ratis-grpc 3.3.0, Java 25, Linux
 # Seen:     2026-12-30
 # Source:   org.apache.ratis.server.impl.SnapshotInstallationHandler (installSnapshotImpl) and ServerState (updateConfiguration, truncate)
@@ -41,8 +42,9 @@ import org.apache.ratis.proto.RaftProtos.*;
 import org.apache.ratis.protocol.*;
 import org.apache.ratis.server.*;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.impl.*;
+import org.apache.ratis.util.*;
 
 public class Finding {
   static final RaftGroupId GROUP = RaftGroupId.randomId();
@@ -77,6 +79,43 @@ public class Finding {
         configuration(2, 2, List.of(a, b, c), a, b, c, d), configuration(2, 3, List.of(), a, b, c, d));
     print("the addition of d, in a request that replaces entry 1, gets " + server.appendEntries(replacing).getResult(),
         server.getDivision(GROUP));
+    showSnapshot();
+  }
+
+  /** The leader's snapshot ends at entry 4, and covers the addition of d. Its newest configuration is entry 6. */
+  static void showSnapshot() throws Exception {
+    RaftPeer a = peer("a"), b = peer("b"), c = peer("c"), d = peer("d");
+    Machine machine = new Machine();
+    RaftServer server = start(a, options(), machine, a, b, c);
+    server.appendEntries(append(b, a, 1, 0, null, configuration(1, 0, List.of(), a, b, c)));
+    install(server, machine, c, a, entry(2, 4), configuration(2, 6, List.of(), a, b, c, d));
+    print("entry 5, after a snapshot with the members of entry 6, gets "
+        + server.appendEntries(append(c, a, 2, 4, entry(2, 4), entry(2, 5))).getResult(), server.getDivision(GROUP));
+  }
+
+  /** A state machine whose only snapshot is the one that it is given. */
+  static class Machine extends BaseStateMachine {
+    volatile SnapshotInfo latest, arriving;
+    volatile boolean paused;
+
+    @Override public SnapshotInfo getLatestSnapshot() { return latest; }
+    @Override public void pause() { paused = true; }
+    @Override public LifeCycle.State getLifeCycleState() { return paused ? LifeCycle.State.PAUSED : LifeCycle.State.RUNNING; }
+    @Override public void reinitialize() { setLastAppliedTermIndex(arriving.getTermIndex()); latest = arriving; paused = false; }
+  }
+
+  /** Installs a snapshot of one empty file, which ends with the entry `last`. */
+  static Object install(RaftServer server, Machine machine, RaftPeer from, RaftPeer to, LogEntryProto last, LogEntryProto members)
+      throws Exception {
+    machine.arriving = new FileListSnapshotInfo(List.of(), last.getTerm(), last.getIndex());
+    var file = FileChunkProto.newBuilder().setFilename("sm/empty").setDone(true)
+        .setFileDigest(org.apache.ratis.thirdparty.com.google.protobuf.ByteString.copyFrom(MD5FileUtil.newMD5().digest()));
+    var result = server.installSnapshot(InstallSnapshotRequestProto.newBuilder().setServerRequest(header(from, to))
+        .setLeaderTerm(last.getTerm()).setLastRaftConfigurationLogEntryProto(members)
+        .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder().setRequestId("whole").setDone(true)
+            .setTermIndex(position(last)).addFileChunks(file)).build()).getResult();
+    await(() -> machine.latest != null);
+    return result;
   }
 
   static void print(String step, RaftServer.Division node) {
@@ -182,5 +221,6 @@ a chunk of term 1 gets NOT_LEADER: members [a, b, c] of entry 0; the log ends wi
 the addition of d has begun: members [a, b, c, d] of entry 2; the log ends with (t:2, i:2)
 a duplicate of entry 1 gets SUCCESS: members [a, b, c] of entry 0; the log ends with (t:2, i:2)
 the addition of d, in a request that replaces entry 1, gets SUCCESS: members [a, b, c] of entry 0; the log ends with (t:2, i:3)
+entry 5, after a snapshot with the members of entry 6, gets SUCCESS: members [a, b, c] of entry 0; the log ends with (t:2, i:5)
 SEEN
 echo "As described."
