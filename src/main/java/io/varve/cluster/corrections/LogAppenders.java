@@ -43,7 +43,7 @@ final class LogAppenders {
   /** Creates an appender. A new leader calls this before it appends its first entry. */
   LogAppender create(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
     electionCheck.accept(leader.getInfo().getCurrentTerm());
-    byFollower.values().removeIf(each -> each.getLeaderState() != state || !each.isRunning());
+    byFollower.values().removeIf(each -> !each.getLeaderState().equals(state) || !each.isRunning());
     var appender = new RetryingLogAppender(leader, state, follower);
     byFollower.put(follower.getId(), appender);
     return appender;

@@ -8,17 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +126,53 @@ final class LogAppendersTest {
 
       assertThatThrownBy(addition::get).hasMessageContaining("NOPROGRESS");
     }
+  }
+
+  /** The leader's first entry, at index 1, is its newest change of members. */
+  @Test
+  void snapshot_namesTheMembersAtItsOwnIndex() throws Exception {
+    try (ScriptedNode leader = ScriptedNode.leader(directory, _ -> {})) {
+      leader.latestSnapshot = new FileListSnapshotInfo(List.of(fileOf(leader)), 1, 0);
+
+      assertThat(addNode(leader).isSuccess()).isTrue();
+
+      var members = leader.peers.firstChunk.get().getLastRaftConfigurationLogEntryProto();
+      assertThat(members.getIndex()).isZero();
+    }
+  }
+
+  /** Ratis takes a transfer for complete if it ends without an error. */
+  @Test
+  void addition_thatIsAbandonedDuringATransfer_fails() throws Exception {
+    try (ScriptedNode leader =
+        ScriptedNode.leader(directory, LogAppendersTest::shortenStagingTimeout)) {
+      List<FileInfo> endless = Collections.nCopies(1_000_000, fileOf(leader));
+      AtomicInteger failures = new AtomicInteger();
+      leader.latestSnapshot =
+          new SnapshotInfo() {
+            @Override
+            public TermIndex getTermIndex() {
+              return ScriptedNode.LAST;
+            }
+
+            @Override
+            public List<FileInfo> getFiles() {
+              if (failures.incrementAndGet() <= 3) {
+                throw new IllegalStateException("The test fails the transfers that count.");
+              }
+              return endless;
+            }
+          };
+
+      assertThatThrownBy(() -> addNode(leader)).isInstanceOf(ReconfigurationTimeoutException.class);
+
+      assertThat(leader.division.getRaftConf().getAllPeers()).hasSize(4);
+    }
+  }
+
+  private static FileInfo fileOf(ScriptedNode node) throws IOException {
+    Path files = node.division.getRaftStorage().getStorageDir().getStateMachineDir().toPath();
+    return new FileInfo(Files.writeString(files.resolve("file"), "x"), null);
   }
 
   @Test

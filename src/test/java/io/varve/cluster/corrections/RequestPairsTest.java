@@ -28,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +47,7 @@ final class RequestPairsTest {
   @TempDir private Path directory;
 
   /** The files of the node at the moment when its close returned. */
-  private volatile Map<Path, Integer> filesAtClose;
+  private volatile @Nullable Map<Path, Integer> filesAtClose;
 
   /** An event on a thread of its own. */
   private record Running(RaftEvent event, Thread thread, FutureTask<Promise> result) {}
@@ -110,6 +111,9 @@ final class RequestPairsTest {
     if (filesAtClose == null) {
       assertLogKeeps(promises, node.log());
       assertMembersAreThoseOfTheLog(node);
+      if (firstEvent == RaftEvent.OWN_MEMBER_CHANGE && secondEvent == firstEvent) {
+        assertThat(node.log().getNextIndex()).as("one change of members at a time").isEqualTo(3);
+      }
     } else {
       assertThat(files()).as("a closed server writes nothing").isEqualTo(filesAtClose);
     }
@@ -149,12 +153,14 @@ final class RequestPairsTest {
         .anyMatch(frame -> waitingIn.contains(frame.getMethodName()));
   }
 
-  /** Returns the promise of an event. It may fail only if the node is closed. */
+  /** Returns the promise of an event. Only a close or a change of members can refuse it. */
   private static Promise promiseOf(Running running, Running other) throws Exception {
     try {
       return running.result.get();
     } catch (ExecutionException e) {
-      if (other.event == RaftEvent.CLOSE) {
+      boolean isSecondChange =
+          running.event == RaftEvent.OWN_MEMBER_CHANGE && other.event == running.event;
+      if (other.event == RaftEvent.CLOSE || isSecondChange) {
         return new Nothing();
       }
       throw e;
@@ -182,7 +188,7 @@ final class RequestPairsTest {
 
   private static void assertLogKeeps(List<Promise> promises, RaftLog log) {
     only(Acknowledged.class, promises).stream()
-        .max(Comparator.comparing(Acknowledged::term).thenComparing(Acknowledged::entry))
+        .max(Comparator.comparingLong(Acknowledged::term).thenComparing(Acknowledged::entry))
         .map(Acknowledged::entry)
         .filter(entry -> entry.getIndex() > log.getSnapshotIndex())
         .ifPresent(

@@ -56,6 +56,7 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /**
@@ -78,6 +79,9 @@ final class ScriptedNode implements AutoCloseable {
   final ScriptedPeers peers = new ScriptedPeers(hooks);
   final CorrectedRaftServer server;
   final RaftServer.Division division;
+
+  /** What the state machine offers to Ratis as its snapshot. */
+  volatile @Nullable SnapshotInfo latestSnapshot;
 
   private final AtomicLong callIds = new AtomicLong();
 
@@ -179,7 +183,11 @@ final class ScriptedNode implements AutoCloseable {
 
   /** Returns an append, or a heartbeat if there are no entries. */
   AppendEntriesRequestProto append(
-      String leader, long term, TermIndex previous, long commitIndex, LogEntryProto... entries) {
+      String leader,
+      long term,
+      @Nullable TermIndex previous,
+      long commitIndex,
+      LogEntryProto... entries) {
     var request =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(from(leader).setCallId(callIds.incrementAndGet()))
@@ -270,7 +278,6 @@ final class ScriptedNode implements AutoCloseable {
   /** A state machine without state, in whose methods a test can hold Ratis. */
   private final class Machine extends BaseStateMachine {
     private volatile boolean isPaused;
-    private volatile SnapshotInfo snapshot;
 
     @Override
     public CompletableFuture<Void> flush(long index) {
@@ -295,14 +302,14 @@ final class ScriptedNode implements AutoCloseable {
 
     @Override
     public void reinitialize() {
-      snapshot = new FileListSnapshotInfo(List.<FileInfo>of(), SNAPSHOT);
+      latestSnapshot = new FileListSnapshotInfo(List.<FileInfo>of(), SNAPSHOT);
       setLastAppliedTermIndex(SNAPSHOT);
       isPaused = false;
     }
 
     @Override
-    public SnapshotInfo getLatestSnapshot() {
-      return snapshot;
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+      return latestSnapshot;
     }
 
     @Override

@@ -1,13 +1,17 @@
 package io.varve.cluster.corrections;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -24,6 +28,7 @@ final class ScriptedPeers extends RaftServerProtocolServiceImplBase implements A
 
   final List<RequestVoteRequestProto> voteRequests = new CopyOnWriteArrayList<>();
   final List<AppendEntriesRequestProto> appends = new CopyOnWriteArrayList<>();
+  final CompletableFuture<InstallSnapshotRequestProto> firstChunk = new CompletableFuture<>();
 
   /** Decides each vote; it may block. */
   volatile Predicate<RequestVoteRequestProto> grants = _ -> false;
@@ -37,7 +42,7 @@ final class ScriptedPeers extends RaftServerProtocolServiceImplBase implements A
   ScriptedPeers(GapHooks hooks) throws IOException {
     this.hooks = hooks;
     this.server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(this)
             .build()
             .start();
@@ -82,6 +87,37 @@ final class ScriptedPeers extends RaftServerProtocolServiceImplBase implements A
 
       @Override
       public void onCompleted() {
+        replies.onCompleted();
+      }
+    };
+  }
+
+  /** Replies to a chunk only after the next one, because Ratis notes a chunk after sending it. */
+  @Override
+  public StreamObserver<InstallSnapshotRequestProto> installSnapshot(
+      StreamObserver<InstallSnapshotReplyProto> replies) {
+    return new StreamObserver<>() {
+      private int lastIndex = -1;
+
+      @Override
+      public void onNext(InstallSnapshotRequestProto chunk) {
+        firstChunk.complete(chunk);
+        replyToLast();
+        lastIndex = chunk.getSnapshotChunk().getRequestIndex();
+      }
+
+      private void replyToLast() {
+        if (lastIndex >= 0) {
+          replies.onNext(InstallSnapshotReplyProto.newBuilder().setRequestIndex(lastIndex).build());
+        }
+      }
+
+      @Override
+      public void onError(Throwable cause) {}
+
+      @Override
+      public void onCompleted() {
+        replyToLast();
         replies.onCompleted();
       }
     };

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a node replies over gRPC. {@link RequestPairsTest} has the races of two requests. */
 @Timeout(120)
+@SuppressWarnings("NullAway.Init") // each test starts its own node
 final class SerialRequestHandlerTest {
   private static final TermIndex NEXT = TermIndex.valueOf(2, 2);
 
