@@ -74,10 +74,13 @@ final class LogAppenders {
         if (progressNow != progress) {
           progress = progressNow;
           idleChecks = 0;
-        } else if (idleChecks >= 2 * CHECKS_PER_TIMEOUT) {
+        }
+        if (idleChecks >= 2 * CHECKS_PER_TIMEOUT) {
           adding.forEach(RetryingLogAppender::abandonAddition);
         }
-        adding.forEach(RetryingLogAppender::checkAddition);
+        if (idleChecks >= CHECKS_PER_TIMEOUT) {
+          adding.forEach(RetryingLogAppender::checkAddition);
+        }
       } catch (ExecutionException e) {
         throw IOUtils.toIOException(e);
       } catch (InterruptedException _) {

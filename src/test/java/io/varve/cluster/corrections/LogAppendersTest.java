@@ -44,7 +44,7 @@ final class LogAppendersTest {
   }
 
   private static void shortenStagingTimeout(RaftProperties options) {
-    RaftServerConfigKeys.setStagingTimeout(options, time(Duration.ofSeconds(1)));
+    RaftServerConfigKeys.setStagingTimeout(options, time(Duration.ofSeconds(2)));
   }
 
   @Test
