@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -119,8 +121,7 @@ final class LogAppendersTest {
     try (ScriptedNode leader =
         ScriptedNode.leader(directory, LogAppendersTest::shortenStagingTimeout)) {
       leader.peers.syncedIndex = id -> id.equals("d") ? SILENT : Long.MAX_VALUE;
-      FutureTask<RaftClientReply> addition = new FutureTask<>(() -> addNode(leader));
-      Thread.ofPlatform().daemon().start(addition);
+      Future<RaftClientReply> addition = startAddition(leader);
 
       eventually(() -> leader.propose().get().isSuccess() && addition.isDone());
 
@@ -164,10 +165,17 @@ final class LogAppendersTest {
             }
           };
 
-      assertThatThrownBy(() -> addNode(leader)).isInstanceOf(ReconfigurationTimeoutException.class);
+      Future<RaftClientReply> addition = startAddition(leader);
+      eventually(() -> addition.isDone() || countFollowersWithEntries(leader) > 3);
 
-      assertThat(leader.division.getRaftConf().getAllPeers()).hasSize(4);
+      assertThat(countFollowersWithEntries(leader)).isEqualTo(3);
+      assertThatThrownBy(addition::get).hasCauseInstanceOf(ReconfigurationTimeoutException.class);
     }
+  }
+
+  private static long countFollowersWithEntries(ScriptedNode leader) {
+    long[] matchIndexes = leader.division.getInfo().getFollowerMatchIndices();
+    return Arrays.stream(matchIndexes).filter(index -> index >= 0).count();
   }
 
   private static FileInfo fileOf(ScriptedNode node) throws IOException {
@@ -184,6 +192,12 @@ final class LogAppendersTest {
       assertThatThrownBy(() -> leader.server.setConfiguration(leader.setMembers("self", "a", "b")))
           .hasMessageContaining("makes no progress");
     }
+  }
+
+  private static Future<RaftClientReply> startAddition(ScriptedNode leader) {
+    FutureTask<RaftClientReply> addition = new FutureTask<>(() -> addNode(leader));
+    Thread.ofPlatform().daemon().start(addition);
+    return addition;
   }
 
   private static RaftClientReply addNode(ScriptedNode leader) throws IOException {
