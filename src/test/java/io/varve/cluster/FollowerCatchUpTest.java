@@ -1,12 +1,15 @@
 package io.varve.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.replica.ReplicaTestAccess;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +72,25 @@ final class FollowerCatchUpTest {
     }
 
     leader.put("x", "new");
+    assertThat(added.getCurrent("x")).isEqualTo("new");
+  }
+
+  @Test
+  void addition_thatTimesOut_blamesTheNodeAndNotTheDisk() {
+    Node added = cluster.startAnother();
+
+    try (RaftFaults _ = RaftFaults.dropEntries(added.asMember().id())) {
+      leader.put("x", "new");
+      var _ = ReplicaTestAccess.createSnapshot(leader.replicated());
+      leader.member().remove(other.asMember().id()); // an entry after the snapshot is then needed
+
+      assertThatExceptionOfType(StoreException.class)
+          .isThrownBy(() -> leader.member().add(added.asMember()))
+          .withMessageContaining("its copy of the store makes no progress")
+          .satisfies(e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_UNAVAILABLE));
+    }
+
+    leader.member().add(added.asMember());
     assertThat(added.getCurrent("x")).isEqualTo("new");
   }
 
