@@ -341,7 +341,12 @@ final class SerialRequestHandler implements RaftServerProtocol {
 
   private Division divisionOf(RaftRpcRequestProto header) throws IOException {
     requireOpen();
-    return ratis.join().getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
+    Division division = ratis.join().getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
+    // Ratis would let a chunk change its term and role while it still reads them from disk.
+    if (division.getInfo().getCurrentRole() == null) {
+      throw new IOException("The Raft server of this node is still starting.");
+    }
+    return division;
   }
 
   private <R> R serially(Division division, long term, CheckedSupplier<R, IOException> step)

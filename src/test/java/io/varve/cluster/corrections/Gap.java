@@ -20,6 +20,8 @@ enum Gap {
   LEADER_ACCEPTED,
   /** The node has asked for votes, and has no reply. */
   REQUESTING_VOTES,
+  /** The node has not read its log yet. */
+  STARTING,
   /** The node has begun to close, and its log is still open. */
   CLOSING
 }

@@ -47,6 +47,7 @@ import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
@@ -89,10 +90,21 @@ final class ScriptedNode implements AutoCloseable {
     RaftProperties options = options(directory);
     changes.accept(options);
     server = new CorrectedRaftServer(SELF, GROUP, options, new Parameters(), _ -> new Machine());
-    var group = RaftGroup.valueOf(GROUP, peersOf("self", "a", "b", "c"));
-    server.ratis().groupManagement(GroupManagementRequest.newAdd(CLIENT, SELF, 0, group));
+    addGroup();
     division = requireNonNull(server.division());
     hooks.watch(log());
+  }
+
+  private RaftClientReply addGroup() throws IOException {
+    var group = RaftGroup.valueOf(GROUP, peersOf("self", "a", "b", "c"));
+    return server.ratis().groupManagement(GroupManagementRequest.newAdd(CLIENT, SELF, 0, group));
+  }
+
+  /** Deletes the Raft group of this node, and starts an empty one. */
+  RaftClientReply startAnew() throws IOException {
+    var removal = GroupManagementRequest.newRemove(CLIENT, SELF, 0, GROUP, true, false);
+    server.ratis().groupManagement(removal);
+    return addGroup();
   }
 
   /** Starts a follower of {@code a}. Only the first entry is committed. */
@@ -278,6 +290,13 @@ final class ScriptedNode implements AutoCloseable {
   /** A state machine without state, in whose methods a test can hold Ratis. */
   private final class Machine extends BaseStateMachine {
     private volatile boolean isPaused;
+
+    @Override
+    public void initialize(RaftServer ratis, RaftGroupId group, RaftStorage storage)
+        throws IOException {
+      super.initialize(ratis, group, storage);
+      hooks.pass(Gap.STARTING);
+    }
 
     @Override
     public CompletableFuture<Void> flush(long index) {

@@ -251,6 +251,21 @@ final class SerialRequestHandlerTest {
   }
 
   @Test
+  void chunk_isRefusedWhileTheNodeStarts() throws Exception {
+    startFollower(_ -> {});
+    Hold start = node.hooks.hold(Gap.STARTING);
+    var started = inBackground(node::startAnew);
+    start.awaitArrival();
+    var chunk = ScriptedNode.snapshot("b", 4, ScriptedNode.SNAPSHOT, node.members(4, 2));
+
+    assertThatThrownBy(() -> node.protocol().installSnapshot(chunk))
+        .hasMessageContaining("still starting");
+
+    start.release();
+    assertThat(started.get().isSuccess()).isTrue();
+  }
+
+  @Test
   void requestForAnotherNode_isRefused() throws Exception {
     startFollower(_ -> {});
     var request = node.append("a", 2, LAST, 0, entry(2, 2)).toBuilder();
