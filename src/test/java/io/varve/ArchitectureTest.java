@@ -167,7 +167,19 @@ final class ArchitectureTest {
                   "web.problem",
                   "web.tomcat",
                   "web.compression",
+                  "web.calls",
                   "web.forward")),
+          Map.entry(
+              "web.calls",
+              Set.of(
+                  "model",
+                  "security",
+                  "security.access",
+                  "web.limits",
+                  "web.http",
+                  "web.request",
+                  "web.auth",
+                  "web.input")),
           Map.entry(
               "web.routing",
               Set.of(
@@ -210,6 +222,7 @@ final class ArchitectureTest {
                   "web.request",
                   "web.json",
                   "web.auth",
+                  "web.idempotency",
                   "web.data",
                   "web.openapi")),
           Map.entry(

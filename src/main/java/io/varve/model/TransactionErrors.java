@@ -76,7 +76,7 @@ public final class TransactionErrors {
   public static StoreException idempotencyInProgress(long retryAfterMs) {
     return error(
         ErrorCode.IDEMPOTENCY_IN_PROGRESS,
-        "A request with this Idempotency-Key is running. Retry this request to get its response.",
+        "An earlier attempt at this request is running. Retry the request to get its response.",
         Map.of("retryAfterMs", retryAfterMs));
   }
 
@@ -84,6 +84,45 @@ public final class TransactionErrors {
     return StoreErrors.of(
         ErrorCode.IDEMPOTENCY_KEY_REUSED,
         "This Idempotency-Key was used for another request. Use a new key for each request.");
+  }
+
+  public static StoreException clientExpired() {
+    return StoreErrors.of(
+        ErrorCode.CLIENT_EXPIRED,
+        "The client id has expired, so the call was not run now. Get a new id for new calls.");
+  }
+
+  /** The client id was issued by a store that a restore has replaced. */
+  public static StoreException clientOfAnotherStore() {
+    return StoreErrors.of(
+        ErrorCode.CLIENT_EXPIRED,
+        "The store was restored or replaced since the client id was issued, so the call was not run"
+            + " now. Get a new id for new calls.");
+  }
+
+  /** A duplicate of a call that the state of the keys has refused. */
+  public static StoreException callRefusedBefore() {
+    return StoreErrors.of(
+        ErrorCode.CALL_FINISHED,
+        "An earlier attempt at this call was refused, and wrote nothing. To try again, send it with"
+            + " the next sequence number.");
+  }
+
+  /** A duplicate of a call whose record a later call has replaced. */
+  public static StoreException callSuperseded(long sequence, long latest) {
+    return StoreErrors.of(
+            ErrorCode.CALL_FINISHED,
+            "The slot of call %s is at call %s, so the call does not run any more. Use a slot for one call at a time."
+                .formatted(sequence, latest))
+        .withUnknownOutcome();
+  }
+
+  /** A write of an interactive transaction has arrived twice, or out of its order. */
+  public static StoreException wrongStep(long step, long next) {
+    return StoreErrors.of(
+        ErrorCode.WRONG_STEP,
+        "This is step %s of the transaction, but step %s is next: a request was repeated on its way. Roll the transaction back, and run it again."
+            .formatted(step, next));
   }
 
   public static StoreException responseExpired(long revision) {

@@ -35,8 +35,8 @@ public final class GeneratedKeys {
    * since, the last of them under the commit lock. So producers need not conflict with each other.
    *
    * The idempotency records of a commit are encoded before its keys are known. Where the keys cannot
-   * be told from such a record and the revision, they are stored in one more, named after the
-   * revision:
+   * be told from such a record and the revision, they are stored in one more, named after that
+   * record, so that the slot of a client has one at most:
    *
    *   | for each key: length, 4 bytes | key |
    */
@@ -165,9 +165,11 @@ public final class GeneratedKeys {
     generated = List.copyOf(keys);
     toCache.forEach(prefix -> cache.put(prefix, Objects.requireNonNull(highest.get(prefix))));
     List<IdempotencyRecord> records = new ArrayList<>(prepared.idempotencyRecords());
-    if (isStored && !records.isEmpty()) {
-      long keepMs = records.stream().mapToLong(IdempotencyRecord::keepMs).max().orElseThrow();
-      records.add(new IdempotencyRecord(idOf(revision), keepMs, encode(generated)));
+    if (isStored) {
+      byte[] content = encode(generated);
+      for (IdempotencyRecord named : prepared.idempotencyRecords()) {
+        records.add(new IdempotencyRecord(idOf(named), named.keepMs(), content));
+      }
     }
     WriteSet changes = new WriteSet(prepared.deletedRanges(), writes, Set.of());
     return new PreparedWrites(changes, List.copyOf(records), null);
@@ -178,24 +180,31 @@ public final class GeneratedKeys {
     return generated;
   }
 
-  private static IdempotencyId idOf(long revision) {
-    return IdempotencyId.of("varve", "keys generated at " + revision);
+  private static IdempotencyId idOf(IdempotencyRecord named) {
+    return IdempotencyId.of(
+        "varve", "keys generated for " + named.id().high() + ' ' + named.id().low());
   }
 
   private static byte[] encode(List<Key> keys) {
-    ByteBuffer content =
-        ByteBuffer.allocate(keys.stream().mapToInt(key -> Integer.BYTES + key.length()).sum());
+    int keyBytes = keys.stream().mapToInt(key -> Integer.BYTES + key.length()).sum();
+    ByteBuffer content = ByteBuffer.allocate(keyBytes);
     keys.forEach(key -> content.putInt(key.length()).put(key.array()));
     return content.array();
   }
 
   /**
-   * Returns the keys that are stored with the idempotency records of a commit. Empty if it
-   * generated none, or if it was a single request and all of them end with its revision.
-   * Thread-safe.
+   * Returns the keys that are stored with an idempotency record. Empty if its commit generated
+   * none, or if it was a single request and all of them end with its revision. Thread-safe.
    */
-  public static List<Key> storedAt(MvccStore store, long revision) {
-    CommittedIdempotencyRecord stored = store.idempotency().find(idOf(revision));
+  public static List<Key> storedWith(MvccStore store, CommittedIdempotencyRecord named) {
+    CommittedIdempotencyRecord stored = store.idempotency().find(idOf(named.record()));
+    if (stored == null || stored.revision() != named.revision()) {
+      // Version 0.3.0 named the record after the revision.
+      stored =
+          store
+              .idempotency()
+              .find(IdempotencyId.of("varve", "keys generated at " + named.revision()));
+    }
     ByteBuffer content = ByteBuffer.wrap(stored == null ? new byte[0] : stored.record().content());
     List<Key> keys = new ArrayList<>();
     while (content.hasRemaining()) {

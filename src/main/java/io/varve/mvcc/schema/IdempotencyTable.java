@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * outcome/     id, 16 bytes                    | row of IdempotencyRecordCodec |
  * outcome-end/ ms at which it ends, 8 | id, 16 | bytes of the row, 8 |
  * outcome-total                                | records, 8 | bytes of their rows, 8 |
+ * outcome-expired                              | the latest end of a removed record, ms, 8 |
  * </pre>
  */
 public final class IdempotencyTable {
@@ -46,13 +47,15 @@ public final class IdempotencyTable {
    * A start replays what was not flushed, idempotency records included; a flush that is done twice finds the
    * row of the same revision, or of a later one, and leaves it.
    *
-   * An id may be used again once its time is up. Of several idempotency records of one id that are flushed
-   * together the newest gets a row. A row that is overwritten leaves its end row behind, so the
-   * expiry checks whether the row still ends at that time.
+   * An id may be used again, and the slot of a client is used for each of its calls. Of several
+   * idempotency records of one id that are flushed together the newest gets a row, which replaces the
+   * earlier row and its end row. Version 0.3.0 left that end row behind, so the expiry checks whether
+   * the row still ends at that time.
    */
   private static final byte[] ROW_PREFIX = StoreMeta.ascii("outcome/");
   private static final byte[] END_PREFIX = StoreMeta.ascii("outcome-end/");
   private static final byte[] TOTAL_KEY = StoreMeta.ascii("outcome-total");
+  private static final byte[] EXPIRED_KEY = StoreMeta.ascii("outcome-expired");
 
   /** Rows that one step of the expiry removes, unless their bytes end the step earlier. */
   private static final int STEP_ROWS = 1_000;
@@ -80,6 +83,9 @@ public final class IdempotencyTable {
   /** The total in the row on disk. Written under {@link #writing}, read without it. */
   private volatile Total total;
 
+  /** The latest end of a removed record. Raised under {@link #writing}, before the removal. */
+  private volatile long expiredUpToMs;
+
   /** The ranges of lost commits, whose idempotency records are ignored. */
   private volatile List<LostRevisions> lostRanges = List.of();
 
@@ -96,6 +102,16 @@ public final class IdempotencyTable {
     this.clock = clock;
     this.limits = limits;
     this.total = readTotal();
+    byte[] expired = storage.get(ColumnFamily.META, EXPIRED_KEY);
+    this.expiredUpToMs = expired == null ? 0 : longOf(expired);
+  }
+
+  /**
+   * Returns the time of the table, in milliseconds since 1970. Every record that {@link #find} has
+   * missed because it expired has ended by this time, even if the clock was set back since.
+   */
+  public long timeMs() {
+    return Math.max(clock.millis(), expiredUpToMs);
   }
 
   private Total readTotal() {
@@ -241,17 +257,19 @@ public final class IdempotencyTable {
   private Total put(StorageBatch rows, CommittedIdempotencyRecord entry) {
     IdempotencyId id = entry.record().id();
     byte[] before = storage.get(ColumnFamily.META, rowKey(id));
-    if (before != null
-        && IdempotencyRecordCodec.decodeRow(id, before).revision() >= entry.revision()) {
-      return Total.NONE; // written by a flush that was cut short
+    Total replaced = Total.NONE;
+    if (before != null) {
+      CommittedIdempotencyRecord earlier = IdempotencyRecordCodec.decodeRow(id, before);
+      if (earlier.revision() >= entry.revision()) {
+        return Total.NONE; // written by a flush that was cut short
+      }
+      rows.delete(ColumnFamily.META, endKey(earlier));
+      replaced = new Total(-1, -before.length);
     }
     byte[] row = IdempotencyRecordCodec.encodeRow(entry);
-    byte[] endKey = endKey(entry);
-    // The earlier idempotency record has an end row of its own, unless it ends at the same time.
-    byte[] sameEnd = before == null ? null : storage.get(ColumnFamily.META, endKey);
     rows.put(ColumnFamily.META, rowKey(id), row);
-    rows.put(ColumnFamily.META, endKey, StoreMeta.longs(row.length));
-    return sameEnd == null ? new Total(1, row.length) : new Total(0, row.length - longOf(sameEnd));
+    rows.put(ColumnFamily.META, endKey(entry), StoreMeta.longs(row.length));
+    return replaced.plus(new Total(1, row.length));
   }
 
   /** Removes expired idempotency records and returns how many. */
@@ -290,8 +308,10 @@ public final class IdempotencyTable {
         rows.delete(ColumnFamily.META, ends.key());
         next = next.plus(new Total(-1, -longOf(ends.value())));
         step = new Step(step.removed() + 1, step.readBytes() + readBytes);
+        expiredUpToMs = Math.max(expiredUpToMs, end.timeMs());
       }
       if (step.removed() > 0) {
+        rows.put(ColumnFamily.META, EXPIRED_KEY, StoreMeta.longs(expiredUpToMs));
         write(rows, before, next);
         expiredBytes.addAndGet(before.bytes() - next.bytes());
       }

@@ -1,6 +1,7 @@
 package io.varve.txn.interactive;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.TransactionErrors;
 import io.varve.txn.Transaction;
 import io.varve.txn.TransactionState;
 import io.varve.txn.conflict.Conflict;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,14 @@ final class OpenTransaction {
 
   @GuardedBy("this")
   private boolean uncounted;
+
+  /** The numbered steps that have succeeded. Used by the thread that entered. */
+  private long steps;
+
+  /**
+   * Whether the slot of a client has the outcome of its commit, in place of a record of its own.
+   */
+  private volatile boolean hasOutcomeInSlot;
 
   private volatile boolean wasRolledBack;
   private volatile @Nullable CommittedTransaction commit;
@@ -75,6 +85,22 @@ final class OpenTransaction {
     }
   }
 
+  /**
+   * Runs {@code work} as the step with this number. Throws {@code WRONG_STEP} unless that step is
+   * next. Only the thread that entered may call this.
+   */
+  <T extends @Nullable Object> T step(long step, Supplier<T> work) {
+    if (step == TransactionRegistry.UNNUMBERED) {
+      return work.get();
+    }
+    if (step != steps + 1) {
+      throw TransactionErrors.wrongStep(step, steps + 1);
+    }
+    T result = work.get();
+    steps = step;
+    return result;
+  }
+
   /** Rolls back. Only the thread that entered may call this. */
   void rollback() {
     wasRolledBack = true;
@@ -88,6 +114,18 @@ final class OpenTransaction {
   boolean mayBeCommitted(TransactionState state) {
     return state == TransactionState.COMMITTED
         || (state == TransactionState.ROLLED_BACK && !wasRolledBack);
+  }
+
+  void keepOutcomeInSlot(boolean isInSlot) {
+    hasOutcomeInSlot = isInSlot;
+  }
+
+  boolean hasOutcomeInSlot() {
+    return hasOutcomeInSlot;
+  }
+
+  boolean isCommitted() {
+    return commit != null;
   }
 
   void committed(CommittedTransaction done) {

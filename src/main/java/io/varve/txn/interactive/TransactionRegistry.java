@@ -4,13 +4,11 @@ import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
-import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
-import io.varve.model.history.Attribution;
 import io.varve.mvcc.MvccStore;
 import io.varve.txn.CommitResult;
 import io.varve.txn.GeneratedKeys;
@@ -32,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -48,7 +45,8 @@ public final class TransactionRegistry {
    * The end of a transaction is stored in two places. A commit stores an idempotency record in its
    * own log record, so a query after a crash gets the right response. All other ends changed
    * nothing and are remembered only in the heap. So an unknown id means that the transaction did
-   * not commit, or did so long ago.
+   * not commit, or did so long ago. The exception is a commit that the slot of a client records: only
+   * that client can learn its outcome after a restart, by repeating the commit.
    *
    * An unconfirmed commit leaves its idempotency record in the table, above the visible revision.
    * Queries report it as unknown until the log is written or a restart has settled it.
@@ -56,6 +54,9 @@ public final class TransactionRegistry {
    * Transactions are found by id and owner, also in the store, where the owner is part of the id of
    * an idempotency record. So the transaction of another client is reported as not found.
    */
+  /** The step of a call whose client does not number its steps. */
+  public static final long UNNUMBERED = 0;
+
   private static final String SCOPE = "transaction";
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final int CONTENT_BYTES = 2 * Long.BYTES;
@@ -129,12 +130,22 @@ public final class TransactionRegistry {
    * TRANSACTION_EXPIRED}, {@code TOO_MANY_REQUESTS} and what the view throws.
    */
   public <T extends @Nullable Object> T call(TransactionRef ref, Function<WriteView, T> work) {
+    return call(ref, UNNUMBERED, work);
+  }
+
+  /**
+   * Runs {@code work} as {@link #call(TransactionRef, Function)} does, as the step with this
+   * number. The steps that succeed count from 1; any other than the next one throws {@code
+   * WRONG_STEP}. So a request that the network repeats or delays changes nothing.
+   */
+  public <T extends @Nullable Object> T call(
+      TransactionRef ref, long step, Function<WriteView, T> work) {
     requireHeap();
     return runExclusively(
         ref,
         called -> {
           try {
-            return called.transaction().atomically(work);
+            return called.step(step, () -> called.transaction().atomically(work));
           } finally {
             called.count(openBytes);
           }
@@ -142,23 +153,26 @@ public final class TransactionRegistry {
   }
 
   /** Creates a savepoint and returns its number. Throws as {@link #call} does. */
-  public int savepoint(TransactionRef ref) {
-    return runExclusively(ref, called -> called.transaction().savepoint());
+  public int savepoint(TransactionRef ref, long step) {
+    return runExclusively(ref, called -> called.step(step, called.transaction()::savepoint));
   }
 
   /**
    * Undoes the writes of a transaction after a savepoint. Throws NOT_FOUND if there is no such
    * savepoint, and as {@link #call} does.
    */
-  public void rollbackTo(TransactionRef ref, int savepoint) {
+  public void rollbackTo(TransactionRef ref, long step, int savepoint) {
     var _ =
         runExclusively(
             ref,
-            called -> {
-              called.transaction().rollbackTo(savepoint);
-              called.count(openBytes);
-              return savepoint;
-            });
+            called ->
+                called.step(
+                    step,
+                    () -> {
+                      called.transaction().rollbackTo(savepoint);
+                      called.count(openBytes);
+                      return savepoint;
+                    }));
   }
 
   private void requireHeap() {
@@ -217,7 +231,7 @@ public final class TransactionRegistry {
       return;
     }
     try {
-      if (!over.mayBeCommitted(state) || store.idempotency().find(recordId(over.ref())) == null) {
+      if (!over.mayBeCommitted(state) || isOnlyKnownHere(over)) {
         ended.add(over.ref(), over.end(state));
       }
     } finally {
@@ -228,34 +242,33 @@ public final class TransactionRegistry {
     }
   }
 
+  /** Whether a commit has ended in a way that is certain, and that no record under its id tells. */
+  private boolean isOnlyKnownHere(OpenTransaction over) {
+    return over.hasOutcomeInSlot()
+        ? over.isCommitted()
+        : store.idempotency().find(recordId(over.ref())) == null;
+  }
+
   /**
    * Commits a transaction; a repeated call returns the same response. Throws {@code
    * TRANSACTION_CONFLICT}, which ends the transaction, and what {@link #call} and {@link
    * Transaction#commit} throw.
-   *
-   * @param attribution who commits and why, or null
-   * @param guard checks all keys that the commit would write; if it throws, the transaction stays
-   *     open
-   * @param more makes further idempotency records to keep with the commit, from its future response
    */
-  public CommittedTransaction commit(
-      TransactionRef ref,
-      @Nullable Attribution attribution,
-      Consumer<KeyRange> guard,
-      Function<CommittedTransaction, List<IdempotencyRecord>> more) {
+  public CommittedTransaction commit(TransactionRef ref, FinalStep last) {
     return runExclusively(
         ref,
-        called -> {
-          called.transaction().forEachWritten(guard);
-          called.transaction().attributeTo(attribution);
-          return commit(called, more);
-        },
+        called ->
+            called.step(
+                last.step(), () -> called.transaction().atomically(_ -> commit(called, last))),
         () -> committed(statusOfEnded(ref)));
   }
 
-  private CommittedTransaction commit(
-      OpenTransaction called, Function<CommittedTransaction, List<IdempotencyRecord>> more) {
+  private CommittedTransaction commit(OpenTransaction called, FinalStep last) {
     Transaction transaction = called.transaction();
+    last.writes().accept(transaction);
+    transaction.forEachWritten(last.guard());
+    transaction.attributeTo(last.attribution());
+    called.keepOutcomeInSlot(last.isInSlot());
     boolean wrote = transaction.hasWrites();
     boolean durableWithCommit = store.durability() == Durability.SYNC_ON_COMMIT;
     Revision read = transaction.readRevision();
@@ -266,8 +279,11 @@ public final class TransactionRegistry {
             wrote,
             durableWithCommit ? read : store.durable(),
             transaction.pendingKeys());
-    List<IdempotencyRecord> records = new ArrayList<>(more.apply(ahead));
-    if (transaction.options().isolation() != Isolation.READ_ONLY) {
+    List<IdempotencyRecord> records = new ArrayList<>();
+    if (wrote || !last.isInSlot()) { // a slot only keeps writes from being repeated
+      records.addAll(last.records().apply(ahead));
+    }
+    if (!last.isInSlot() && transaction.options().isolation() != Isolation.READ_ONLY) {
       store.idempotency().requireCapacity();
       records.add(commitRecord(called.ref(), ahead, durableWithCommit));
     }
@@ -312,7 +328,7 @@ public final class TransactionRegistry {
         revision,
         wrote,
         durable == OF_COMMIT ? revision : new Revision(durable),
-        GeneratedKeys.storedAt(store, stored.revision()));
+        GeneratedKeys.storedWith(store, stored));
   }
 
   private static CommittedTransaction committed(TransactionStatus status) {

@@ -36,11 +36,11 @@ public final class AuthenticationFilter implements ApiFilter {
       return;
     }
     Caller caller = authenticate(request);
-    request.setCaller(caller);
     if (request.area() == RawRequestPath.Area.API) {
-      chain.proceed(new AuthorizedResponse(response, caller));
+      proceedAs(caller, request, response, chain);
       return;
     }
+    request.setCaller(caller);
     if (request.area() != RawRequestPath.Area.OPENAPI) {
       boolean isScrape =
           request.area() == RawRequestPath.Area.METRICS && HttpMethods.isRead(request);
@@ -48,6 +48,16 @@ public final class AuthenticationFilter implements ApiFilter {
     }
     IdempotencyKey.rejectUnlessRead(request); // the Actuator stores no idempotency records
     chain.proceed(response);
+  }
+
+  /**
+   * Passes on a request of the API whose caller is known. Its handler must authorize the caller.
+   */
+  public static void proceedAs(
+      Caller caller, ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    request.setCaller(caller);
+    chain.proceed(new AuthorizedResponse(response, caller));
   }
 
   /** A token counts before a certificate. Throws {@code UNAUTHENTICATED}. */

@@ -52,6 +52,9 @@ public record StoredResponse(
   /** The status of the record that stands for a large response. No write responds with it. */
   private static final int GONE = 410;
 
+  /** The status of the record of a call that was refused. No write responds with it. */
+  private static final int REFUSED = 409;
+
   private static final byte FORMAT = 1;
   private static final int HEADER_BYTES =
       1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
@@ -116,6 +119,11 @@ public record StoredResponse(
     return new StoredResponse(GONE, false, readRevision, fingerprint, new byte[] {'{', '}'});
   }
 
+  /** Returns what keeps a call that was refused from running later. */
+  static StoredResponse refused(byte[] fingerprint) {
+    return new StoredResponse(REFUSED, false, 0, fingerprint, new byte[0]);
+  }
+
   boolean isGone() {
     return status == GONE;
   }
@@ -140,11 +148,14 @@ public record StoredResponse(
     if (!stored.matches(request)) {
       throw TransactionErrors.idempotencyKeyReused();
     }
+    if (stored.status == REFUSED) {
+      throw TransactionErrors.callRefusedBefore();
+    }
     if (!stored.isGone()) {
       return stored;
     }
     CommittedIdempotencyRecord large = records.apply(largeId(committed.record().id()));
-    if (large == null) {
+    if (large == null || large.revision() != committed.revision()) {
       throw TransactionErrors.responseExpired(stored.revision(committed.revision()));
     }
     return decode(large);

@@ -2,21 +2,23 @@ package io.varve.web.data;
 
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
+import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
 import io.varve.txn.Executed;
 import io.varve.txn.GeneratedKeys;
 import io.varve.txn.IdempotentRequests;
-import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.http.EntityTags;
 import io.varve.web.http.RevisionHeaders;
+import io.varve.web.idempotency.CallId;
 import io.varve.web.idempotency.IdempotencyKey;
 import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.json.BudgetedJsonWriter;
@@ -30,7 +32,10 @@ import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,12 +47,19 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs writes and sends their responses. A write with an idempotency key runs once, however often
- * it is sent.
+ * Runs writes and sends their responses. A write with an idempotency key or a {@link CallId} runs
+ * once, however often it is sent.
  */
 @Component
 public final class WriteExecutor {
   private static final Logger log = LoggerFactory.getLogger(WriteExecutor.class);
+
+  private static final Set<ErrorCode> REFUSALS_BY_STATE =
+      EnumSet.of(
+          ErrorCode.PRECONDITION_FAILED,
+          ErrorCode.NOT_A_NUMBER,
+          ErrorCode.NUMBER_OUT_OF_RANGE,
+          ErrorCode.TRANSACTION_CONFLICT);
 
   private final StoreManager stores;
   private final WebLimits limits;
@@ -165,21 +177,21 @@ public final class WriteExecutor {
       throws IOException {
     // One session throughout: a key that is claimed in one store must not run a write in another.
     StoreSession session = stores.current();
-    IdempotencyId id = IdempotencyKey.of(request, request.caller().principal().id());
+    String callerId = request.caller().principal().id();
+    CallId call = CallId.of(request);
+    IdempotencyId id =
+        call == null ? IdempotencyKey.of(request, callerId) : call.recordId(callerId);
     if (id == null) {
       respond(request, response, responseFactory, write(session, execution, _ -> List.of()));
       return;
     }
-    ResponseRecorder<T> recorder = new ResponseRecorder<>(session, id, request, responseFactory);
+    var recorder = new ResponseRecorder<>(session, id, call, request, responseFactory);
     CommittedIdempotencyRecord recorded;
     Executed<T> done = null;
     try (IdempotentRequests.Claim claim = session.idempotentRequests().claim(id)) {
-      recorded = claim.stored();
+      recorded = call == null ? claim.stored() : recordOf(call, claim.stored(), session);
       if (recorded == null) {
-        done = write(session, execution, recorder::toRecords);
-        if (recorder.last == null) { // done before, without this key
-          recordEarlierCommit(recorder, done);
-        }
+        done = call == null ? runKeyed(execution, recorder) : runNumbered(execution, recorder);
       }
     } // the response may take as long as the client does
     if (recorded != null) {
@@ -187,6 +199,67 @@ public final class WriteExecutor {
     } else if (done != null) {
       respond(request, response, recorder, done);
     }
+  }
+
+  /**
+   * Returns the record of a call that has run, or null if the call is new. Throws if that cannot be
+   * told, so that a duplicate never runs.
+   *
+   * @param latest the record of the call's slot, or null
+   */
+  private @Nullable CommittedIdempotencyRecord recordOf(
+      CallId call, @Nullable CommittedIdempotencyRecord latest, StoreSession session) {
+    long sequence =
+        latest == null
+            ? -1
+            : RequestFingerprint.sequenceIn(StoredResponse.decode(latest).fingerprint());
+    if (!call.client().store().equals(session.store().storeId())) {
+      StoreException refusal = TransactionErrors.clientOfAnotherStore();
+      throw sequence < call.sequence() ? refusal : refusal.withUnknownOutcome();
+    }
+    if (sequence > call.sequence()) {
+      throw TransactionErrors.callSuperseded(call.sequence(), sequence);
+    }
+    if (sequence == call.sequence()) {
+      return latest;
+    }
+    call.requireUnexpired(session.store().idempotency().timeMs(), limits.idempotencyTtl());
+    return null;
+  }
+
+  private <T> Executed<T> runKeyed(Execution<T> execution, ResponseRecorder<T> recorder) {
+    Executed<T> done = write(recorder.session, execution, recorder::toRecords);
+    if (recorder.last == null) { // done before, without this key
+      recordEarlierCommit(recorder, done);
+    }
+    return done;
+  }
+
+  /**
+   * Runs a call of a slot. If the state of the keys refuses the call, that is recorded too, because
+   * a duplicate that arrives later might succeed, after the client has reported that nothing was
+   * written.
+   */
+  private <T> Executed<T> runNumbered(Execution<T> execution, ResponseRecorder<T> recorder) {
+    try {
+      return write(recorder.session, execution, recorder::toRecords);
+    } catch (StoreException e) {
+      boolean hasEndedTransaction = e.context().containsKey("state");
+      if (REFUSALS_BY_STATE.contains(e.code()) && !hasEndedTransaction) {
+        commitAlone(recorder.session, recorder.toRecordsOfRefusal());
+      }
+      throw e;
+    }
+  }
+
+  /** Stores idempotency records in a commit without writes. */
+  private void commitAlone(StoreSession session, List<IdempotencyRecord> records) {
+    var _ =
+        bulkheads.write(
+            () ->
+                session
+                    .transactions()
+                    .execute(TransactionOptions.DEFAULTS, _ -> true, _ -> records));
   }
 
   /** Runs a write. Its span does not include the wait for a permit. */
@@ -203,15 +276,8 @@ public final class WriteExecutor {
    * and a retry finds it again by the transaction.
    */
   private <T> void recordEarlierCommit(ResponseRecorder<T> recorder, Executed<T> done) {
-    StoreTransactionManager transactions = recorder.session.transactions();
     try {
-      var _ =
-          bulkheads.write(
-              () ->
-                  transactions.execute(
-                      TransactionOptions.DEFAULTS,
-                      _ -> done,
-                      _ -> recorder.toRecordsAfterCommit(done)));
+      commitAlone(recorder.session, recorder.toRecordsAfterCommit(done));
     } catch (StoreException e) {
       log.warn(
           "Cannot store the idempotency record of a committed transaction; a retry of the commit"
@@ -224,6 +290,7 @@ public final class WriteExecutor {
   private final class ResponseRecorder<T> {
     private final StoreSession session;
     private final IdempotencyId id;
+    private final Duration keep;
     private final RequestFingerprint fingerprint;
     private final ByteBudget.Share share;
     private final ResponseFactory<T> responseFactory;
@@ -232,11 +299,15 @@ public final class WriteExecutor {
     ResponseRecorder(
         StoreSession session,
         IdempotencyId id,
+        @Nullable CallId call,
         ApiRequest request,
         ResponseFactory<T> responseFactory) {
       this.session = session;
       this.id = id;
-      this.fingerprint = RequestFingerprint.of(request);
+      this.keep =
+          call == null ? limits.idempotencyTtl() : call.keep(session.store().clock().millis());
+      this.fingerprint =
+          call == null ? RequestFingerprint.of(request) : RequestFingerprint.of(call);
       this.share = request.budget();
       this.responseFactory = responseFactory;
     }
@@ -272,7 +343,11 @@ public final class WriteExecutor {
         session.store().idempotency().requireCapacityForLarge();
       }
       last = stored;
-      return stored.toRecords(id, limits.idempotencyTtl());
+      return stored.toRecords(id, keep);
+    }
+
+    List<IdempotencyRecord> toRecordsOfRefusal() {
+      return StoredResponse.refused(fingerprint.bytes()).toRecords(id, keep);
     }
 
     private void reserve(long templateBytes) {
@@ -292,7 +367,7 @@ public final class WriteExecutor {
       recorder.reserve(stored.template().length);
     }
     response.setHeader(IdempotencyKey.REPLAYED, "true");
-    List<Key> generated = GeneratedKeys.storedAt(recorder.session.store(), recorded.revision());
+    List<Key> generated = GeneratedKeys.storedWith(recorder.session.store(), recorded);
     send(response, stored, stored.revision(recorded.revision()), generated);
   }
 

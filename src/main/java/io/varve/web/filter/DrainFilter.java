@@ -21,6 +21,9 @@ final class DrainFilter implements ApiFilter, ApplicationListener<ContextClosedE
   private static final String API_PREFIX = "/v1/";
   private static final String OPEN_TRANSACTION_PREFIX = "/v1/transactions/";
 
+  /** The commit of an open transaction may need a new client id. */
+  private static final String CLIENTS = "/v1/clients";
+
   private final ProblemWriter problems;
   private volatile boolean draining;
 
@@ -44,6 +47,8 @@ final class DrainFilter implements ApiFilter, ApplicationListener<ContextClosedE
   }
 
   private static boolean isNewWork(String path) {
-    return path.startsWith(API_PREFIX) && !path.startsWith(OPEN_TRANSACTION_PREFIX);
+    return path.startsWith(API_PREFIX)
+        && !path.startsWith(OPEN_TRANSACTION_PREFIX)
+        && !path.equals(CLIENTS);
   }
 }

@@ -3,6 +3,7 @@ package io.varve.web.filter;
 import io.varve.security.AuthenticationMode;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.AuthenticationFilter;
+import io.varve.web.calls.SharedRequestFilter;
 import io.varve.web.compression.DecompressionFilter;
 import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.http.RevisionHeaders;
@@ -47,8 +48,6 @@ final class FilterConfiguration {
   FilterRegistrationBean<ApiFilterChain> apiFilterChain(
       ApplicationContext beans, FilterSettings settings) {
     SecurityHeaders securityHeaders = beans.getBean(SecurityHeaders.class);
-    RevisionHeaders revisionHeaders = beans.getBean(RevisionHeaders.class);
-    RateLimitFilter rateLimit = beans.getBean(RateLimitFilter.class);
 
     boolean isManagement = WebServerApplicationContext.hasServerNamespace(beans, "management");
     List<ApiFilter> filters = new ArrayList<>();
@@ -69,6 +68,31 @@ final class FilterConfiguration {
     beans.getBeanProvider(LeaderRoutingFilter.class).ifAvailable(filters::add); // it reads bodies
     filters.add(CompleteResponseValve::markCompletion);
     filters.add(new DecompressionFilter());
+    if (!isManagement) {
+      filters.add(sharedRequests(beans));
+    }
+    filters.addAll(filtersOfACall(beans, isManagement));
+    var chain = new ApiFilterChain(filters, beans.getBean(ByteBudget.class));
+    var registration = new FilterRegistrationBean<>(chain);
+    registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1); // after the character encoding is set
+    return registration;
+  }
+
+  /** The way of each call in a shared request. The request itself ends at the filter returned. */
+  private static ApiFilter sharedRequests(ApplicationContext beans) {
+    List<ApiFilter> filters = new ArrayList<>();
+    filters.add(SharedRequestFilter::identifyCaller);
+    filters.add(beans.getBean(AuditLog.class));
+    filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
+    filters.addAll(filtersOfACall(beans, false));
+    return new SharedRequestFilter(new ApiFilterChain(filters, beans.getBean(ByteBudget.class)));
+  }
+
+  /** The last filters, which every call passes, whether or not it has a request of its own. */
+  private static List<ApiFilter> filtersOfACall(ApplicationContext beans, boolean isManagement) {
+    RevisionHeaders revisionHeaders = beans.getBean(RevisionHeaders.class);
+    RateLimitFilter rateLimit = beans.getBean(RateLimitFilter.class);
+    List<ApiFilter> filters = new ArrayList<>();
     if (rateLimit.isEnabled()) {
       filters.add(rateLimit); // it counts plain bytes, on the node that responds
     }
@@ -81,11 +105,7 @@ final class FilterConfiguration {
       filters.add(beans.getBean(DrainFilter.class));
       filters.add(beans.getBean(DataCallRouter.class));
     }
-
-    var chain = new ApiFilterChain(filters, beans.getBean(ByteBudget.class));
-    var registration = new FilterRegistrationBean<>(chain);
-    registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1); // after the character encoding is set
-    return registration;
+    return filters;
   }
 
   private static ApiFilter headers(BiConsumer<ApiRequest, HttpServletResponse> writer) {

@@ -33,6 +33,7 @@ public final class HttpStatuses {
       case TRANSACTION_CONFLICT,
           TRANSACTION_BUSY,
           IDEMPOTENCY_IN_PROGRESS,
+          WRONG_STEP,
           NUMBER_OUT_OF_RANGE,
           JOB_RUNNING,
           CHECKPOINT_DAMAGED,
@@ -43,7 +44,9 @@ public final class HttpStatuses {
           REVISION_LOST,
           TRANSACTION_EXPIRED,
           TRANSACTION_FINISHED,
-          RESPONSE_EXPIRED ->
+          RESPONSE_EXPIRED,
+          CLIENT_EXPIRED,
+          CALL_FINISHED ->
           HttpStatus.GONE;
       case REQUEST_TIMEOUT -> HttpStatus.REQUEST_TIMEOUT;
       case PRECONDITION_FAILED -> HttpStatus.PRECONDITION_FAILED;

@@ -12,7 +12,7 @@ public final class PercentEncoding {
   private PercentEncoding() {}
 
   /** Decodes a part of a URI; returns null if it is malformed. */
-  static byte @Nullable [] decode(String part) {
+  public static byte @Nullable [] decode(String part) {
     var bytes = new ByteArrayOutputStream(part.length());
     for (int i = 0; i < part.length(); i++) {
       char c = part.charAt(i);

@@ -4,6 +4,7 @@ import io.varve.web.http.ExpiryConverter;
 import io.varve.web.http.MessageHeader;
 import io.varve.web.request.ApiRequest;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -73,6 +74,17 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     }
     add(digest, type);
     return new RequestFingerprint(digest.digest(untyped), untyped);
+  }
+
+  /** Returns what tells apart the calls of a slot: the sequence number, followed by zeros. */
+  public static RequestFingerprint of(CallId call) {
+    byte[] bytes = ByteBuffer.allocate(BYTES).putLong(call.sequence()).array();
+    return new RequestFingerprint(bytes, bytes);
+  }
+
+  /** Returns the sequence number in the fingerprint of a {@link CallId}. */
+  public static long sequenceIn(byte[] stored) {
+    return ByteBuffer.wrap(stored).getLong();
   }
 
   /**

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.http.HttpInputMessage;
 import org.springframework.http.converter.HttpMessageConverter;
@@ -48,17 +49,24 @@ public final class JsonBodyReader extends RequestBodyAdviceAdapter {
    * REQUEST_TOO_LARGE} or {@code TOO_MANY_REQUESTS}.
    */
   public Object read(ApiRequest request, ObjectReader reader) throws IOException {
-    limit.checkContentLength(request.getContentLengthLong());
-    var body = new PushbackInputStream(request.getInputStream());
-    int first = body.read();
-    if (first >= 0) {
-      body.unread(first);
-    }
-    Object value = first < 0 ? null : open(request, body).parse(reader, pools);
+    Object value = readIfPresent(request, reader);
     if (value == null) {
       throw JsonErrorTranslator.of(null);
     }
     return value;
+  }
+
+  /** Reads the body as {@link #read} does, but returns null if it is empty or the JSON null. */
+  public @Nullable Object readIfPresent(ApiRequest request, ObjectReader reader)
+      throws IOException {
+    limit.checkContentLength(request.getContentLengthLong());
+    var body = new PushbackInputStream(request.getInputStream());
+    int first = body.read();
+    if (first < 0) {
+      return null;
+    }
+    body.unread(first);
+    return open(request, body).parse(reader, pools);
   }
 
   /** Receives all of a body that is large or of unknown length, so that a pool can parse it. */

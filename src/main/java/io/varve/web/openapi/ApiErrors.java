@@ -22,4 +22,16 @@ public @interface ApiErrors {
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   @interface InTransaction {}
+
+  /** An operation that runs a list of operations in a transaction. */
+  @ApiErrors({
+    ErrorCode.NOT_A_NUMBER,
+    ErrorCode.NUMBER_OUT_OF_RANGE,
+    ErrorCode.KEY_TOO_LARGE,
+    ErrorCode.VALUE_TOO_LARGE,
+    ErrorCode.TRANSACTION_TOO_LARGE
+  })
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface OfOperations {}
 }

@@ -27,6 +27,15 @@ public final class ApiParams {
   @Retention(RetentionPolicy.RUNTIME)
   public @interface TransactionId {}
 
+  /**
+   * An operation that changes an interactive transaction. Client libraries number such steps; see
+   * docs/reference/client-protocol.md.
+   */
+  @Parameter(name = "Varve-Step", in = ParameterIn.HEADER, hidden = true)
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Step {}
+
   /** An operation whose path has the id of a hold. */
   @Parameter(
       name = "id",

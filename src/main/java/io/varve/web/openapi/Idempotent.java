@@ -22,6 +22,8 @@ import java.lang.annotation.Target;
             + " `Idempotency-Replayed: true`.",
     schema = @Schema(type = "string", minLength = 1, maxLength = 128, pattern = "^[\\x21-\\x7E]+$"),
     example = "order-4711")
+// For client libraries only; see docs/reference/client-protocol.md.
+@Parameter(name = "Varve-Call-Id", in = ParameterIn.HEADER, hidden = true)
 @ApiParams.Message
 @ApiResponseHeaders("Idempotency-Replayed")
 @ApiErrors({

@@ -121,6 +121,9 @@ final class ProblemExamples implements ProblemCatalog {
       case TRANSACTION_TOO_LARGE ->
           tooLarge(code, "The transaction", "bytes large", 16_777_216, 20_000_000);
       case REQUEST_TOO_LARGE -> tooLarge(code, "The body", "bytes", 33_554_432, 40_000_000);
+      case WRONG_STEP -> TransactionErrors.wrongStep(2, 3);
+      case CLIENT_EXPIRED -> TransactionErrors.clientExpired();
+      case CALL_FINISHED -> TransactionErrors.callRefusedBefore();
       case RESPONSE_EXPIRED -> TransactionErrors.responseExpired(913);
       case IDEMPOTENCY_KEY_REUSED -> TransactionErrors.idempotencyKeyReused();
       case TOO_MANY_TRANSACTIONS -> TransactionErrors.tooManyTransactions(1000);

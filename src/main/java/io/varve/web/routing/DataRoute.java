@@ -34,7 +34,7 @@ final class DataRoute {
   private final boolean producesJson;
 
   private interface Argument {
-    Object resolve(ApiRequest request, HttpServletResponse response) throws IOException;
+    @Nullable Object resolve(ApiRequest request, HttpServletResponse response) throws IOException;
   }
 
   /** Throws {@code IllegalArgumentException} if the method cannot be a data call. */
@@ -69,7 +69,9 @@ final class DataRoute {
       return (_, response) -> response;
     } else if (parameter.isAnnotationPresent(RequestBody.class)) {
       ObjectReader reader = bodies.readerFor(parameter.getParameterizedType());
-      return (request, _) -> bodies.read(request, reader);
+      return parameter.getAnnotation(RequestBody.class).required()
+          ? (request, _) -> bodies.read(request, reader)
+          : (request, _) -> bodies.readIfPresent(request, reader);
     } else if (parameter.isAnnotationPresent(PathVariable.class) && segment > 0) {
       return (request, _) -> PathTrie.decode(RawRequestPath.of(request).split("/", -1)[segment]);
     }
@@ -101,7 +103,7 @@ final class DataRoute {
   void call(ApiRequest request, HttpServletResponse response) throws Exception {
     request.setAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE, pattern);
     endpoint.checkBefore(request);
-    Object[] values = new Object[arguments.size()];
+    @Nullable Object[] values = new Object[arguments.size()];
     for (int i = 0; i < values.length; i++) {
       values[i] = arguments.get(i).resolve(request, response);
     }

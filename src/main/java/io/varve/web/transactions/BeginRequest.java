@@ -5,7 +5,9 @@ import io.varve.model.StoreErrors;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
+import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.http.FieldValidation;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 @Schema(description = "The options of a transaction. The settings supply the defaults.")
@@ -28,8 +30,13 @@ record BeginRequest(
                 "The revision to read, for a transaction that only reads. The default is the"
                     + " newest.",
             example = "905")
-        @Nullable Long revision) {
-  static final BeginRequest DEFAULTS = new BeginRequest(null, null, null, null, null);
+        @Nullable Long revision,
+    @Schema(
+            description =
+                "Operations to run at once, which saves a request. If they fail, no transaction"
+                    + " begins.")
+        @Nullable List<@Nullable OperationJson> operations) {
+  static final BeginRequest DEFAULTS = new BeginRequest(null, null, null, null, null, null);
 
   TransactionOptions options(TransactionOptions defaults) {
     TransactionOptions chosen =

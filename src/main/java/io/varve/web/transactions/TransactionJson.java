@@ -8,6 +8,7 @@ import io.varve.txn.interactive.CommittedTransaction;
 import io.varve.txn.interactive.TransactionStatus;
 import io.varve.txn.options.Isolation;
 import io.varve.web.data.GeneratedKeyJson;
+import io.varve.web.data.ResultJson;
 import io.varve.web.data.RevisionPlaceholder;
 import java.time.Instant;
 import java.util.List;
@@ -63,7 +64,12 @@ record TransactionJson(
                             + " the response to a commit that generated some."),
             schema =
                 @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
-        @Nullable List<GeneratedKeyJson> generatedKeys) {
+        @Nullable List<GeneratedKeyJson> generatedKeys,
+    @Schema(
+            description =
+                "The results, one per operation; only in the response to a beginning with"
+                    + " `operations`.")
+        @Nullable List<ResultJson> results) {
   /** The state of a transaction. */
   enum State {
     /** It takes calls. */
@@ -107,7 +113,23 @@ record TransactionJson(
         lease.label(),
         null,
         null,
+        null,
         null);
+  }
+
+  TransactionJson with(List<ResultJson> first) {
+    return new TransactionJson(
+        id,
+        state,
+        isolation,
+        readOnly,
+        snapshotRevision,
+        expiresAt,
+        label,
+        revision,
+        durableRevision,
+        generatedKeys,
+        first);
   }
 
   static TransactionJson committed(
@@ -115,7 +137,7 @@ record TransactionJson(
     List<GeneratedKeyJson> keys =
         generatedKeys.isEmpty() ? null : GeneratedKeyJson.of(generatedKeys);
     return new TransactionJson(
-        id, State.COMMITTED, null, null, null, null, null, revision, durableRevision, keys);
+        id, State.COMMITTED, null, null, null, null, null, revision, durableRevision, keys, null);
   }
 
   static TransactionJson rolledBack(String id) {
@@ -123,6 +145,6 @@ record TransactionJson(
   }
 
   private static TransactionJson ended(String id, State state) {
-    return new TransactionJson(id, state, null, null, null, null, null, null, null, null);
+    return new TransactionJson(id, state, null, null, null, null, null, null, null, null, null);
   }
 }

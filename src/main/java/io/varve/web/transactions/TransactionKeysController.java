@@ -26,6 +26,7 @@ import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.Function;
@@ -80,6 +81,7 @@ final class TransactionKeysController {
   @ApiEntryResponses
   @ApiErrors.InTransaction
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
+  @DataCall
   void getKeyInTransaction(
       ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
@@ -101,6 +103,7 @@ final class TransactionKeysController {
   @ApiResponse(responseCode = "202", description = "The write is buffered until the commit.")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
+  @ApiParams.Step
   BufferedResponse putKeyInTransaction(
       ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
@@ -115,6 +118,7 @@ final class TransactionKeysController {
   @ApiResponse(responseCode = "202", description = "The delete is buffered until the commit.")
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
+  @ApiParams.Step
   BufferedResponse deleteKeyInTransaction(
       ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
@@ -139,7 +143,8 @@ final class TransactionKeysController {
           var _ = ConditionalTxn.write(operation, view);
           return BufferedResponse.BUFFERED;
         };
-    return bulkheads.read(() -> stores.registry().call(caller.transaction(id), write));
+    long step = TransactionOperations.step(request);
+    return bulkheads.read(() -> stores.registry().call(caller.transaction(id), step, write));
   }
 
   @Schema(description = "The result of a write in a transaction.")

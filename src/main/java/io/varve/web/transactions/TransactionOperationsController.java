@@ -1,13 +1,11 @@
 package io.varve.web.transactions;
 
+import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.model.ErrorCode;
 import io.varve.session.StoreManager;
 import io.varve.txn.WriteView;
-import io.varve.txn.ops.ConditionalTxn;
-import io.varve.txn.ops.Operation;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;
 import io.varve.web.data.TxnRequest.OperationJson;
@@ -15,16 +13,15 @@ import io.varve.web.data.scan.EntryPageReader;
 import io.varve.web.data.scan.ScanRequest;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
-import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
-import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
-import java.time.InstantSource;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +43,7 @@ final class TransactionOperationsController {
   private final StoreManager stores;
   private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
-  private final WebLimits limits;
-  private final InstantSource clock;
+  private final TransactionOperations operations;
   private final EntryPageReader pages;
   private final WorkPools pools;
 
@@ -55,15 +51,13 @@ final class TransactionOperationsController {
       StoreManager stores,
       Bulkheads bulkheads,
       RevisionHeaders headers,
-      WebLimits limits,
+      TransactionOperations operations,
       EntryPageReader pages,
-      WorkPools pools,
-      InstantSource clock) {
+      WorkPools pools) {
     this.stores = stores;
     this.bulkheads = bulkheads;
     this.headers = headers;
-    this.limits = limits;
-    this.clock = clock;
+    this.operations = operations;
     this.pages = pages;
     this.pools = pools;
   }
@@ -96,45 +90,30 @@ final class TransactionOperationsController {
       description = "Either all operations run or none.")
   @ApiParams.TransactionId
   @ApiErrors.InTransaction
-  @ApiErrors({
-    ErrorCode.NOT_A_NUMBER,
-    ErrorCode.NUMBER_OUT_OF_RANGE,
-    ErrorCode.KEY_TOO_LARGE,
-    ErrorCode.VALUE_TOO_LARGE,
-    ErrorCode.TRANSACTION_TOO_LARGE
-  })
-  @ApiResponse(responseCode = "200", description = "The results, one per operation.")
+  @ApiErrors.OfOperations
+  @ApiResponse(
+      responseCode = "200",
+      description = "The results, one per operation.",
+      content = @Content(schema = @Schema(implementation = OperationsResponse.class)))
   @PostMapping(
       path = "/v1/transactions/{id}/operations",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  OperationsResponse runOperationsInTransaction(
+  @ApiParams.Step
+  @DataCall
+  void runOperationsInTransaction(
       ApiRequest request,
       HttpServletResponse response,
       @PathVariable String id,
-      @RequestBody OperationsRequest body) {
-    List<Operation> operations =
-        OperationJson.toOperations("operations", body.operations(), limits, clock);
-    Caller caller = request.caller();
-    caller.requireOperations(operations);
-    ConditionalTxn work =
-        new ConditionalTxn(
-            List.of(),
-            operations,
-            List.of(),
-            new ConditionalTxn.Limits(
-                limits.pageBytes(), limits.resultBytes(), request.budget()::add));
-    Function<WriteView, ConditionalTxn.Result> run =
-        view -> {
-          headers.set(response, view.readRevision());
-          return work.run(view);
-        };
-    boolean isLarge = WorkPools.isLarge(request.budget(), operations);
-    ConditionalTxn.Result result =
-        bulkheads.read(
-            () -> pools.workIf(isLarge, () -> stores.registry().call(caller.transaction(id), run)));
-    List<@Nullable OperationJson> done = body.operations() == null ? List.of() : body.operations();
-    return new OperationsResponse(ResultJson.of(done, result.results(), ResultJson.BUFFERED));
+      @RequestBody OperationsRequest body)
+      throws IOException {
+    List<ResultJson> results =
+        operations.run(
+            operations.authorize(request, body.operations()),
+            request.caller().transaction(id),
+            TransactionOperations.step(request),
+            response);
+    operations.send(request, response, new OperationsResponse(results), results.size());
   }
 
   @Schema(description = "Operations to run in order.")
@@ -144,11 +123,5 @@ final class TransactionOperationsController {
 
   @Schema(description = "The results of operations in a transaction.")
   record OperationsResponse(
-      @Schema(description = "The results, one per operation.") List<ResultJson> results)
-      implements OffloadableResponse {
-    @Override
-    public int itemCount() {
-      return results.size();
-    }
-  }
+      @Schema(description = "The results, one per operation.") List<ResultJson> results) {}
 }

@@ -14,27 +14,34 @@ import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.Executed;
 import io.varve.txn.interactive.CommittedTransaction;
+import io.varve.txn.interactive.FinalStep;
 import io.varve.txn.interactive.TransactionRef;
+import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.interactive.TransactionStatus;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
+import io.varve.web.data.ResultJson;
 import io.varve.web.data.RevisionPlaceholder;
+import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.WriteExecutor;
 import io.varve.web.http.RevisionHeaders;
+import io.varve.web.idempotency.CallId;
+import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.net.URI;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -60,16 +67,22 @@ final class TransactionsController {
   private final TransactionOptions options;
   private final RevisionHeaders headers;
   private final WriteExecutor writes;
+  private final TransactionOperations operations;
+  private final WorkPools pools;
 
   TransactionsController(
       StoreManager stores,
       TransactionOptions options,
       RevisionHeaders headers,
-      WriteExecutor writes) {
+      WriteExecutor writes,
+      TransactionOperations operations,
+      WorkPools pools) {
     this.stores = stores;
     this.options = options;
     this.headers = headers;
     this.writes = writes;
+    this.operations = operations;
+    this.pools = pools;
   }
 
   @Operation(
@@ -77,30 +90,56 @@ final class TransactionsController {
       description = "The transaction reads one revision and buffers its writes until it commits.")
   @ApiErrors({
     ErrorCode.TOO_MANY_TRANSACTIONS,
+    ErrorCode.TRANSACTION_EXPIRED,
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST
   })
-  @ApiResponse(responseCode = "201", description = "The transaction has begun.")
+  @ApiResponse(
+      responseCode = "201",
+      description = "The transaction has begun.",
+      content = @Content(schema = @Schema(implementation = TransactionJson.class)))
+  @ApiErrors.OfOperations
   @ApiResponseHeaders("Location")
   @PostMapping(
       path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  ResponseEntity<TransactionJson> beginTransaction(
+  @DataCall
+  void beginTransaction(
       ApiRequest request,
       HttpServletResponse response,
-      @RequestBody(required = false) @Nullable BeginRequest body) {
+      @RequestBody(required = false) @Nullable BeginRequest body)
+      throws IOException {
     BeginRequest begin = body == null ? BeginRequest.DEFAULTS : body;
     Caller caller = request.caller();
     caller.requireSome(Action.READ);
+    TransactionOperations.Authorized first = operations.authorize(request, begin.operations());
     TransactionStatus begun =
         stores.registry().begin(caller.principal().id(), begin.options(options), begin.point());
     if (begun.lease() != null) {
       headers.set(response, begun.lease().snapshot());
     }
-    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + begun.id()))
-        .body(TransactionJson.of(begun));
+    TransactionJson json = TransactionJson.of(begun);
+    if (begin.operations() != null) {
+      json = json.with(runOrRollBack(first, caller.transaction(begun.id()), response));
+    }
+    response.setStatus(HttpStatus.CREATED.value());
+    response.setHeader(HttpHeaders.LOCATION, request.getContextPath() + PATH + "/" + begun.id());
+    operations.send(request, response, json, first.sent().size());
+  }
+
+  /**
+   * Runs the first operations. After an error, the client has no id to end the transaction with.
+   */
+  private List<ResultJson> runOrRollBack(
+      TransactionOperations.Authorized first, TransactionRef begun, HttpServletResponse response) {
+    try {
+      return operations.run(first, begun, TransactionRegistry.UNNUMBERED, response);
+    } catch (RuntimeException e) {
+      stores.registry().rollback(begun);
+      throw e;
+    }
   }
 
   @Operation(
@@ -119,28 +158,41 @@ final class TransactionsController {
       description = "A repeated commit gets the same response.")
   @ApiParams.TransactionId
   @ApiErrors.InTransaction
+  @ApiErrors.OfOperations
   @Idempotent
   @ApiResponse(
       responseCode = "200",
       description = "The transaction is committed.",
       content = @Content(schema = @Schema(implementation = TransactionJson.class)))
   @PostMapping(path = PATH + "/{id}/commit", produces = MediaType.APPLICATION_JSON_VALUE)
-  void commitTransaction(ApiRequest request, HttpServletResponse response, @PathVariable String id)
+  @ApiParams.Step
+  @DataCall
+  void commitTransaction(
+      ApiRequest request,
+      HttpServletResponse response,
+      @PathVariable String id,
+      @RequestBody(required = false) @Nullable CommitRequest body)
       throws IOException {
     Caller caller = request.caller();
     TransactionRef transaction = caller.transaction(id);
+    TransactionOperations.Authorized last =
+        operations.authorize(request, body == null ? null : body.operations());
+    long step = TransactionOperations.step(request);
     Attribution attribution = request.attribution();
     WriteExecutor.Execution<CommittedTransaction> execution =
         (session, records) -> {
-          CommittedTransaction done =
-              session
-                  .registry()
-                  .commit(
-                      transaction,
-                      attribution,
-                      keys -> caller.require(Action.WRITE, keys),
-                      pending -> records.apply(executed(pending)));
-          return executed(done);
+          var commit =
+              new FinalStep(
+                  step,
+                  last.work()::run,
+                  attribution,
+                  keys -> caller.require(Action.WRITE, keys),
+                  pending -> records.apply(executed(pending)),
+                  request.getHeader(CallId.HEADER) != null);
+          return executed(
+              last.isLarge()
+                  ? pools.write(() -> session.registry().commit(transaction, commit))
+                  : session.registry().commit(transaction, commit));
         };
     writes.run(
         request,
@@ -184,8 +236,11 @@ final class TransactionsController {
   @ApiResponse(responseCode = "201", description = "The savepoint was created.")
   @PostMapping(path = SAVEPOINTS, produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.CREATED)
+  @ApiParams.Step
   SavepointResponse makeSavepoint(ApiRequest request, @PathVariable String id) {
-    return new SavepointResponse(stores.registry().savepoint(request.caller().transaction(id)));
+    TransactionRef transaction = request.caller().transaction(id);
+    return new SavepointResponse(
+        stores.registry().savepoint(transaction, TransactionOperations.step(request)));
   }
 
   @Operation(
@@ -207,15 +262,25 @@ final class TransactionsController {
   @PostMapping(
       path = SAVEPOINTS + "/{savepoint}/rollback",
       produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiParams.Step
   SavepointResponse rollbackToSavepoint(
       ApiRequest request, @PathVariable String id, @PathVariable String savepoint) {
     if (!NUMBER.matcher(savepoint).matches()) {
       throw StoreErrors.malformed("savepoint", "This must be the number of a savepoint.");
     }
     int number = Integer.parseInt(savepoint);
-    stores.registry().rollbackTo(request.caller().transaction(id), number);
+    stores
+        .registry()
+        .rollbackTo(request.caller().transaction(id), TransactionOperations.step(request), number);
     return new SavepointResponse(number);
   }
+
+  @Schema(description = "What a transaction does before it commits.")
+  record CommitRequest(
+      @Schema(
+              description =
+                  "The last writes, which saves a request. Their results are not returned.")
+          @Nullable List<@Nullable OperationJson> operations) {}
 
   @Schema(description = "A savepoint of a transaction.")
   record SavepointResponse(

@@ -127,7 +127,7 @@ final class TransactionRegistryTest {
   }
 
   private CommittedTransaction commit(String id) {
-    return registry.commit(of(id), null, _ -> {}, _ -> List.of());
+    return registry.commit(of(id), FinalStep.unnumbered(_ -> {}, _ -> List.of()));
   }
 
   private static Revision rev(long revision) {
@@ -523,12 +523,12 @@ final class TransactionRegistryTest {
     CommittedTransaction done =
         registry.commit(
             of(id),
-            null,
-            _ -> {},
-            ahead -> {
-              seen.add(ahead);
-              return List.of(IdempotencyRecord.of(more, HOUR, new byte[] {7}));
-            });
+            FinalStep.unnumbered(
+                _ -> {},
+                ahead -> {
+                  seen.add(ahead);
+                  return List.of(IdempotencyRecord.of(more, HOUR, new byte[] {7}));
+                }));
 
     assertThat(seen).containsExactly(new CommittedTransaction(id, rev(0), true, rev(0), List.of()));
     CommittedIdempotencyRecord kept = manager.store.idempotency().find(more);
@@ -549,11 +549,11 @@ final class TransactionRegistryTest {
         () ->
             registry.commit(
                 of(id),
-                null,
-                _ -> {},
-                _ -> {
-                  throw StoreErrors.malformed("body", "too long");
-                }));
+                FinalStep.unnumbered(
+                    _ -> {},
+                    _ -> {
+                      throw StoreErrors.malformed("body", "too long");
+                    })));
 
     assertThat(registry.status(of(id)).state()).isEqualTo(TransactionState.ACTIVE);
     assertThat(manager.value("a")).isNull();
@@ -726,7 +726,7 @@ final class TransactionRegistryTest {
             return "";
           });
       storage.failAt(2, true); // the first reserves revisions
-      assertThatThrownBy(() -> first.commit(of(id), null, _ -> {}, _ -> List.of()))
+      assertThatThrownBy(() -> first.commit(of(id), FinalStep.unnumbered(_ -> {}, _ -> List.of())))
           .isInstanceOfSatisfying(StoreException.class, TransactionRegistryTest::assertUnknown);
       assertThatThrownBy(() -> first.status(of(id)))
           .isInstanceOfSatisfying(StoreException.class, TransactionRegistryTest::assertUnknown);
@@ -974,7 +974,8 @@ final class TransactionRegistryTest {
           return "";
         });
     assertHidden(mine.id());
-    CommittedTransaction done = registry.commit(mine, null, _ -> {}, _ -> List.of());
+    CommittedTransaction done =
+        registry.commit(mine, FinalStep.unnumbered(_ -> {}, _ -> List.of()));
     assertHidden(mine.id());
     pass(MINUTE.multipliedBy(2));
     assertHidden(mine.id());
@@ -993,7 +994,7 @@ final class TransactionRegistryTest {
       StoreFailure.expect(ErrorCode.TRANSACTION_NOT_FOUND, () -> registry.call(guessed, _ -> ""));
       StoreFailure.expect(
           ErrorCode.TRANSACTION_NOT_FOUND,
-          () -> registry.commit(guessed, null, _ -> {}, _ -> List.of()));
+          () -> registry.commit(guessed, FinalStep.unnumbered(_ -> {}, _ -> List.of())));
     }
   }
 
@@ -1010,13 +1011,13 @@ final class TransactionRegistryTest {
         () ->
             registry.commit(
                 of(id),
-                null,
-                keys -> {
-                  if (keys.contains(Key.of("b"))) {
-                    throw AccessErrors.forbidden("write", keys);
-                  }
-                },
-                _ -> List.of()));
+                FinalStep.unnumbered(
+                    keys -> {
+                      if (keys.contains(Key.of("b"))) {
+                        throw AccessErrors.forbidden("write", keys);
+                      }
+                    },
+                    _ -> List.of())));
 
     assertThat(registry.status(of(id)).state()).isEqualTo(TransactionState.ACTIVE);
     assertThat(manager.value("a")).isNull();

@@ -6,6 +6,7 @@ import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.WriteView;
+import io.varve.txn.interactive.FinalStep;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.interactive.TransactionStatus;
@@ -77,7 +78,10 @@ final class EmbeddedTransaction implements SoakTransaction {
     isOver = true;
     try {
       return OptionalLong.of(
-          registry.commit(transaction, null, _ -> {}, _ -> List.of()).revision().value());
+          registry
+              .commit(transaction, FinalStep.unnumbered(_ -> {}, _ -> List.of()))
+              .revision()
+              .value());
     } catch (StoreException e) {
       if (e.code() == ErrorCode.TRANSACTION_CONFLICT) {
         return OptionalLong.empty();

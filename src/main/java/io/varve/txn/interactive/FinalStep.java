@@ -1,0 +1,38 @@
+package io.varve.txn.interactive;
+
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.KeyRange;
+import io.varve.model.history.Attribution;
+import io.varve.txn.WriteView;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The request that commits an interactive transaction.
+ *
+ * @param step its number, or {@link TransactionRegistry#UNNUMBERED}
+ * @param writes the last writes, which are undone if the transaction stays open
+ * @param attribution who commits and why, or null
+ * @param guard checks all keys that the commit would write; if it throws, the transaction stays
+ *     open
+ * @param records makes idempotency records to keep with the commit, from its future response
+ * @param isInSlot whether {@code records} returns the record of a client's slot, which then is the
+ *     only stored outcome
+ */
+public record FinalStep(
+    long step,
+    Consumer<WriteView> writes,
+    @Nullable Attribution attribution,
+    Consumer<KeyRange> guard,
+    Function<CommittedTransaction, List<IdempotencyRecord>> records,
+    boolean isInSlot) {
+  /**
+   * Returns a commit without further writes or an attribution, whose outcome has its own record.
+   */
+  public static FinalStep unnumbered(
+      Consumer<KeyRange> guard, Function<CommittedTransaction, List<IdempotencyRecord>> records) {
+    return new FinalStep(TransactionRegistry.UNNUMBERED, _ -> {}, null, guard, records, false);
+  }
+}

@@ -1,0 +1,136 @@
+package io.varve.web.calls;
+
+import io.varve.evm.Chain;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.web.auth.AuthenticationFilter;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.input.BodySizeLimit;
+import io.varve.web.input.EndpointInputSpec;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
+import jakarta.servlet.Filter;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Serves {@code POST /v1/calls}. Each call in the body runs on a virtual thread of its own, and
+ * passes the same filters as a request of its own would after its authentication. So each call has
+ * its own transaction, rights, limits, meters, trace and error. Thread-safe.
+ */
+public final class SharedRequestFilter implements ApiFilter {
+  private static final Logger log = LoggerFactory.getLogger(SharedRequestFilter.class);
+
+  private static final String PATH = "/v1/calls";
+  private static final String MEDIA_TYPE = "application/vnd.varve.calls";
+
+  /** A follower buffers a body of this size, and so can send it to the next leader. */
+  private static final BodySizeLimit BODY =
+      new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", 64 << 10);
+
+  private static final EndpointInputSpec INPUT =
+      new EndpointInputSpec(Set.of(), Set.of(), true, false);
+
+  /** How long finished responses wait for the others, so that one packet carries them all. */
+  private static final Duration LINGER = Duration.ofMillis(1);
+
+  private final Filter callFilters;
+
+  /** Passes each call to {@code callFilters}, the first of which is {@link #identifyCaller}. */
+  public SharedRequestFilter(Filter callFilters) {
+    this.callFilters = callFilters;
+  }
+
+  /** A filter that gives a call the caller of the request that carries it. */
+  public static void identifyCaller(ApiRequest call, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    Caller shared = ((CallRequest) call.delegate()).caller();
+    AuthenticationFilter.proceedAs(
+        new Caller(shared.principal(), shared.certificate()), call, response, chain);
+  }
+
+  @Override
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    if (!request.getMethod().equals("POST") || !RawRequestPath.of(request).equals(PATH)) {
+      chain.proceed(response);
+      return;
+    }
+    List<CallRequest> calls = read(request);
+    request.caller().markAuthorized(); // each call is authorized by itself
+    response.setContentType(MEDIA_TYPE);
+    response.setHeader("X-Accel-Buffering", "no");
+    var frames = new FrameWriter(response.getOutputStream());
+    var running = new CountDownLatch(calls.size());
+    for (int index = 0; index < calls.size(); index++) {
+      CallRequest call = calls.get(index);
+      var answer = new CallResponse(response, frames, index);
+      Thread.startVirtualThread(() -> serve(call, answer, running));
+    }
+    await(running, frames);
+  }
+
+  private static List<CallRequest> read(ApiRequest request) {
+    if (!MEDIA_TYPE.equals(request.getContentType())) {
+      throw StoreErrors.of(
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+          "The body must be " + MEDIA_TYPE + "; set Content-Type to it.");
+    }
+    try {
+      INPUT.check(request);
+      byte[] body =
+          BODY.readAll(request.getInputStream(), request.getContentLengthLong(), request.budget());
+      return CallDecoder.decode(request, body);
+    } catch (IOException _) {
+      throw StoreErrors.malformed("body", "The connection ended before the request was complete.");
+    }
+  }
+
+  /** Serves one call. A response that breaks off lacks its last frame, which tells the client. */
+  private void serve(CallRequest call, CallResponse response, CountDownLatch running) {
+    try {
+      callFilters.doFilter(call, response, SharedRequestFilter::refuse);
+      response.getOutputStream().close();
+    } catch (IOException | ServletException | RuntimeException e) {
+      log.atLevel(response.isCommitted() ? Level.DEBUG : Level.ERROR)
+          .log("A call of a shared request ended without a complete response", e);
+    } finally {
+      running.countDown();
+    }
+  }
+
+  private static void refuse(ServletRequest call, ServletResponse response) {
+    throw StoreErrors.malformed(
+        "path", "This call cannot be shared. Send it as a request of its own.");
+  }
+
+  /** Waits for all calls, even if interrupted, because they use the request and its response. */
+  private static void await(CountDownLatch running, FrameWriter frames) {
+    boolean isInterrupted = false;
+    while (running.getCount() > 0) {
+      try {
+        if (!running.await(LINGER.toNanos(), TimeUnit.NANOSECONDS)) {
+          frames.flushFromNowOn();
+          running.await();
+        }
+      } catch (InterruptedException _) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.varve.web.data;
+
+import io.swagger.v3.oas.annotations.Hidden;
+import io.varve.mvcc.MvccStore;
+import io.varve.session.StoreManager;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.FieldValidation;
+import io.varve.web.idempotency.ClientId;
+import io.varve.web.limits.WebLimits;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Issues client ids. The call is for client libraries; see docs/reference/client-protocol.md. */
+@Hidden
+@RestController
+@Requires(Requires.Permission.AUTHENTICATED)
+final class ClientsController {
+  private final SecureRandom random = new SecureRandom();
+  private final StoreManager stores;
+  private final Duration maxTtl;
+
+  ClientsController(StoreManager stores, WebLimits limits) {
+    this.stores = stores;
+    this.maxTtl = limits.idempotencyTtl();
+  }
+
+  /** How long the id is to last, as an ISO 8601 duration. */
+  record ClientRequest(@Nullable String ttl) {}
+
+  /** A new id, and how long it lasts. */
+  record ClientResponse(String id, long ttlMs) {}
+
+  @PostMapping(
+      path = "/v1/clients",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  ClientResponse issueClientId(@RequestBody ClientRequest body) {
+    Duration wanted =
+        FieldValidation.duration("ttl", Objects.requireNonNullElse(body.ttl(), ""), "PT10M");
+    long ttlMs = (wanted.compareTo(maxTtl) < 0 ? wanted : maxTtl).toMillis();
+    MvccStore store = stores.store();
+    var id = new ClientId(store.storeId(), store.idempotency().timeMs() + ttlMs, random.nextLong());
+    return new ClientResponse(id.text(), ttlMs);
+  }
+}

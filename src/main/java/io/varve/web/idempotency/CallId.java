@@ -1,0 +1,74 @@
+package io.varve.web.idempotency;
+
+import io.varve.model.IdempotencyId;
+import io.varve.model.StoreErrors;
+import io.varve.model.TransactionErrors;
+import jakarta.servlet.http.HttpServletRequest;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The header by which a client library names a write, so that it runs once. A client makes one call
+ * at a time in each of its slots, and the server keeps only the record of a slot's latest call. The
+ * slots are those of NFSv4.1 (RFC 8881, section 2.10.6); see ADR 36.
+ *
+ * @param sequence the number of the call in its slot, which only rises
+ */
+public record CallId(ClientId client, int slot, long sequence) {
+  public static final String HEADER = "Varve-Call-Id";
+
+  /**
+   * How long a record outlasts its client id. It covers a clock that is set back during a commit,
+   * and the differences between the clocks of a cluster.
+   */
+  private static final long MARGIN_MS = 60_000;
+
+  private static final Pattern FORM =
+      Pattern.compile("([0-9a-f]{48})\\.([0-9]{1,9})\\.([0-9]{1,18})");
+
+  /** Returns the id of a request, or null if it has none. Throws {@code MALFORMED_REQUEST}. */
+  public static @Nullable CallId of(HttpServletRequest request) {
+    String sent = request.getHeader(HEADER);
+    if (sent == null) {
+      return null;
+    }
+    Matcher parts = FORM.matcher(sent);
+    if (!parts.matches()) {
+      throw StoreErrors.malformed(
+          HEADER,
+          "This header must be a client id, a slot and a sequence number, with dots between them.");
+    }
+    if (IdempotencyKey.isPresent(request)) {
+      throw StoreErrors.malformed(HEADER, "Send either this header or Idempotency-Key.");
+    }
+    return new CallId(
+        ClientId.parse(parts.group(1)),
+        Integer.parseInt(parts.group(2)),
+        Long.parseLong(parts.group(3)));
+  }
+
+  /** Returns the id of the idempotency record of this slot, for the caller with this id. */
+  public IdempotencyId recordId(String callerId) {
+    return IdempotencyId.of("slot/" + callerId, client.text() + slot);
+  }
+
+  /** Returns how long a record that is committed at {@code nowMs} or later must be kept. */
+  public Duration keep(long nowMs) {
+    return Duration.ofMillis(Math.max(0, client.expiresAtMs() - nowMs) + MARGIN_MS);
+  }
+
+  /**
+   * Throws {@code CLIENT_EXPIRED} unless a missing record proves that this call has not run.
+   *
+   * @param nowMs the time of the idempotency records, read after the record was looked up
+   * @param maxTtl the longest life of an id; an id that lasts longer was not issued at a right time
+   */
+  public void requireUnexpired(long nowMs, Duration maxTtl) {
+    if (client.expiresAtMs() <= nowMs
+        || client.expiresAtMs() - nowMs - MARGIN_MS > maxTtl.toMillis()) {
+      throw TransactionErrors.clientExpired();
+    }
+  }
+}
