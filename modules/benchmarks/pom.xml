@@ -48,6 +48,16 @@
       <artifactId>h2-mvstore</artifactId>
       <version>${h2.version}</version>
     </dependency>
+    <!-- The libraries that the command `clients` compares VarveClient with. -->
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>

@@ -38,6 +38,11 @@
         <include>tech.pegasys:jblst</include>
         <include>fr.acinq.secp256k1:*</include>
         <include>com.h2database:h2-mvstore</include>
+        <include>org.postgresql:postgresql</include>
+        <include>io.lettuce:lettuce-core</include>
+        <include>io.projectreactor:reactor-core</include>
+        <include>org.reactivestreams:reactive-streams</include>
+        <include>redis.clients.authentication:redis-authx-core</include>
         <include>org.hdrhistogram:HdrHistogram</include>
         <include>info.picocli:picocli</include>
         <include>tools.jackson.core:jackson-core</include>

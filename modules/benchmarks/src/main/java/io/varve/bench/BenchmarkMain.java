@@ -7,6 +7,7 @@ import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
 import io.varve.bench.mixed.MixedCommand;
 import io.varve.bench.retention.RetentionCommand;
+import io.varve.bench.servers.ClientsCommand;
 import io.varve.bench.servers.ServersCommand;
 import io.varve.bench.soak.SoakCommand;
 import io.varve.bench.stores.ContenderKind;
@@ -27,6 +28,7 @@ import picocli.CommandLine;
     subcommands = {
       AuthorsCommand.class,
       BackupCommand.class,
+      ClientsCommand.class,
       ClusterFaultsCommand.class,
       CompareCommand.class,
       DeletesCommand.class,

@@ -67,6 +67,10 @@ final class Server implements AutoCloseable {
     return spec;
   }
 
+  int port() {
+    return port;
+  }
+
   ProcessTree tree() {
     return tree;
   }

@@ -18,6 +18,7 @@ enum ServerKind {
   POSTGRESQL(
       Api.POSTGRESQL,
       """
+      PATH=$(dirname "$(command -v %1$s)"):$PATH
       mkdir "$DATA"
       cd "$DATA"
       user=
@@ -28,7 +29,7 @@ enum ServerKind {
       fi
       $user initdb --username=postgres --auth=trust --locale=C .
       echo 'TABLE' | $user postgres --single -D . postgres
-      exec $user %s -D . -h 127.0.0.1 -p $PORT -k ''
+      exec $user %1$s -D . -h 127.0.0.1 -p $PORT -k ''
       """
           .replace("TABLE", LoadRun.POSTGRESQL_TABLE)),
   VALKEY(

@@ -166,8 +166,7 @@ final class ServerResults {
     return median(rounds.get(first), Round::rate) / median(rounds.get(warm), Round::rate);
   }
 
-  private static @Nullable Double median(
-      List<Round> all, Function<Round, @Nullable Double> figure) {
+  static <T> @Nullable Double median(List<T> all, Function<T, @Nullable Double> figure) {
     RoundStatistics statistics = RoundStatistics.of(all, figure);
     return statistics == null ? null : statistics.median();
   }
@@ -176,7 +175,7 @@ final class ServerResults {
     return bytes == null ? null : bytes / MEBIBYTE;
   }
 
-  private static String whole(@Nullable Double figure) {
+  static String whole(@Nullable Double figure) {
     return figure == null ? "-" : String.format(Locale.ROOT, "%,.0f", figure);
   }
 }

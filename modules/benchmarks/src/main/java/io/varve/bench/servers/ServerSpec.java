@@ -47,12 +47,18 @@ record ServerSpec(String name, ServerKind kind, String command) {
         .formatted(System.getProperty("java.home"), FLOOR_JAR, container, hasVirtualThreads);
   }
 
+  /** Returns this peer with its program in {@code directory}. Other servers are unchanged. */
+  ServerSpec locatedIn(Path directory) {
+    String program = "'" + directory.toAbsolutePath() + "'/" + command;
+    return kind.isJava() ? this : new ServerSpec(name, kind, program);
+  }
+
   /** Returns the version of a peer, or an empty string for other servers. */
   String version() throws IOException {
     if (kind.isJava()) {
       return "";
     }
-    Process process = new ProcessBuilder(command, "--version").start();
+    Process process = new ProcessBuilder("bash", "-c", command + " --version").start();
     try (var output = process.getInputStream()) {
       Matcher version = VERSION.matcher(new String(output.readAllBytes(), UTF_8));
       return version.find() ? version.group() : "";

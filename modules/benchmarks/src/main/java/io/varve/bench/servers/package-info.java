@@ -1,4 +1,7 @@
-/** Compares Varve with other servers, and with an empty servlet, at single puts and gets. */
+/**
+ * Compares Varve with other servers: at the level of their protocols ({@code servers}), and through
+ * their Java libraries ({@code clients}).
+ */
 @NullMarked
 package io.varve.bench.servers;
 

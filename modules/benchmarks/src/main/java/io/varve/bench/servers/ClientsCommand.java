@@ -1,0 +1,184 @@
+package io.varve.bench.servers;
+
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.servers.ClientWorkload.Result;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code clients}: starts servers and measures them through their Java libraries. */
+@Command(
+    name = "clients",
+    sortOptions = false,
+    showDefaultValues = true,
+    description = {
+      "Compares VarveClient with JDBC on PostgreSQL and Lettuce on Valkey, in alternating rounds.",
+      "One server runs at a time; the others are suspended. Failed calls are counted."
+    })
+public final class ClientsCommand implements Callable<Integer> {
+  private static final Set<ServerKind> KINDS =
+      EnumSet.of(ServerKind.VARVE, ServerKind.POSTGRESQL, ServerKind.VALKEY);
+
+  /** The probe for the readiness of a peer writes one key, with a value of this length. */
+  private static final int PROBE_VALUE_BYTES = 100;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "SERVER",
+      converter = ServersCommand.Parser.class,
+      showDefaultValue = Visibility.NEVER,
+      description = {
+        "NAME=COMMAND: a Varve, such as 'varve=packaging/varve serve'.",
+        "postgresql, valkey: the peers.",
+        "The ratios compare the first server with each other server."
+      })
+  private List<ServerSpec> specs = List.of();
+
+  @Option(names = "--programs", description = "Directory of the peers' programs, if not the PATH.")
+  private @Nullable Path programs;
+
+  @Option(
+      names = "--workloads",
+      split = ",",
+      defaultValue = "get,put,transfer",
+      description = "Any of get, put and transfer.")
+  private List<ClientWorkload> workloads = List.of();
+
+  @Option(names = "--threads", split = ",", defaultValue = "1,32", description = "Calling threads.")
+  private List<Integer> threads = List.of();
+
+  @Option(names = "--rounds", description = "Rounds, of which the median is reported.")
+  private int rounds = 5;
+
+  @Option(names = "--seconds", description = "Length of a measurement.")
+  private double seconds = 2;
+
+  @Option(names = "--lead-in", description = "Seconds of load before each measurement.")
+  private double leadIn = 0.5;
+
+  @Option(names = "--warmup", description = "Seconds of load for each Varve before the rounds.")
+  private double warmup = 120;
+
+  @Option(names = "--peer-warmup", description = "Seconds of load for each peer and its library.")
+  private double peerWarmup = 30;
+
+  @Option(names = "--dir", description = "Where the servers keep their data.")
+  private Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+
+  @Option(names = "--help", usageHelp = true, description = "Show this.")
+  private boolean help;
+
+  @Spec private CommandSpec command;
+
+  private record Contender(Server server, StoreClient client) {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, SQLException {
+    checkOptions();
+    List<ServerSpec> located =
+        specs.stream().map(spec -> programs == null ? spec : spec.locatedIn(programs)).toList();
+    ClientResults results = new ClientResults(System.out, located.getFirst());
+    RunDirectory directory = RunDirectory.in(parent);
+    List<Server> servers = new ArrayList<>();
+    List<Contender> contenders = new ArrayList<>();
+    try {
+      for (ServerSpec spec : located) {
+        System.out.println(
+            ("Starting and warming up " + spec.name() + " " + spec.version()).strip());
+        Server server = new Server(spec, 1, directory.next(), 1, PROBE_VALUE_BYTES);
+        servers.add(server);
+        server.awaitReady();
+        contenders.add(
+            new Contender(server, StoreClient.connect(server, Collections.max(threads))));
+        warmUp(contenders.getLast());
+      }
+      for (int round = 1; round <= rounds; round++) {
+        System.out.printf("%nRound %s of %s%n", round, rounds);
+        measureRound(contenders, results);
+        Collections.rotate(contenders, -1);
+      }
+      results.printMedians();
+      for (Contender contender : contenders) {
+        contender.server().resume();
+        contender.client().close();
+      }
+    } finally {
+      servers.forEach(Server::close);
+    }
+    return 0;
+  }
+
+  private void checkOptions() {
+    require(
+        rounds > 0 && seconds > 0 && Collections.min(threads) > 0,
+        "--rounds, --seconds and --threads must be positive.");
+    require(
+        specs.stream().map(ServerSpec::name).distinct().count() == specs.size(),
+        "Two servers have the same name.");
+    require(
+        specs.stream().map(ServerSpec::kind).allMatch(KINDS::contains),
+        "Each server must be NAME=COMMAND, postgresql or valkey.");
+  }
+
+  private void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new ParameterException(command.commandLine(), otherwise);
+    }
+  }
+
+  /** Goes through all workloads twice, since a JIT compiler discards code when the load changes. */
+  private void warmUp(Contender contender) throws IOException, InterruptedException, SQLException {
+    contender.client().preload(ClientWorkload.initialEntries());
+    double total = contender.server().spec().kind().isJava() ? warmup : peerWarmup;
+    double each = total / (2 * workloads.size() * threads.size());
+    for (int pass = 0; pass < 2; pass++) {
+      for (ClientWorkload workload : workloads) {
+        for (int count : threads) {
+          run(contender, workload, count, each);
+        }
+      }
+    }
+    contender.server().suspend();
+  }
+
+  private void measureRound(List<Contender> contenders, ClientResults results)
+      throws IOException, InterruptedException {
+    for (ClientWorkload workload : workloads) {
+      for (int count : threads) {
+        for (Contender contender : contenders) {
+          Server server = contender.server();
+          server.resume();
+          run(contender, workload, count, leadIn);
+          results.add(server.spec(), workload, count, run(contender, workload, count, seconds));
+          server.suspend();
+        }
+      }
+    }
+  }
+
+  /** Runs a workload and prints its errors, so that errors outside a measurement appear too. */
+  private static Result run(
+      Contender contender, ClientWorkload workload, int threads, double seconds) {
+    Result result = workload.run(contender.client(), threads, seconds);
+    if (result.errors() > 0) {
+      System.out.printf(
+          "%s: %s calls of %s failed, the first with %s%n",
+          contender.server().spec().name(), result.errors(), workload, result.firstError());
+    }
+    return result;
+  }
+}

@@ -1,0 +1,96 @@
+package io.varve.bench.servers;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Calls PostgreSQL through JDBC, with a serializable connection for each thread. */
+final class JdbcStoreClient implements StoreClient {
+  private static final String SELECT = "SELECT v FROM entries WHERE k = ?";
+  private static final String UPSERT =
+      "INSERT INTO entries VALUES (?, ?) ON CONFLICT (k) DO UPDATE SET v = excluded.v";
+
+  /** The class of SQL states that serialization failures and deadlocks belong to. */
+  private static final String TRANSACTION_ROLLBACK = "40";
+
+  private final List<Connection> connections = new ArrayList<>();
+
+  JdbcStoreClient(int port, int threads) throws SQLException {
+    String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
+    for (int thread = 0; thread < threads; thread++) {
+      connections.add(DriverManager.getConnection(url, "postgres", ""));
+      connections.getLast().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+    }
+  }
+
+  @Override
+  public void preload(Map<String, String> entries) throws SQLException {
+    Connection connection = connections.getFirst();
+    try (Statement statement = connection.createStatement();
+        PreparedStatement insert =
+            connection.prepareStatement("INSERT INTO entries SELECT * FROM unnest(?, ?)")) {
+      statement.execute("CREATE TABLE entries (k text PRIMARY KEY, v text)");
+      insert.setArray(1, connection.createArrayOf("text", entries.keySet().toArray()));
+      insert.setArray(2, connection.createArrayOf("text", entries.values().toArray()));
+      insert.execute();
+      statement.execute("ANALYZE entries");
+    }
+  }
+
+  @Override
+  public String get(int thread, String key) throws SQLException {
+    try (PreparedStatement select = connections.get(thread).prepareStatement(SELECT)) {
+      select.setString(1, key);
+      ResultSet row = select.executeQuery();
+      row.next();
+      return row.getString(1);
+    }
+  }
+
+  @Override
+  public void put(int thread, String key, String value) throws SQLException {
+    try (PreparedStatement upsert = connections.get(thread).prepareStatement(UPSERT)) {
+      upsert.setString(1, key);
+      upsert.setString(2, value);
+      upsert.execute();
+    }
+  }
+
+  @Override
+  public void transfer(int thread, String from, String to) throws SQLException {
+    Connection connection = connections.get(thread);
+    connection.setAutoCommit(false);
+    try {
+      while (true) {
+        try {
+          long fromBalance = Long.parseLong(get(thread, from));
+          long toBalance = Long.parseLong(get(thread, to));
+          put(thread, from, Long.toString(fromBalance - 1));
+          put(thread, to, Long.toString(toBalance + 1));
+          connection.commit();
+          return;
+        } catch (SQLException e) {
+          connection.rollback();
+          if (e.getSQLState() == null || !e.getSQLState().startsWith(TRANSACTION_ROLLBACK)) {
+            throw e;
+          }
+        }
+      }
+    } finally {
+      connection.setAutoCommit(true);
+    }
+  }
+
+  @Override
+  public void close() throws SQLException {
+    for (Connection connection : connections) {
+      connection.close();
+    }
+  }
+}

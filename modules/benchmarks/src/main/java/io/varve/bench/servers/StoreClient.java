@@ -1,0 +1,35 @@
+package io.varve.bench.servers;
+
+import java.sql.SQLException;
+import java.util.Map;
+
+/**
+ * A store's usual Java library, with its default settings. Many threads call it at once, and each
+ * passes its own index, which selects a connection where the library cannot share connections.
+ */
+interface StoreClient extends AutoCloseable {
+  /** Connects to a server that is ready, for calls from up to {@code threads} threads. */
+  static StoreClient connect(Server server, int threads) throws SQLException {
+    return switch (server.spec().kind()) {
+      case VARVE -> new VarveStoreClient(server.port());
+      case POSTGRESQL -> new JdbcStoreClient(server.port(), threads);
+      case VALKEY -> new LettuceStoreClient(server.port(), threads);
+      case FLOOR, ETCD ->
+          throw new IllegalArgumentException("There is no client for " + server.spec().name());
+    };
+  }
+
+  /** Fills the empty store with {@code entries}. */
+  void preload(Map<String, String> entries) throws SQLException;
+
+  /** Returns the value of {@code key}, or throws if the key does not exist. */
+  String get(int thread, String key) throws SQLException;
+
+  void put(int thread, String key, String value) throws SQLException;
+
+  /** Reads two balances and moves 1 between them, in a transaction that is retried on conflict. */
+  void transfer(int thread, String from, String to) throws SQLException;
+
+  @Override
+  void close() throws SQLException;
+}
