@@ -23,6 +23,10 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+    </dependency>
     <!-- Not optional here: without it, javac -Xlint warns in every project that uses Mirror. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>

@@ -45,8 +45,7 @@
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-java11</artifactId>
-      <optional>true</optional>
+      <artifactId>micrometer-observation</artifactId>
     </dependency>
 
     <dependency>

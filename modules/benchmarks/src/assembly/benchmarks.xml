@@ -48,6 +48,7 @@
         <include>tools.jackson.core:jackson-core</include>
         <include>tools.jackson.core:jackson-databind</include>
         <include>com.fasterxml.jackson.core:jackson-annotations</include>
+        <include>org.apache.httpcomponents.core5:httpcore5</include>
         <include>org.jspecify:jspecify</include>
         <include>org.slf4j:slf4j-api</include>
         <include>io.micrometer:*</include>

@@ -7,6 +7,8 @@ import io.varve.client.Scan;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -17,6 +19,11 @@ import org.junit.jupiter.api.Test;
 final class FolderListerTest {
   /** Has keys without values, and counts the requests for them. */
   private static final class Keys implements EntryReader {
+    @Override
+    public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> wanted) {
+      throw new UnsupportedOperationException();
+    }
+
     private final TreeSet<VarveKey> all = new TreeSet<>();
     private int requests;
 

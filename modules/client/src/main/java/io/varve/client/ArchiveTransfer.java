@@ -4,16 +4,13 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 
 /** Downloads and uploads a backup as a stream. */
 final class ArchiveTransfer {
+  private static final int BLOCK_BYTES = 64 << 10;
   private static final Call DOWNLOAD = Call.read("/v1/admin/backup");
   private static final Call UPLOAD =
       Call.of("POST", "/v1/admin/restore", Call.Kind.ONCE)
@@ -24,9 +21,8 @@ final class ArchiveTransfer {
   /** Returns the number of bytes. */
   static long download(HttpTransport transport, OutputStream target, TransferListener listener)
       throws IOException {
-    HttpResponse<IdleTimeoutBody> response = transport.open(DOWNLOAD, VarveAdmin.NO_TIMEOUT);
-    long totalBytes = response.headers().firstValueAsLong("Content-Length").orElse(-1);
-    try (InputStream archive = new ReportingStream(response.body(), totalBytes, listener)) {
+    StreamedResponse response = transport.open(DOWNLOAD, VarveAdmin.NO_TIMEOUT);
+    try (InputStream archive = new ReportingStream(response, response.contentLength(), listener)) {
       return archive.transferTo(target);
     }
   }
@@ -37,11 +33,14 @@ final class ArchiveTransfer {
     Call call = UPLOAD.header("If-Match", '"' + replacedStoreId + '"');
     long bytes = Files.size(file);
     try (InputStream archive = new ReportingStream(Files.newInputStream(file), bytes, listener)) {
-      Response response = send(transport, call, archive, bytes);
+      Response response =
+          transport.upload(call, bytes, out -> copy(archive, out), VarveAdmin.NO_TIMEOUT);
       if (!response.isSuccess()) {
         throw VarveException.of(response);
       }
       return response;
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     } catch (VarveException e) {
       throw e.failureKind() == FailureKind.UNKNOWN
           ? new UnknownOutcomeException(call.name(), e)
@@ -49,36 +48,19 @@ final class ArchiveTransfer {
     }
   }
 
-  private static Response send(
-      HttpTransport transport, Call call, InputStream archive, long bytes) {
-    var asked = new CompletableFuture<InputStream>();
-    var unreadable = new CompletableFuture<Response>();
-    BodyPublisher body =
-        BodyPublishers.ofInputStream(
-            () -> {
-              asked.complete(archive);
-              return archive;
-            });
-    CompletableFuture<HttpResponse<byte[]>> pending =
-        transport.begin(
-            call,
-            bytes == 0 ? body : BodyPublishers.fromPublisher(body, bytes),
-            head -> {
-              if (HttpTransport.LOSES_EARLY_REFUSALS && !asked.isDone()) {
-                unreadable.complete(
-                    new Response(call, head.statusCode(), head.headers(), new byte[0]));
-              }
-              return BodySubscribers.ofByteArray();
-            });
+  private static void copy(InputStream archive, OutputStream out) throws IOException {
+    byte[] block = new byte[BLOCK_BYTES];
+    for (int count = read(archive, block); count >= 0; count = read(archive, block)) {
+      out.write(block, 0, count);
+    }
+  }
+
+  /** A failure of the file must not pass for a failure of the connection. */
+  private static int read(InputStream archive, byte[] block) {
     try {
-      return HttpTransport.await(
-          call.name(),
-          pending
-              .thenApply(response -> new Response(call, response, response.body()))
-              .applyToEither(unreadable, response -> response),
-          VarveAdmin.NO_TIMEOUT);
-    } finally {
-      pending.cancel(true);
+      return archive.read(block, 0, block.length);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

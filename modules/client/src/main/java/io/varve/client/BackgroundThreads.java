@@ -21,6 +21,15 @@ final class BackgroundThreads {
     return thread;
   }
 
+  /**
+   * Creates a platform thread, for work that must not wait for the application's virtual threads.
+   */
+  static Thread createPlatform(String name, Runnable task) {
+    Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
+    thread.setDaemon(true);
+    return thread;
+  }
+
   /** Returns {@code Thread.ofVirtual().factory()}, which code for Java 17 cannot name. */
   private static ThreadFactory virtualThreads() {
     try {

@@ -3,16 +3,12 @@ package io.varve.client;
 import static java.net.HttpURLConnection.HTTP_CLIENT_TIMEOUT;
 
 import java.io.ByteArrayOutputStream;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -22,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 /** Runs one bulk load, in the thread that reads the source. */
 final class BulkLoader {
   /*
-   * The server reports every chunk while it is still reading. Over HTTP/1.1, the JDK's client reads
+   * The server reports every chunk while it is still reading. This client reads
    * nothing of a response before the whole request is sent. If the reports filled the buffers
    * between the two, the server would wait for the client and the client for the server. So a load
    * is sent as several requests, each with a response of a few hundred lines at most.
@@ -31,11 +27,11 @@ final class BulkLoader {
    * read the request to its end: if it closes the connection before, its response is lost. A refusal
    * at the start arrives at once, since the body is sent only when the server asks for it.
    *
-   * Within a request, the operations go through a pipe of a few blocks. The source waits while the
+   * Within a request, the operations are sent in blocks. The source waits while the
    * server is busy, and is never held in memory as a whole.
    */
   private static final int BLOCK_BYTES = 64 << 10;
-  private static final int MAX_BLOCKS = 16;
+
   private static final int TOO_MANY_REQUESTS = 429;
   private static final Call CALL =
       Call.of("POST", "/v1/bulk", Call.Kind.ONCE).header("Content-Type", "application/x-ndjson");
@@ -96,86 +92,19 @@ final class BulkLoader {
 
   /** Sends one request. If the source fails, the operations before the failure are still loaded. */
   private Filled sendPart(Iterator<? extends VarveOperation.Write> source) {
-    CompletableFuture<HttpResponse<byte[]>> pending = null;
-    try (var pipe = new BodyPipe(MAX_BLOCKS)) {
-      pending = begin(pipe);
-      var unused = pending.whenComplete((response, failure) -> pipe.abandon());
-      Filled filled = fill(pipe, source);
-      pipe.end();
-      HttpResponse<byte[]> response = HttpTransport.await(CALL.name(), pending, timeout);
-      read(new Response(CALL, response, response.body()), filled);
-      return filled;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw failed(HttpTransport.interrupted(CALL.name(), e));
-    } catch (TimeoutException e) {
-      throw failed(HttpTransport.noResponse(CALL.name(), e));
-    } catch (BulkLoadException e) {
-      throw e;
+    var part = new Part(source);
+    Backoff backoff = transport.backoff();
+    Response response;
+    try {
+      do { // a refusal before the body has taken nothing from the source
+        response = transport.upload(CALL, -1, part::writeTo, timeout);
+      } while (!part.isAsked && pauseAfter(response, backoff));
     } catch (VarveException e) {
       throw failed(e);
-    } finally {
-      if (pending != null) {
-        pending.cancel(true);
-      }
     }
-  }
-
-  /**
-   * Begins a request, and returns when the server asks for its body or has responded. A 429 before
-   * that has taken nothing from the source, so the request is sent again.
-   */
-  private CompletableFuture<HttpResponse<byte[]>> begin(BodyPipe pipe) {
-    Backoff backoff = transport.backoff();
-    while (true) {
-      var asked = new CompletableFuture<BodyPipe>();
-      var unreadable = new CompletableFuture<Response>();
-      CompletableFuture<HttpResponse<byte[]>> response = request(pipe, asked, unreadable);
-      try {
-        HttpTransport.await(
-            CALL.name(), CompletableFuture.anyOf(asked, unreadable, response), timeout);
-      } catch (VarveException e) {
-        response.cancel(true);
-        throw e;
-      }
-      if (asked.isDone()) {
-        return response;
-      }
-      if (unreadable.isDone()) {
-        response.cancel(true);
-        if (!pauseAfter(unreadable.join(), backoff)) {
-          // An empty load writes nothing, and is refused with a problem that can be read.
-          transport.send(CALL);
-          throw VarveException.of(unreadable.join());
-        }
-      } else if (!pauseAfter(
-          new Response(CALL, response.join(), response.join().body()), backoff)) {
-        return response;
-      }
-    }
-  }
-
-  /**
-   * Sends the headers of a request.
-   *
-   * @param asked completes when the server asks for the body
-   * @param unreadable completes with the status and headers of a refusal whose body the JDK loses
-   */
-  private CompletableFuture<HttpResponse<byte[]>> request(
-      BodyPipe pipe, CompletableFuture<BodyPipe> asked, CompletableFuture<Response> unreadable) {
-    return transport.begin(
-        CALL,
-        BodyPublishers.ofInputStream(
-            () -> {
-              asked.complete(pipe);
-              return pipe;
-            }),
-        head -> {
-          if (HttpTransport.LOSES_EARLY_REFUSALS && !asked.isDone()) {
-            unreadable.complete(new Response(CALL, head.statusCode(), head.headers(), new byte[0]));
-          }
-          return BodySubscribers.ofByteArray();
-        });
+    Filled filled = new Filled(part.operations, part.failure);
+    read(response, filled);
+    return filled;
   }
 
   /** Waits if the refusal is a 429, and returns whether to send the request again. */
@@ -183,41 +112,43 @@ final class BulkLoader {
     return refusal.status() == TOO_MANY_REQUESTS && backoff.pause(refusal.retryAfter());
   }
 
-  /**
-   * Writes operations until the request is large enough, the source ends, or the body is no longer
-   * read.
-   */
-  private Filled fill(BodyPipe pipe, Iterator<? extends VarveOperation.Write> source)
-      throws InterruptedException, TimeoutException {
-    var lines = new ByteArrayOutputStream(2 * BLOCK_BYTES);
-    JsonGenerator json = RequestJson.lines(lines);
-    int wholeBytes = 0; // without the operation that failed halfway
-    long operations = 0;
-    long bytes = 0;
-    RuntimeException failure = null;
-    boolean isRead = true;
-    try {
-      while (isRead
-          && operations < limits.operations()
-          && bytes < limits.bytes()
-          && source.hasNext()) {
-        RequestJson.line(Objects.requireNonNull(source.next()), json);
-        operations++;
-        wholeBytes = lines.size();
-        if (wholeBytes >= BLOCK_BYTES) {
-          bytes += wholeBytes;
-          isRead = pipe.put(lines.toByteArray(), timeout);
-          lines.reset();
-          wholeBytes = 0;
+  /** The body of one request. */
+  private final class Part {
+    private final Iterator<? extends VarveOperation.Write> source;
+    private boolean isAsked;
+    private long operations;
+    private @Nullable RuntimeException failure;
+
+    Part(Iterator<? extends VarveOperation.Write> source) {
+      this.source = source;
+    }
+
+    /** Writes operations until the request is large enough, or the source ends. */
+    void writeTo(OutputStream body) throws IOException {
+      isAsked = true;
+      var lines = new ByteArrayOutputStream(2 * BLOCK_BYTES);
+      JsonGenerator json = RequestJson.lines(lines);
+      int wholeBytes = 0; // without the operation that failed halfway
+      long bytes = 0;
+      try {
+        while (operations < limits.operations() && bytes < limits.bytes() && source.hasNext()) {
+          RequestJson.line(Objects.requireNonNull(source.next()), json);
+          operations++;
+          wholeBytes = lines.size();
+          if (wholeBytes >= BLOCK_BYTES) {
+            bytes += wholeBytes;
+            lines.writeTo(body);
+            lines.reset();
+            wholeBytes = 0;
+          }
         }
+      } catch (RuntimeException e) {
+        failure = e;
       }
-    } catch (RuntimeException e) {
-      failure = e;
+      if (wholeBytes > 0) {
+        body.write(lines.toByteArray(), 0, wholeBytes);
+      }
     }
-    if (isRead && wholeBytes > 0) {
-      pipe.put(Arrays.copyOf(lines.toByteArray(), wholeBytes), timeout);
-    }
-    return new Filled(operations, failure);
   }
 
   /** Reads the response to a request: a line for each chunk, and one that confirms the end. */

@@ -1,32 +1,32 @@
 package io.varve.client;
 
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to the server. Immutable.
+ * A call of the API. Immutable, but for the attempts at a write, which its copies share.
  *
  * @param target path and query, after the base URI
- * @param headers names and values in turn
  * @param kind whether it may be sent again
  * @param expected codes of problems that are ordinary outcomes and not failures
+ * @param write the attempts, if the server runs the call once however often it is sent; else null
  */
 record Call(
     String method,
     String target,
-    List<String> headers,
+    Headers headers,
     VarveValue body,
     Kind kind,
-    Set<String> expected) {
+    Set<String> expected,
+    @Nullable WriteAttempts write) {
   private static final String JSON = "application/json";
 
   /** The header with the time at which a value in the body expires. */
   static final String EXPIRES = "Varve-Expires";
+
+  static final String TRANSACTIONS = "/v1/transactions";
 
   private static final VarveValue NOTHING = VarveValue.wrap(new byte[0], null);
 
@@ -38,7 +38,7 @@ record Call(
   enum Kind {
     /** Always: it changes nothing, or nothing that matters. */
     SAFE,
-    /** Always: the server recognizes it by its idempotency key, and does it once. */
+    /** Always: the server recognizes it by its call id or its idempotency key, and does it once. */
     KEYED,
     /** Only if the server has certainly not done it. */
     UNKEYED,
@@ -46,31 +46,30 @@ record Call(
     ONCE
   }
 
-  Call {
-    headers = List.copyOf(headers);
-    expected = Set.copyOf(expected);
-  }
-
   static Call read(String target) {
-    return new Call("GET", target, List.of(), NOTHING, Kind.SAFE, Set.of());
+    return of("GET", target, Kind.SAFE);
   }
 
-  /** Creates a write with an idempotency key, which no other write may have. */
+  /** Creates a write that gets a call id when it is first sent. */
+  static Call write(String method, String target) {
+    return new Call(
+        method, target, Headers.NONE, NOTHING, Kind.KEYED, Set.of(), new WriteAttempts(true));
+  }
+
+  /** Creates a write with an idempotency key of the application. */
   static Call write(String method, String target, String idempotencyKey) {
-    return new Call(method, target, List.of(), NOTHING, Kind.KEYED, Set.of())
+    return new Call(
+            method, target, Headers.NONE, NOTHING, Kind.KEYED, Set.of(), new WriteAttempts(false))
         .header("Idempotency-Key", idempotencyKey);
   }
 
-  /** Creates a request without an idempotency key. */
+  /** Creates a request that the server does not recognize if it comes again. */
   static Call of(String method, String target, Kind kind) {
-    return new Call(method, target, List.of(), NOTHING, kind, Set.of());
+    return new Call(method, target, Headers.NONE, NOTHING, kind, Set.of(), null);
   }
 
   Call header(String name, String value) {
-    List<String> more = new ArrayList<>(headers);
-    more.add(name);
-    more.add(value);
-    return new Call(method, target, more, body, kind, expected);
+    return new Call(method, target, headers.with(name, value), body, kind, expected, write);
   }
 
   Call json(byte[] json) {
@@ -82,26 +81,48 @@ record Call(
     String ttl = value.ttl() == null ? null : value.ttl().toString();
     String expires = value.expiresAt().map(Instant::toString).orElse(ttl);
     Call ending = expires == null ? typed : typed.header(EXPIRES, expires);
-    return new Call(method, target, ending.headers, value, kind, expected);
+    return new Call(method, target, ending.headers, value, kind, expected, write);
   }
 
   /** Returns this call without retries. */
   Call once() {
-    return new Call(method, target, headers, body, Kind.ONCE, expected);
+    return new Call(method, target, headers, body, Kind.ONCE, expected, write);
   }
 
+  /** Returns this call as one that is sent again only if the server has certainly not done it. */
+  Call repeatedOnlyIfUndone() {
+    return new Call(method, target, headers, body, Kind.UNKEYED, expected, write);
+  }
+
+  /** Returns this call with these codes, and no others, as its ordinary outcomes. */
   Call expecting(String... codes) {
-    Set<String> more = new HashSet<>(expected);
-    more.addAll(List.of(codes));
-    return new Call(method, target, headers, body, kind, more);
+    return new Call(method, target, headers, body, kind, Set.of(codes), write);
   }
 
   /** Returns this call with the message for its commits; unchanged if it commits nothing. */
   Call withMessage(@Nullable String message) {
-    boolean commits = kind == Kind.KEYED || target.equals("/v1/txn") || target.equals("/v1/bulk");
-    return commits && message != null
+    return message != null && commits()
         ? header("Varve-Message", RequestPaths.percentEncoded(message))
         : this;
+  }
+
+  /** Whether the call may commit, and so wait for the log. */
+  boolean commits() {
+    return write != null || target.equals("/v1/txn") || target.equals("/v1/bulk");
+  }
+
+  /** Whether the server takes this call in a shared request, and the leader is the node for it. */
+  boolean isShareable() {
+    if (!target.startsWith(TRANSACTIONS)) {
+      return write != null
+          ? !target.equals("/v1/revert")
+          : target.equals("/v1/txn") || (target.startsWith("/v1/kv") && target.indexOf('?') < 0);
+    }
+    int afterId = target.indexOf('/', TRANSACTIONS.length() + 1);
+    return write != null
+        || target.equals(TRANSACTIONS)
+        || target.startsWith("/operations", afterId)
+        || (method.equals("GET") && target.startsWith("/kv", afterId));
   }
 
   /** Whether the body is sent, even if it is empty. */
@@ -116,7 +137,7 @@ record Call(
 
   /** Whether the request is about one node and its files, so that no other can serve it. */
   boolean isForOneNode() {
-    return FOR_ONE_NODE.matcher(target).matches();
+    return !isShareable() && FOR_ONE_NODE.matcher(target).matches();
   }
 
   /** Method and path, for messages. */

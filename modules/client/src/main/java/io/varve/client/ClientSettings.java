@@ -1,11 +1,10 @@
 package io.varve.client;
 
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -15,6 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param baseUris the base URI of each given node: scheme, host and port, and the path that a proxy
  *     may add; no slash at the end
  * @param discoversNodes whether to ask the nodes for the other members and the leader
+ * @param tls the context for {@code https}; null for the JDK's default
  * @param requestTimeout the time limit for a response, connection included
  * @param idleTimeout how long a response that is read while it arrives may pause
  * @param jsonMapper converts typed values; null for the default
@@ -23,6 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
 record ClientSettings(
     List<String> baseUris,
     boolean discoversNodes,
+    Duration connectTimeout,
+    @Nullable SSLContext tls,
     Duration requestTimeout,
     Duration idleTimeout,
     @Nullable BearerToken token,
@@ -30,7 +32,7 @@ record ClientSettings(
     RetryPolicy conflictRetry,
     @Nullable JsonMapper jsonMapper,
     Supplier<Map<String, String>> headers,
-    UnaryOperator<HttpClient> instrumentation,
+    @Nullable AttemptObserver observer,
     Runnable beforeWrite) {
   /** Leaves out the token. */
   @Override

@@ -1,86 +1,90 @@
 package io.varve.client;
 
+import java.net.HttpURLConnection;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * An open transaction. It reads one revision and its own writes; others see its writes once it
  * commits. Closing it rolls it back, unless it is committed. For one thread at a time.
+ *
+ * <p>The snapshot is taken by the first call that needs the server, which is usually the first
+ * read. Puts and deletes wait in the client, and travel with the next read or with the commit. So
+ * the error of a write is thrown by that later call, and by every call after it, until the
+ * transaction is rolled back, as a whole or to a savepoint.
  */
 public final class ClientTransaction implements TransactionView, AutoCloseable {
   /*
-   * A commit can be sent as often as necessary: the server stores an idempotency record, and sends the same response. So a lost response is asked for again, and never guessed.
-   *
-   * A restarted server may no longer know the transaction. Then its state decides, since the
-   * outcome of a commit is stored with the commit: a transaction that the server does not know was
-   * not committed.
+   * A commit can be sent as often as necessary: it has a call id, whose record is part of the commit.
+   * So a lost response is asked for again, and never guessed. If the server has neither that record
+   * nor the transaction, the transaction was not committed.
    */
-  private static final String PATH = "/v1/transactions";
 
-  private static final Set<String> ENDED =
-      Set.of(
-          Problem.TRANSACTION_CONFLICT,
-          Problem.TRANSACTION_EXPIRED,
-          Problem.TRANSACTION_FINISHED,
-          Problem.TRANSACTION_NOT_FOUND);
+  /** More waiting writes are sent by the next write. The server runs so few without a pool. */
+  private static final int MAX_WAITING_WRITES = 200;
+
+  private static final int MAX_WAITING_BYTES = 32 << 10;
+
+  private static final String[] OUTCOMES =
+      Stream.concat(ServerTransaction.ENDED.stream(), Stream.of(Problem.WRONG_STEP))
+          .toArray(String[]::new);
 
   private final HttpTransport transport;
-  private final String id;
-  private final long snapshotRevision;
-  private final Instant expiresAt;
-  private final boolean hasSnapshotIsolation;
-  private final String path;
-  private final HttpEntryReader reads;
+  private final ServerTransaction server;
+  private final boolean isReadOnly;
 
-  /** The failure that ended the transaction, or made its writes uncertain. */
-  private @Nullable VarveException fatalFailure;
+  /** The writes that the server does not have yet. */
+  private final List<VarveOperation> waiting = new ArrayList<>();
 
-  private boolean isOver;
-  private boolean isInDoubt;
+  private long waitingBytes;
+  private boolean isRolledBack;
+
+  /** The commit, while it may have been done but has had no response. */
+  private @Nullable Call commitInDoubt;
+
   private @Nullable CommitOutcome outcome;
 
-  private ClientTransaction(HttpTransport transport, JsonNode begun) {
+  /** Creates a transaction, without a request. */
+  ClientTransaction(HttpTransport transport, ClientTransactionOptions options) {
     this.transport = transport;
-    this.id = ResponseJson.text(begun, "id");
-    this.snapshotRevision = ResponseJson.number(begun, "snapshotRevision");
-    this.expiresAt = Instant.parse(ResponseJson.text(begun, "expiresAt"));
-    this.hasSnapshotIsolation =
-        begun.path("isolation").asString("").equals(VarveIsolation.SNAPSHOT.name());
-    this.path = PATH + '/' + id;
-    this.reads = new HttpEntryReader(transport, this::observed, path, null);
+    this.server = new ServerTransaction(transport, options);
+    this.isReadOnly = options.readOnly();
   }
 
-  /**
-   * Begins a transaction. If the response is lost, the transaction that it names expires by itself.
-   */
-  static ClientTransaction begin(HttpTransport transport, ClientTransactionOptions options) {
-    Call call = Call.of("POST", PATH, Call.Kind.SAFE).json(RequestJson.of(options));
-    return transport.send(call).read(begun -> new ClientTransaction(transport, begun));
-  }
-
-  /** The id that the server gave the transaction. */
+  /** The id that the server gave the transaction. Takes the snapshot, if there is none yet. */
   public String id() {
-    return id;
+    return begun().id();
   }
 
   @Override
   public long snapshotRevision() {
-    return snapshotRevision;
+    return begun().snapshotRevision();
   }
 
   boolean hasSnapshotIsolation() {
-    return hasSnapshotIsolation;
+    return begun().hasSnapshotIsolation();
   }
 
-  /** When the server rolls the transaction back if it is still open. */
+  /**
+   * When the server rolls the transaction back if it is still open. Takes the snapshot, if need be.
+   */
   public Instant expiresAt() {
-    return expiresAt;
+    return Instant.parse(begun().expiresAt());
+  }
+
+  private ServerTransaction.Begun begun() {
+    if (!server.hasBegun()) {
+      requireOpen();
+    }
+    return server.begun();
   }
 
   @Override
@@ -90,17 +94,44 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   @Override
   public Optional<VarveEntry> get(VarveKey key) {
-    return reads.get(key);
+    if (!server.hasBegun() || !waiting.isEmpty()) {
+      try {
+        return run(new VarveOperation.Get(key)).entry(0);
+      } catch (VarveException e) {
+        // A server may allow a value that is larger than the results of a list of operations.
+        if (!e.code().equals(Problem.TRANSACTION_TOO_LARGE)) {
+          throw e;
+        }
+      }
+    }
+    return reader().get(key);
+  }
+
+  @Override
+  public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys) {
+    return HttpEntryReader.byKey(run(HttpEntryReader.gets(keys)));
   }
 
   @Override
   public Stream<VarveEntry> scan(Scan scan) {
-    return reads.scan(scan);
+    return reader().scan(scan);
   }
 
   @Override
   public Stream<VarveKey> keys(Scan scan) {
-    return reads.keys(scan);
+    return reader().keys(scan);
+  }
+
+  /**
+   * Returns a reader whose every request, such as that for a later page, sees the writes so far.
+   */
+  private HttpEntryReader reader() {
+    Function<Call, Response> send =
+        call -> {
+          sendWaiting();
+          return server.read(call);
+        };
+    return new HttpEntryReader(transport, send, sendWaiting(), null);
   }
 
   @Override
@@ -110,54 +141,91 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   /** Creates a savepoint for {@link #rollbackTo}, and returns its number. */
   public int savepoint() {
-    return observed(buffered("POST", path + "/savepoints"))
+    return server
+        .change(Call.of("POST", sendWaiting() + "/savepoints", Call.Kind.UNKEYED))
         .read(response -> response.required("savepoint").intValue());
   }
 
   /** Discards what was written since a savepoint. The savepoint stays; later ones are removed. */
   public void rollbackTo(int savepoint) {
-    observed(buffered("POST", path + "/savepoints/" + savepoint + "/rollback"));
+    requireOpen();
+    server.change(
+        Call.of(
+            "POST", begun().path() + "/savepoints/" + savepoint + "/rollback", Call.Kind.UNKEYED));
+    clearWaiting(); // a savepoint sends the waiting writes, so these came after all savepoints
   }
 
   @Override
   public void put(VarveKey key, VarveValue value) {
-    observed(buffered("PUT", RequestPaths.key(path, key)).body(value));
+    if (value.array().length > MAX_WAITING_BYTES) { // as it is, since JSON would be longer
+      server.change(
+          Call.of("PUT", RequestPaths.key(sendWaiting(), key), Call.Kind.UNKEYED).body(value));
+    } else {
+      write(new VarveOperation.Put(key, value), key.array().length + value.array().length);
+    }
   }
 
   @Override
   public void delete(VarveKey key) {
-    observed(buffered("DELETE", RequestPaths.key(path, key)));
+    write(new VarveOperation.Delete(key), key.array().length);
+  }
+
+  private void write(VarveOperation.Write write, int bytes) {
+    requireOpen();
+    if (isReadOnly
+        || waiting.size() == MAX_WAITING_WRITES
+        || waitingBytes + bytes > MAX_WAITING_BYTES) {
+      OperationResults unused = run(write);
+    } else {
+      waiting.add(write);
+      waitingBytes += bytes;
+    }
   }
 
   @Override
   public OperationResults run(List<VarveOperation> operations) {
-    Call call = buffered("POST", path + "/operations").json(RequestJson.of(operations));
-    Response response = observed(call);
-    return response.read(results -> ResponseJson.results(results, response.storeId()));
+    requireOpen();
+    List<VarveOperation> all = new ArrayList<>(waiting);
+    all.addAll(operations);
+    List<OperationResult> results = server.run(all).list();
+    int earlier = waiting.size();
+    clearWaiting();
+    return new OperationResults(results.subList(earlier, results.size()));
   }
 
-  /**
-   * Creates a write of this transaction. It is not repeated if its response is lost, since it might
-   * then arrive after a later write.
-   */
-  private static Call buffered(String method, String target) {
-    return Call.of(method, target, Call.Kind.UNKEYED);
-  }
-
-  /** Sends a request within the transaction, and records a failure that breaks the transaction. */
-  private Response observed(Call call) {
-    try {
-      return transport.send(call);
-    } catch (VarveException e) {
-      boolean hasEnded = ENDED.contains(e.code());
-      boolean isUncertain =
-          call.kind() == Call.Kind.UNKEYED && e.failureKind() == FailureKind.UNKNOWN;
-      if (hasEnded || isUncertain) {
-        isOver |= hasEnded;
-        fatalFailure = e;
-      }
-      throw e;
+  /** Gives the server all writes so far, and returns the path of the transaction. */
+  private String sendWaiting() {
+    requireOpen();
+    if (!waiting.isEmpty()) {
+      OperationResults unused = run(List.of());
     }
+    return server.begun().path();
+  }
+
+  private void clearWaiting() {
+    waiting.clear();
+    waitingBytes = 0;
+  }
+
+  /** Throws if the transaction cannot commit any more, so that no write waits in vain. */
+  private void requireOpen() {
+    VarveException fatal = server.fatalFailure();
+    if (fatal != null) {
+      throw fatal;
+    }
+    if (outcome != null || commitInDoubt != null || isRolledBack) {
+      throw new VarveException(finished(), FailureKind.REFUSED, null);
+    }
+  }
+
+  private Problem finished() {
+    boolean mayBeCommitted = outcome instanceof CommitOutcome.Committed || commitInDoubt != null;
+    return new Problem(
+        HttpURLConnection.HTTP_GONE,
+        Problem.TRANSACTION_FINISHED,
+        "The transaction is already committed or rolled back. Begin a new one.",
+        false,
+        Map.of("state", mayBeCommitted ? "COMMITTED" : "ROLLED_BACK"));
   }
 
   /**
@@ -165,7 +233,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    * uncertain. Null if there was none.
    */
   @Nullable VarveException fatalFailure() {
-    return fatalFailure;
+    return server.fatalFailure();
   }
 
   /**
@@ -173,89 +241,59 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    *
    * @throws UnknownOutcomeException if no response tells whether it is committed; calling this
    *     again asks the server again
-   * @throws VarveException if the server refuses; the transaction is still open then
+   * @throws VarveException if the server refuses the commit or a write that waited for it; the
+   *     transaction is still open then
    */
   public CommitOutcome commit() {
-    return commit(transport.newKey());
-  }
-
-  CommitOutcome commit(String idempotencyKey) {
     if (outcome == null) {
-      try {
-        outcome = sendCommit(idempotencyKey);
-        isInDoubt = false;
-      } catch (UnknownOutcomeException e) {
-        isInDoubt = true;
-        throw e;
-      } catch (VarveException e) {
-        if (isInDoubt) { // an earlier attempt may have committed
-          throw new UnknownOutcomeException("POST " + path + "/commit", e);
-        }
-        throw e;
-      }
+      Call call = commitInDoubt == null ? commitCall() : commitInDoubt;
+      VarveException fatal = server.fatalFailure();
+      outcome = call == null ? abandon(fatal == null ? finished() : fatal.problem()) : send(call);
     }
     return outcome;
   }
 
-  private CommitOutcome sendCommit(String idempotencyKey) {
-    Call call =
-        Call.write("POST", path + "/commit", idempotencyKey)
-            .expecting(ENDED.toArray(String[]::new));
+  /** Returns the request that commits, or null if the transaction cannot commit. */
+  private @Nullable Call commitCall() {
+    if (isRolledBack || server.fatalFailure() != null) {
+      return null;
+    }
+    try {
+      Call call =
+          Call.write("POST", server.begun().path() + "/commit").json(RequestJson.of(waiting));
+      return server.asNextStep(call).expecting(OUTCOMES);
+    } catch (VarveException e) {
+      if (server.fatalFailure() == null) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private CommitOutcome send(Call commit) {
     Response response;
     try {
-      response = transport.send(call);
-      if (response.isSuccess()) {
-        return response.read(ResponseJson::committed);
-      }
-    } catch (UnknownOutcomeException e) {
-      return outcomeByState(e);
+      response = transport.send(commit);
+    } catch (VarveException e) {
+      commitInDoubt = e instanceof UnknownOutcomeException ? commit : null;
+      throw e;
+    }
+    commitInDoubt = null;
+    if (response.isSuccess()) {
+      return response.read(ResponseJson::committed);
     }
     Problem problem = response.problem();
     return switch (problem.code()) {
       case Problem.TRANSACTION_CONFLICT ->
           new CommitOutcome.Conflicted(response.read(ResponseJson::conflicts), problem);
-      case Problem.TRANSACTION_NOT_FOUND ->
-          outcomeByState(new UnknownOutcomeException(call.name(), VarveException.of(response)));
+      case Problem.WRONG_STEP -> abandon(problem);
       default -> new CommitOutcome.RolledBack(problem);
     };
   }
 
-  /**
-   * Returns the outcome that follows from the state that the server keeps.
-   *
-   * @param unknown the exception to throw if the state does not tell the outcome either
-   */
-  private CommitOutcome outcomeByState(UnknownOutcomeException unknown) {
-    Response response;
-    try {
-      response = transport.send(Call.read(path).expecting(Problem.TRANSACTION_NOT_FOUND));
-    } catch (VarveException e) {
-      unknown.addSuppressed(e);
-      throw unknown;
-    }
-    if (!response.isSuccess()) {
-      return new CommitOutcome.RolledBack(response.problem());
-    }
-    ClientTransactionStatus status = response.read(ResponseJson::status);
-    return switch (status.state()) {
-      case COMMITTED -> committed(status, response);
-      case CONFLICTED ->
-          new CommitOutcome.Conflicted(List.of(), ended(Problem.TRANSACTION_CONFLICT));
-      case EXPIRED -> new CommitOutcome.RolledBack(ended(Problem.TRANSACTION_EXPIRED));
-      case ROLLED_BACK -> new CommitOutcome.RolledBack(ended(Problem.TRANSACTION_FINISHED));
-      // The commit that got no response may still arrive.
-      case ACTIVE -> throw unknown;
-    };
-  }
-
-  private CommitOutcome committed(ClientTransactionStatus status, Response response) {
-    long revision = status.revision() == null ? snapshotRevision : status.revision();
-    long durable = response.header("Varve-Durable-Revision").map(Long::parseLong).orElse(0L);
-    return new CommitOutcome.Committed(revision, durable);
-  }
-
-  private Problem ended(String code) {
-    return Problem.of(0, code, "The transaction " + id + " was not committed.", true);
+  private CommitOutcome abandon(Problem reason) {
+    close();
+    return new CommitOutcome.RolledBack(reason);
   }
 
   /** Rolls the transaction back. Does nothing if it has already ended. */
@@ -264,16 +302,28 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   private void rollback(Call.Kind kind) {
-    if (!isOver) {
-      Call call = Call.of("POST", path + "/rollback", kind).expecting(ENDED.toArray(String[]::new));
-      transport.send(call);
-      isOver = true;
+    VarveException fatal = server.fatalFailure();
+    boolean hasEnded =
+        outcome != null || (fatal != null && ServerTransaction.ENDED.contains(fatal.code()));
+    if (server.hasBegun() && !isRolledBack && !hasEnded) {
+      transport.send(
+          Call.of("POST", server.begun().path() + "/rollback", kind).expecting(OUTCOMES));
     }
+    isRolledBack = true;
   }
 
-  /** Asks the server for the state of the transaction. */
+  /** Returns the state of the transaction, for which it asks the server unless it is committed. */
   public ClientTransactionStatus status() {
-    return transport.send(Call.read(path)).read(ResponseJson::status);
+    if (outcome instanceof CommitOutcome.Committed committed) {
+      return new ClientTransactionStatus(
+          id(), ClientTransactionState.COMMITTED, committed.revision());
+    }
+    try {
+      return transport.send(Call.read(begun().path())).read(ResponseJson::status);
+    } catch (VarveException e) {
+      // Only the commit itself can learn what a restarted server has stored for it.
+      throw commitInDoubt == null ? e : new UnknownOutcomeException(commitInDoubt.name(), e);
+    }
   }
 
   /**
@@ -281,13 +331,13 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    */
   @Override
   public void close() {
-    if (outcome != null || isInDoubt) {
+    if (commitInDoubt != null) {
       return;
     }
     try {
       rollback(Call.Kind.ONCE);
     } catch (VarveException e) {
-      // The server rolls it back when it expires.
+      isRolledBack = true; // the server rolls it back when it expires
     }
   }
 }

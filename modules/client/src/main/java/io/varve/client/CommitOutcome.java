@@ -9,8 +9,7 @@ public sealed interface CommitOutcome {
    *
    * @param revision the revision that it created, or the one it read if it wrote nothing
    * @param durableRevision the newest revision that survives a power failure
-   * @param generatedKeys the keys of its appends, in order; empty if the response to the commit was
-   *     lost and only its state could be asked for
+   * @param generatedKeys the keys of its appends, in order
    */
   record Committed(long revision, long durableRevision, List<String> generatedKeys)
       implements CommitOutcome {

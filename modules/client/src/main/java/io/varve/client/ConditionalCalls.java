@@ -42,7 +42,7 @@ final class ConditionalCalls {
 
   /** Creates the request for a transaction that the server runs once, however often it is sent. */
   Call keyed(ConditionalTransaction transaction) {
-    return Call.write("POST", PATH, transport.newKey()).json(RequestJson.of(transaction));
+    return Call.write("POST", PATH).json(RequestJson.of(transaction));
   }
 
   /** Runs a transaction that writes nothing, with the retries of the client. */
@@ -55,10 +55,7 @@ final class ConditionalCalls {
     return result(transport.send(call));
   }
 
-  /**
-   * Makes one attempt at a transaction. It has no idempotency key, since the server stores a
-   * limited number of them, and a lease is renewed without end.
-   */
+  /** Makes one attempt at a transaction. It needs no call id, since the caller can repeat it. */
   ConditionalTransactionResult attempt(ConditionalTransaction transaction, Duration timeout) {
     return attempt(
         Call.of("POST", PATH, Call.Kind.ONCE).json(RequestJson.of(transaction)), timeout);

@@ -1,5 +1,9 @@
 package io.varve.client;
 
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,6 +30,23 @@ public interface EntryReader {
   default <T> Optional<T> get(String key, Class<T> type) {
     return get(key).map(entry -> JsonValues.read(jsonMapper(), entry, type));
   }
+
+  /**
+   * Reads several keys at one revision. Returns the entries that exist, in the order of {@code
+   * keys}.
+   *
+   * @throws VarveException if the server refuses, or cannot be reached; with status 413 if the keys
+   *     or their values are more than one transaction may read
+   */
+  default Map<String, VarveEntry> getAll(Collection<String> keys) {
+    Map<String, VarveEntry> entries = new LinkedHashMap<>();
+    getAllByKey(keys.stream().map(VarveKey::of).toList())
+        .forEach((key, entry) -> entries.put(key.text(), entry));
+    return Collections.unmodifiableMap(entries);
+  }
+
+  /** Reads several keys of any bytes, as {@link #getAll} does. */
+  Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys);
 
   /**
    * Converts a JSON value to an object, whatever its content type.

@@ -2,7 +2,6 @@ package io.varve.client;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.Spliterators;
@@ -26,18 +25,17 @@ final class EntryStreamReader extends Spliterators.AbstractSpliterator<VarveEntr
   private long entries;
   private boolean isDone;
 
-  private EntryStreamReader(HttpResponse<IdleTimeoutBody> response) {
+  private EntryStreamReader(StreamedResponse response) {
     super(Long.MAX_VALUE, ORDERED | NONNULL);
-    var body = new InputStreamReader(response.body(), StandardCharsets.UTF_8);
+    var body = new InputStreamReader(response, StandardCharsets.UTF_8);
     this.lines = new BufferedReader(body).lines().iterator();
-    this.storeId = response.headers().firstValue("Varve-Store-Id").orElse("");
-    this.status = response.statusCode();
+    this.storeId = response.header("Varve-Store-Id").orElse("");
+    this.status = response.status();
   }
 
   /** Returns the entries in the body. Closing the stream closes the body. */
-  static Stream<VarveEntry> stream(HttpResponse<IdleTimeoutBody> response) {
-    return StreamSupport.stream(new EntryStreamReader(response), false)
-        .onClose(response.body()::close);
+  static Stream<VarveEntry> stream(StreamedResponse response) {
+    return StreamSupport.stream(new EntryStreamReader(response), false).onClose(response::close);
   }
 
   @Override

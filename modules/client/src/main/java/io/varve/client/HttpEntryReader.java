@@ -1,9 +1,14 @@
 package io.varve.client;
 
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -49,6 +54,32 @@ final class HttpEntryReader implements EntryReader {
     }
     long revision = response.header("ETag").map(EntityTag::revisionOf).orElse(0L);
     return Optional.of(new VarveEntry(key, response.value(), revision, response.storeId()));
+  }
+
+  @Override
+  public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys) {
+    if (point != null || keys.isEmpty()) { // the past does not change between two requests
+      return present(keys.stream().distinct().map(this::get));
+    }
+    var reads = new ConditionalTransaction(List.of(), gets(keys), List.of(), null);
+    Response response =
+        send.apply(Call.of("POST", base + "/txn", Call.Kind.SAFE).json(RequestJson.of(reads)));
+    return byKey(response.read(json -> ResponseJson.results(json, response.storeId())));
+  }
+
+  static List<VarveOperation> gets(Collection<VarveKey> keys) {
+    return keys.stream().distinct().<VarveOperation>map(VarveOperation.Get::new).toList();
+  }
+
+  /** Returns the entries that {@link #gets} have found. */
+  static Map<VarveKey, VarveEntry> byKey(OperationResults results) {
+    return present(IntStream.range(0, results.list().size()).mapToObj(results::entry));
+  }
+
+  private static Map<VarveKey, VarveEntry> present(Stream<Optional<VarveEntry>> found) {
+    Map<VarveKey, VarveEntry> entries = new LinkedHashMap<>();
+    found.flatMap(Optional::stream).forEach(entry -> entries.put(entry.key(), entry));
+    return Collections.unmodifiableMap(entries);
   }
 
   @Override

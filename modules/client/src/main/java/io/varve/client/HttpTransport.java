@@ -1,55 +1,35 @@
 package io.varve.client;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends requests over HTTP. */
+/** Sends calls to the nodes, and retries them. Thread-safe. */
 final class HttpTransport {
   /*
-   * All attempts at a write carry the same idempotency key, so it can be repeated whatever became
-   * of the ones before. But once an attempt may have succeeded, the refusal of a later one does not
-   * settle the outcome: the server may have been too busy to look, or the token may have expired.
-   * Only a response that judges the request itself does.
+   * All attempts at a write carry the same call id, so it can be repeated whatever became of the
+   * ones before. But once an attempt may have succeeded, the refusal of a later one does not settle
+   * the outcome: the server may have been too busy to look, or the token may have expired. Only a
+   * response that judges the request itself does.
    *
-   * All of this holds for a cluster as well as for one server, since its nodes know the same keys.
+   * All of this holds for a cluster as well as for one server, since its nodes have the same records.
    */
+
   private static final Call CLUSTER = Call.read("/v1/cluster");
 
-  /**
-   * If the server refuses a request with {@code Expect: 100-continue}, the client of Java 17
-   * discards the body of the response, and then waits for it.
-   */
-  static final boolean LOSES_EARLY_REFUSALS = Runtime.version().feature() < 21;
+  /** How often a write gets a new number without a pause, and without using up an attempt. */
+  private static final int MAX_RENUMBERINGS = 3;
 
-  private final HttpClient http;
-  private final HttpShutdown shutdown;
-
-  /** Sends the calls of the application. It may be a wrapper that does not support closing. */
-  private final HttpClient sender;
-
+  private final ConnectionPool pool;
+  private final HttpSender sender;
+  private final RequestSharing sharing;
+  private final AttemptFactory attempts;
+  private final ClientIds clientIds;
+  private final Set<Runnable> closeActions;
   private final ClientSettings settings;
   private final ClientRuntime runtime;
   private final NodeSelector nodes;
@@ -58,10 +38,13 @@ final class HttpTransport {
   /** The message that commits record, or null. */
   private final @Nullable String message;
 
-  HttpTransport(HttpClient http, ClientSettings settings, ClientRuntime runtime) {
-    this.http = http;
-    this.shutdown = new HttpShutdown(http);
-    this.sender = settings.instrumentation().apply(http);
+  HttpTransport(ClientSettings settings, ClientRuntime runtime) {
+    this.pool = new ConnectionPool(settings.connectTimeout(), settings.tls());
+    this.sender = new HttpSender(pool);
+    this.sharing = new RequestSharing(sender);
+    this.attempts = new AttemptFactory(settings);
+    this.clientIds = new ClientIds(settings, runtime.nanoTime());
+    this.closeActions = ConcurrentHashMap.newKeySet();
     this.settings = settings;
     this.runtime = runtime;
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
@@ -71,9 +54,12 @@ final class HttpTransport {
 
   /** Creates a transport that shares all with {@code base}, but whose commits have this message. */
   HttpTransport(HttpTransport base, @Nullable String message) {
-    this.http = base.http;
-    this.shutdown = base.shutdown;
+    this.pool = base.pool;
     this.sender = base.sender;
+    this.sharing = base.sharing;
+    this.attempts = base.attempts;
+    this.clientIds = base.clientIds;
+    this.closeActions = base.closeActions;
     this.settings = base.settings;
     this.runtime = base.runtime;
     this.nodes = base.nodes;
@@ -93,7 +79,7 @@ final class HttpTransport {
   }
 
   /**
-   * Sends a request as {@link #send(Call)} does. It changes something, and has no idempotency key.
+   * Sends a request as {@link #send(Call)} does. It changes something, and has no call id.
    *
    * @param timeout how long one attempt may take
    * @throws UnknownOutcomeException if it may have been done
@@ -111,36 +97,60 @@ final class HttpTransport {
   /** Sends a request as {@link #send(Call)} does, with another timeout for each attempt. */
   Response send(Call bare, Duration timeout) {
     Call call = bare.withMessage(message);
-    return repeat(
-        call,
-        node -> {
-          HttpResponse<byte[]> response =
-              await(
-                  call.name(),
-                  start(call, request(call, node), BodyHandlers.ofByteArray()),
-                  timeout);
-          Response received = new Response(call, response, response.body());
-          if (!received.isSuccess() && !call.expected().contains(received.problem().code())) {
-            throw VarveException.of(received);
-          }
-          return received;
-        });
+    return repeat(call, node -> sendOnce(call, node, ConnectionPool.deadline(timeout)));
+  }
+
+  private Response sendOnce(Call call, String node, long deadlineNanos) {
+    Attempt attempt = attempt(call, node);
+    WriteAttempts write = call.write();
+    if (write != null) {
+      Headers id = write.headers(() -> takeSlot(attempt, deadlineNanos));
+      return exchange(attempt.with(id), deadlineNanos);
+    }
+    return exchange(attempt, deadlineNanos);
+  }
+
+  private Response exchange(Attempt attempt, long deadlineNanos) {
+    Response response =
+        attempts.observe(attempt, sent -> sharing.send(sent, deadlineNanos), Response::status);
+    if (!response.isSuccess() && !attempt.call().expected().contains(response.problem().code())) {
+      throw VarveException.of(response);
+    }
+    if (attempt.call().write() != null && response.isSuccess() && response.storeId().isEmpty()) {
+      throw VarveException.unexpected(response.status(), attempt.call().name()); // not Varve's
+    }
+    return response;
+  }
+
+  /** Takes a slot for a write. If that fails, the write itself was certainly not sent. */
+  private ClientIds.Slot takeSlot(Attempt write, long deadlineNanos) {
+    try {
+      return clientIds.take(
+          call -> {
+            Response response =
+                sender.send(
+                    new Attempt(call, write.node(), write.credentials(), call.headers()),
+                    deadlineNanos);
+            if (!response.isSuccess()) {
+              throw VarveException.of(response);
+            }
+            return response;
+          },
+          deadlineNanos);
+    } catch (VarveException e) {
+      throw TransportFailures.noClientId(write.call().name(), e);
+    }
   }
 
   /** Sends a request, and returns its response as a stream that the caller closes. */
-  HttpResponse<IdleTimeoutBody> open(Call call) {
+  StreamedResponse open(Call call) {
     return open(call, settings.requestTimeout());
   }
 
   /** Opens a stream as {@link #open(Call)} does, and waits up to {@code timeout} for its start. */
-  HttpResponse<IdleTimeoutBody> open(Call call, Duration timeout) {
-    BodyHandler<IdleTimeoutBody> body =
-        head -> IdleTimeoutBody.finite(call.name(), settings.idleTimeout());
-    return repeat(call, node -> open(call, node, body, timeout));
+  StreamedResponse open(Call call, Duration timeout) {
+    return repeat(call, node -> open(call, node, timeout)).allowSilence(settings.idleTimeout());
   }
-
-  /** A response without an end, and the node that sends it. */
-  record Endless(String node, HttpResponse<IdleTimeoutBody> response) {}
 
   /**
    * Sends a request for a response without an end, and returns it as a stream that the caller
@@ -148,14 +158,8 @@ final class HttpTransport {
    *
    * @param silence how long the server may send nothing
    */
-  Endless openEndless(Call call, Duration silence) {
-    BodyHandler<IdleTimeoutBody> body =
-        head ->
-            Response.isSuccess(head.statusCode())
-                ? IdleTimeoutBody.endless(call.name(), silence)
-                : IdleTimeoutBody.finite(call.name(), settings.idleTimeout());
-    return repeat(
-        call, node -> new Endless(node, open(call, node, body, settings.requestTimeout())));
+  StreamedResponse openEndless(Call call, Duration silence) {
+    return open(call).allowSilence(silence).endless();
   }
 
   /** Notes why a stream from {@code node} has ended, so that the next one can avoid the node. */
@@ -163,83 +167,51 @@ final class HttpTransport {
     nodes.failed(node, reason);
   }
 
-  private HttpResponse<IdleTimeoutBody> open(
-      Call call, String node, BodyHandler<IdleTimeoutBody> body, Duration timeout) {
-    HttpResponse<IdleTimeoutBody> response =
-        await(call.name(), start(call, request(call, node), body), timeout);
-    shutdown.register(response.body().ended(), response.body()::close);
-    if (Response.isSuccess(response.statusCode())) {
-      return response;
+  private StreamedResponse open(Call call, String node, Duration timeout) {
+    StreamedResponse response =
+        attempts.observe(
+            attempt(call, node),
+            sent -> sender.open(sent, ConnectionPool.deadline(timeout)),
+            StreamedResponse::status);
+    if (!Response.isSuccess(response.status())) {
+      throw VarveException.of(response.allowSilence(settings.idleTimeout()).readWhole());
     }
-    try (IdleTimeoutBody problem = response.body()) {
-      throw VarveException.of(new Response(call, response, problem.readAllBytes()));
-    } catch (IOException e) {
-      throw noResponse(call.name(), e);
-    }
-  }
-
-  /**
-   * Starts a request whose body is written while it is sent. Sending begins when the server asks
-   * for the body.
-   */
-  CompletableFuture<HttpResponse<byte[]>> begin(
-      Call bare, BodyPublisher body, BodyHandler<byte[]> handler) {
-    Call call = bare.withMessage(message);
-    String node = nodes.choose(call);
-    HttpRequest request = builder(call, node).expectContinue(true).POST(body).build();
-    CompletableFuture<HttpResponse<byte[]>> pending = start(call, request, handler);
-    var unused =
-        pending.whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                nodes.failed(node, noResponse(call.name(), failure));
-              }
-            });
-    return pending;
-  }
-
-  /** Sends a request. If it is due, also asks the nodes for the leader in the background. */
-  private <T> CompletableFuture<HttpResponse<T>> start(
-      Call call, HttpRequest request, BodyHandler<T> body) {
-    if (isClosed()) {
-      String detail = call.name() + " was not sent: the client is closed.";
-      throw new VarveException(
-          Problem.of(0, Problem.NO_RESPONSE, detail, false), FailureKind.REFUSED, null);
-    }
-    if (settings.discoversNodes()) {
-      nodes.refresh(node -> cluster(node, call, request));
-    }
-    return abortable(sender.sendAsync(request, body));
-  }
-
-  private <T> CompletableFuture<T> abortable(CompletableFuture<T> response) {
-    shutdown.register(response, () -> response.cancel(true));
     return response;
   }
 
-  /**
-   * Asks a node for its view of the cluster. Returns null if it gives none.
-   *
-   * @param request a request of {@code call}, whose headers identify the caller
-   */
-  private @Nullable ClusterView cluster(String node, Call call, HttpRequest request) {
+  /** Makes one attempt as {@link HttpSender#upload} does, and returns any response. */
+  Response upload(Call bare, long bytes, HttpSender.BodyWriter body, Duration silence) {
+    Call call = bare.withMessage(message);
+    String node = nodes.choose(call);
     try {
-      HttpRequest question =
-          HttpRequest.newBuilder(
-                  request,
-                  (name, value) ->
-                      !call.headers().contains(name) && !name.equalsIgnoreCase("traceparent"))
-              .uri(URI.create(node + CLUSTER.target()))
-              .expectContinue(false)
-              .GET()
-              .build();
-      HttpResponse<byte[]> response =
-          await(
-              CLUSTER.name(),
-              abortable(http.sendAsync(question, BodyHandlers.ofByteArray())),
-              http.connectTimeout().orElseThrow());
-      Response received = new Response(CLUSTER, response, response.body());
-      return received.isSuccess() ? received.read(ResponseJson::cluster) : null;
+      return attempts.observe(
+          attempt(call, node), sent -> sender.upload(sent, bytes, body, silence), Response::status);
+    } catch (VarveException e) {
+      nodes.failed(node, e);
+      throw e;
+    }
+  }
+
+  /** Creates an attempt. If it is due, also asks the nodes for the leader in the background. */
+  private Attempt attempt(Call call, String node) {
+    if (isClosed()) {
+      throw TransportFailures.closed(call.name());
+    }
+    Attempt attempt = attempts.create(call, node);
+    if (settings.discoversNodes()) {
+      nodes.refresh(asked -> cluster(asked, attempt.credentials()));
+    }
+    return attempt;
+  }
+
+  /** Asks a node for its view of the cluster. Returns null if it gives none. */
+  private @Nullable ClusterView cluster(String node, Headers credentials) {
+    try {
+      Response response =
+          sender.send(
+              new Attempt(CLUSTER, node, credentials, Headers.NONE),
+              ConnectionPool.deadline(settings.connectTimeout()));
+      return response.isSuccess() ? response.read(ResponseJson::cluster) : null;
     } catch (VarveException | IllegalArgumentException e) {
       return null;
     }
@@ -273,9 +245,13 @@ final class HttpTransport {
     return configured == null ? JsonMapper.shared() : configured;
   }
 
-  /** Runs {@code action} if the client is closed before {@code until} completes. */
+  /** Runs {@code action} if the client is closed before {@code until} completes; maybe twice. */
   void onClose(CompletionStage<?> until, Runnable action) {
-    shutdown.register(until, action);
+    closeActions.add(action);
+    var unused = until.whenComplete((result, failure) -> closeActions.remove(action));
+    if (isClosed()) {
+      action.run();
+    }
   }
 
   /** Lets the application refuse a write that would commit by itself. */
@@ -283,9 +259,9 @@ final class HttpTransport {
     settings.beforeWrite().run();
   }
 
-  /** Creates a unique idempotency key. */
-  String newKey() {
-    return runtime.idempotencyKeys().get();
+  /** Creates a text that no other client creates. */
+  String uniqueId() {
+    return runtime.uniqueIds().get();
   }
 
   Duration requestTimeout() {
@@ -294,30 +270,50 @@ final class HttpTransport {
 
   /** Whether the client has been closed, so that no call can succeed any more. */
   boolean isClosed() {
-    return shutdown.hasBegun();
+    return pool.isClosed();
   }
 
   /** Aborts the running calls and closes all connections. */
   void close() {
-    shutdown.run();
+    pool.close();
+    sharing.close();
+    closeActions.forEach(Runnable::run);
   }
 
   private <T> T repeat(Call call, Function<String, T> attempt) {
+    WriteAttempts write = call.write();
     Backoff backoff = backoff();
-    boolean mayBeDone = false;
+    int renumberings = 0;
     while (true) {
       String node = nodes.choose(call);
       try {
-        return attempt.apply(node);
+        T response = attempt.apply(node);
+        if (write != null) {
+          write.settle();
+        }
+        return response;
       } catch (VarveException e) {
         nodes.failed(node, e);
-        mayBeDone |= call.kind() == Call.Kind.KEYED && e.failureKind() == FailureKind.UNKNOWN;
+        if (write != null && write.failed(e) && ++renumberings <= MAX_RENUMBERINGS) {
+          continue;
+        }
         if (isClosed() || !mayRepeat(call, e.failureKind()) || !backoff.pause(e.retryAfter())) {
-          boolean isDefinitive = e.code().equals(Problem.TRANSACTION_CONFLICT);
-          throw mayBeDone && !isDefinitive ? new UnknownOutcomeException(call.name(), e) : e;
+          throw last(call, e);
         }
       }
     }
+  }
+
+  /** Returns the exception for a call that ends with {@code failure}. */
+  private static VarveException last(Call call, VarveException failure) {
+    WriteAttempts write = call.write();
+    if (write != null && write.mayBeDone()) {
+      return new UnknownOutcomeException(call.name(), failure);
+    }
+    if (write != null) {
+      write.settle();
+    }
+    return failure;
   }
 
   private static boolean mayRepeat(Call call, FailureKind failureKind) {
@@ -326,104 +322,5 @@ final class HttpTransport {
       case UNKEYED -> failureKind == FailureKind.RETRYABLE;
       case ONCE -> false;
     };
-  }
-
-  private HttpRequest request(Call call, String node) {
-    BodyPublisher body =
-        call.hasBody() ? BodyPublishers.ofByteArray(call.body().array()) : BodyPublishers.noBody();
-    return builder(call, node).method(call.method(), body).build();
-  }
-
-  private HttpRequest.Builder builder(Call call, String node) {
-    HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(node + call.target()));
-    addHeaders(builder);
-    BearerToken token = settings.token();
-    if (token != null) {
-      builder.setHeader("Authorization", token.header());
-    }
-    List<String> headers = call.headers();
-    for (int i = 0; i < headers.size(); i += 2) {
-      builder.setHeader(headers.get(i), headers.get(i + 1));
-    }
-    return builder;
-  }
-
-  /** Adds the headers of the application. Their source may fail for a while, as a server may. */
-  private void addHeaders(HttpRequest.Builder builder) {
-    Map<String, String> headers;
-    try {
-      headers = settings.headers().get();
-    } catch (RuntimeException e) {
-      throw noHeaders("the source of additional headers has failed.", e);
-    }
-    try {
-      headers.forEach(builder::setHeader);
-    } catch (RuntimeException e) { // its message may quote a header
-      throw noHeaders("HTTP does not allow the additional headers.", null);
-    }
-  }
-
-  private static VarveException noHeaders(String why, @Nullable RuntimeException cause) {
-    Problem problem = Problem.of(0, Problem.NO_HEADERS, "Nothing was sent: " + why, true);
-    return new VarveException(problem, FailureKind.RETRYABLE, cause);
-  }
-
-  /**
-   * Waits for a response. The HTTP client's own timeout ends with the headers; this one does not.
-   *
-   * @param what the request, for messages
-   */
-  static <T> T await(String what, CompletableFuture<T> response, Duration timeout) {
-    try {
-      return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      response.cancel(true);
-      throw noResponse(what, e);
-    } catch (InterruptedException e) {
-      response.cancel(true);
-      Thread.currentThread().interrupt();
-      throw interrupted(what, e);
-    } catch (CancellationException e) {
-      throw noResponse(what, e);
-    } catch (ExecutionException e) {
-      throw noResponse(what, e.getCause() == null ? e : e.getCause());
-    }
-  }
-
-  static VarveException interrupted(String what, InterruptedException cause) {
-    Problem problem = Problem.of(0, Problem.INTERRUPTED, what + " was interrupted.", false);
-    return new VarveException(problem, FailureKind.UNKNOWN, cause);
-  }
-
-  /** Returns the exception for a request that got no response. */
-  static VarveException noResponse(String what, Throwable cause) {
-    if (cause instanceof SSLHandshakeException) {
-      return tlsFailure(what, cause);
-    }
-    boolean wasSent =
-        !(cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException);
-    String detail =
-        wasSent
-            ? what
-                + " got no response in time: the connection broke, or the server has stopped or is"
-                + " too slow."
-            : what + " was not sent: the server cannot be reached.";
-    return new VarveException(
-        Problem.of(0, Problem.NO_RESPONSE, detail, true),
-        wasSent ? FailureKind.UNKNOWN : FailureKind.RETRYABLE,
-        cause instanceof UncheckedIOException unchecked ? unchecked.getCause() : cause);
-  }
-
-  /**
-   * Returns the exception for a failed TLS handshake. A server reads no request before it has
-   * accepted the client's certificate, so nothing was done, and trying again would change nothing.
-   */
-  private static VarveException tlsFailure(String what, Throwable cause) {
-    String detail =
-        what
-            + " was not sent: the TLS handshake failed. The certificate of the server or of the"
-            + " client is not accepted, or they share no version of TLS.";
-    return new VarveException(
-        Problem.of(0, Problem.TLS_FAILED, detail, false), FailureKind.REFUSED, cause);
   }
 }

@@ -39,7 +39,7 @@ final class LockContender {
     this.calls = calls;
     this.lock = lock;
     this.lease = lease;
-    this.value = calls.transport().newKey() + ' ' + owner;
+    this.value = calls.transport().uniqueId() + ' ' + owner;
   }
 
   static String ownerOf(String value) {
@@ -115,7 +115,8 @@ final class LockContender {
     try {
       return joined(calls.send(call));
     } catch (UnknownOutcomeException e) {
-      joinInDoubt = call;
+      // Once its client id has expired, the request tells nothing. Its lease expires too.
+      joinInDoubt = e.code().equals(Problem.CLIENT_EXPIRED) ? null : call;
       throw e;
     }
   }

@@ -60,6 +60,10 @@ public record Problem(
   static final String TRANSACTION_FINISHED = "TRANSACTION_FINISHED";
   static final String TRANSACTION_NOT_FOUND = "TRANSACTION_NOT_FOUND";
   static final String IDEMPOTENCY_IN_PROGRESS = "IDEMPOTENCY_IN_PROGRESS";
+  static final String CLIENT_EXPIRED = "CLIENT_EXPIRED";
+  static final String CALL_FINISHED = "CALL_FINISHED";
+  static final String WRONG_STEP = "WRONG_STEP";
+  static final String TRANSACTION_TOO_LARGE = "TRANSACTION_TOO_LARGE";
   static final String RESPONSE_EXPIRED = "RESPONSE_EXPIRED";
   static final String KEY_NOT_FOUND = "KEY_NOT_FOUND";
   static final String PRECONDITION_FAILED = "PRECONDITION_FAILED";

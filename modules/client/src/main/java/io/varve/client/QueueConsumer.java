@@ -63,7 +63,7 @@ public final class QueueConsumer implements AutoCloseable {
   /** Leases a job; returns null if it is done, or another consumer has it. */
   private @Nullable QueueJob claim(String id) {
     String claimKey = queue.claimPrefix() + id;
-    String claimId = calls.transport().newKey();
+    String claimId = calls.transport().uniqueId();
     ConditionalTransaction claim =
         ConditionalTransaction.when(
                 VarveCondition.exists(queue.jobPrefix() + id), VarveCondition.absent(claimKey))

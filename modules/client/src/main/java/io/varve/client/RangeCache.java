@@ -155,7 +155,7 @@ public final class RangeCache implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw HttpTransport.interrupted("Waiting for the cache", e);
+      throw TransportFailures.interrupted("Waiting for the cache", e);
     } finally {
       lock.writeLock().unlock();
     }

@@ -51,13 +51,17 @@ final class RequestJson {
         withNumber(body, "ifUnchangedSince", ifUnchangedSince).put("dryRun", revert.dryRun()));
   }
 
-  static byte[] of(ClientTransactionOptions options) {
+  /** Creates the beginning of a transaction, with its first operations. */
+  static byte[] of(ClientTransactionOptions options, List<VarveOperation> first) {
     ObjectNode body = withText(object(), "isolation", options.isolation());
     if (options.readOnly()) {
       body.put("readOnly", true);
     }
     body = withText(body, "timeout", options.timeout());
     body = withText(body, "label", options.label());
+    if (!first.isEmpty()) {
+      body.set("operations", array(first, RequestJson::operation));
+    }
     return bytes(options.revision() == null ? body : body.put("revision", options.revision()));
   }
 

@@ -1,7 +1,5 @@
 package io.varve.client;
 
-import java.net.http.HttpHeaders;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,18 +15,19 @@ final class Response {
 
   private final Call call;
   private final int status;
-  private final HttpHeaders headers;
+  private final Headers headers;
   private final byte[] body;
 
-  Response(Call call, HttpResponse<?> response, byte[] body) {
-    this(call, response.statusCode(), response.headers(), body);
-  }
-
-  Response(Call call, int status, HttpHeaders headers, byte[] body) {
+  Response(Call call, int status, Headers headers, byte[] body) {
     this.call = call;
     this.status = status;
     this.headers = headers;
     this.body = body;
+  }
+
+  /** Returns this response as that to another call. */
+  Response to(Call other) {
+    return new Response(other, status, headers, body);
   }
 
   int status() {
@@ -44,7 +43,7 @@ final class Response {
   }
 
   Optional<String> header(String name) {
-    return headers.firstValue(name);
+    return headers.first(name);
   }
 
   /** The id of the store that responded. */

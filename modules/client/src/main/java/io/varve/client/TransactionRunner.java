@@ -8,9 +8,8 @@ final class TransactionRunner {
   /*
    * Work is committed exactly once. A new transaction begins only when the one before is known not
    * to have committed: because its commit was never sent, or because the server has said how it
-   * ended. While the outcome is unknown, the same commit is sent again under the same idempotency
-   * key. If it stays unknown, the work is not run again. The keys of all attempts have a common
-   * prefix, which links them in the server's log.
+   * ended. While the outcome is unknown, the same commit is sent again under the same call id.
+   * If it stays unknown, the work is not run again.
    */
   private final HttpTransport transport;
 
@@ -39,13 +38,12 @@ final class TransactionRunner {
 
   private <T extends @Nullable Object, E extends Exception> T repeat(
       ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
-    String key = transport.newKey();
-    for (long attempt = 1; ; attempt++) {
+    while (true) {
       VarveException failure;
-      try (ClientTransaction transaction = ClientTransaction.begin(transport, options)) {
+      try (ClientTransaction transaction = new ClientTransaction(transport, options)) {
         try {
           T result = work.run(transaction);
-          failure = commit(transaction, key + '-' + attempt);
+          failure = commit(transaction);
           if (failure == null) {
             return result;
           }
@@ -84,12 +82,12 @@ final class TransactionRunner {
   }
 
   /** Returns null if the transaction is committed, and otherwise why it never will be. */
-  private static @Nullable VarveException commit(ClientTransaction transaction, String key) {
+  private static @Nullable VarveException commit(ClientTransaction transaction) {
     // The work may have caught the exception that broke the transaction.
     if (transaction.fatalFailure() != null) {
       return transaction.fatalFailure();
     }
-    CommitOutcome outcome = transaction.commit(key);
+    CommitOutcome outcome = transaction.commit();
     if (outcome instanceof CommitOutcome.Committed) {
       return null;
     } else if (outcome instanceof CommitOutcome.Conflicted conflicted) {

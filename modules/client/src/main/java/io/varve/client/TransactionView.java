@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads and writes within a transaction. For one thread at a time. */
+/**
+ * Reads and writes within a transaction. The first read takes the snapshot. A put or a delete
+ * travels with the next read or with the commit, which throws its error. For one thread at a time.
+ */
 public interface TransactionView extends EntryReader {
   /** Writes a key when the transaction commits. */
   void put(VarveKey key, VarveValue value);
@@ -68,6 +71,6 @@ public interface TransactionView extends EntryReader {
     return run(List.of(operations));
   }
 
-  /** The revision that the transaction reads. */
+  /** The revision that the transaction reads. Takes the snapshot, if there is none yet. */
   long snapshotRevision();
 }

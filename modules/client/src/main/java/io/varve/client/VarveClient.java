@@ -1,9 +1,9 @@
 package io.varve.client;
 
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -35,10 +34,11 @@ import tools.jackson.databind.json.JsonMapper;
  * }</pre>
  *
  * <p>A call that gets no response, or finds the server too busy, is retried according to the {@link
- * RetryPolicy}. That is safe for writes too: each carries its own idempotency key, under which the
- * server does it once. Ordinary outcomes, such as a missing key or a condition that does not hold,
- * are results. Everything else is a {@link VarveException}. A write that may or may not have been
- * done is an {@link UnknownOutcomeException}.
+ * RetryPolicy}. That is safe for writes too: each carries its own call id, under which the server
+ * does it once. Calls that wait at the same moment share a request, and stay independent. Ordinary
+ * outcomes, such as a missing key or a condition that does not hold, are results. Everything else
+ * is a {@link VarveException}. A write that may or may not have been done is an {@link
+ * UnknownOutcomeException}.
  */
 public final class VarveClient implements EntryReader, AutoCloseable {
   private static final String BASE = "/v1";
@@ -86,6 +86,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   @Override
   public Optional<VarveEntry> get(VarveKey key) {
     return newest.get(key);
+  }
+
+  @Override
+  public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys) {
+    return newest.getAllByKey(keys);
   }
 
   @Override
@@ -211,7 +216,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
         revertCall(revert, revision), response -> response.read(ResponseJson::reverted));
   }
 
-  /** A dry run has no idempotency key, whose record would be a commit. */
+  /** A dry run has no call id, whose record would be a commit. */
   private Call revertCall(Revert revert, @Nullable Long ifUnchangedSince) {
     String target = BASE + "/revert";
     Call call = revert.dryRun() ? Call.of("POST", target, Call.Kind.SAFE) : write("POST", target);
@@ -309,19 +314,18 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Runs a transaction that is already in the JSON of {@code POST /v1/txn}, and returns the JSON of
    * the response.
    *
-   * @param idempotencyKey the key under which the server runs it once; with null, the request is
-   *     repeated only if the server has certainly not run it
+   * @param idempotencyKey a key under which the server runs it once for 24 hours, even if another
+   *     process sends it; with null, only the retries of this call are recognized
    * @throws UnknownOutcomeException if it may have been committed
    */
   public String runJson(String transaction, @Nullable String idempotencyKey) {
     transport.beforeWrite();
     byte[] body = Utf8.encode(transaction);
-    Response response =
+    Call call =
         idempotencyKey == null
-            ? transport.sendUnkeyed(
-                Call.of("POST", BASE + "/txn", Call.Kind.UNKEYED).json(body),
-                transport.requestTimeout())
-            : transport.send(Call.write("POST", BASE + "/txn", idempotencyKey).json(body));
+            ? Call.write("POST", BASE + "/txn")
+            : Call.write("POST", BASE + "/txn", idempotencyKey);
+    Response response = transport.send(call.json(body));
     return response.read(JsonNode::toString);
   }
 
@@ -362,14 +366,20 @@ public final class VarveClient implements EntryReader, AutoCloseable {
         .read(ResponseJson::batch);
   }
 
-  /** Begins a transaction. The caller must close it, which rolls it back unless it is committed. */
+  /**
+   * Begins a transaction, without a request: its first read takes the snapshot. The caller must
+   * close it, which rolls it back unless it is committed.
+   */
   public ClientTransaction begin() {
     return begin(ClientTransactionOptions.DEFAULT);
   }
 
-  /** Begins a transaction. The caller must close it, which rolls it back unless it is committed. */
+  /**
+   * Begins a transaction, without a request: its first read takes the snapshot. The caller must
+   * close it, which rolls it back unless it is committed.
+   */
   public ClientTransaction begin(ClientTransactionOptions options) {
-    return ClientTransaction.begin(transport, options);
+    return new ClientTransaction(transport, options);
   }
 
   /**
@@ -478,7 +488,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   private Call write(String method, String target) {
     transport.beforeWrite();
-    return Call.write(method, target, transport.newKey());
+    return Call.write(method, target);
   }
 
   private Call putCall(VarveKey key, VarveValue value) {
@@ -507,10 +517,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /** Builds a {@link VarveClient}. */
   public static final class Builder {
     private final List<String> baseUris;
-    private final HttpClient.Builder http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5));
+    private Duration connectTimeout = Duration.ofSeconds(5);
+    private @Nullable SSLContext tls;
     private boolean discoversNodes = true;
     private Duration requestTimeout = Duration.ofSeconds(30);
     private Duration idleTimeout = Duration.ofMinutes(1);
@@ -519,14 +527,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     private RetryPolicy conflictRetry = RetryPolicy.CONFLICTS;
     private @Nullable JsonMapper jsonMapper;
     private Supplier<Map<String, String>> headers = Map::of;
-    private UnaryOperator<HttpClient> instrumentation = UnaryOperator.identity();
+    private @Nullable AttemptObserver observer;
     private Runnable beforeWrite = () -> {};
 
     private Builder(List<URI> nodes) {
       baseUris = nodes.stream().map(RequestPaths::base).toList();
-      if (nodes.stream().allMatch(node -> "http".equalsIgnoreCase(node.getScheme()))) {
-        http.sslContext(new LazySslContext()).sslParameters(new SSLParameters());
-      }
     }
 
     /**
@@ -540,7 +545,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
     /** Sets how long making a connection may take; 5 s by default. */
     public Builder connectTimeout(Duration timeout) {
-      http.connectTimeout(positive("connectTimeout", timeout));
+      connectTimeout = positive("connectTimeout", timeout);
       return this;
     }
 
@@ -591,7 +596,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
           throw new IllegalArgumentException("sslContext needs a baseUri of https: " + baseUri);
         }
       }
-      http.sslContext(context);
+      tls = context;
       return this;
     }
 
@@ -631,11 +636,10 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Wraps the HTTP client that sends the requests, as Micrometer's {@code MicrometerHttpClient}
-     * does to measure and to trace them.
+     * Sets the observer of all attempts at calls, for metrics and traces; by default there is none.
      */
-    public Builder instrument(UnaryOperator<HttpClient> wrapper) {
-      instrumentation = wrapper;
+    public Builder observer(AttemptObserver newObserver) {
+      observer = newObserver;
       return this;
     }
 
@@ -659,6 +663,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
           new ClientSettings(
               baseUris,
               discoversNodes,
+              connectTimeout,
+              tls,
               requestTimeout,
               idleTimeout,
               token,
@@ -666,9 +672,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
               conflictRetry,
               jsonMapper,
               headers,
-              instrumentation,
+              observer,
               beforeWrite);
-      return new VarveClient(new HttpTransport(http.build(), settings, runtime));
+      return new VarveClient(new HttpTransport(settings, runtime));
     }
 
     private static Duration positive(String name, Duration timeout) {

@@ -103,7 +103,7 @@ public final class VarveLock {
       return contender().acquire(0);
     } catch (InterruptedException e) {
       wasInterrupted = true;
-      throw HttpTransport.interrupted("The attempt at lock " + name, e);
+      throw TransportFailures.interrupted("The attempt at lock " + name, e);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ final class WatchConnection implements AutoCloseable {
   private final String storeId;
   private final String startPosition;
   private final List<String> origins;
-  private final IdleTimeoutBody body;
+  private final StreamedResponse body;
   private final long maxCommitBytes;
   private @Nullable MappingIterator<JsonNode> lines;
   private boolean isBeforeSnapshot;
@@ -34,20 +33,15 @@ final class WatchConnection implements AutoCloseable {
   private long changedBytes;
 
   private WatchConnection(
-      Call call, HttpTransport.Endless stream, boolean hasSnapshot, long maxCommitBytes) {
-    HttpResponse<IdleTimeoutBody> response = stream.response();
+      Call call, StreamedResponse response, boolean hasSnapshot, long maxCommitBytes) {
+
     this.name = call.name();
-    this.node = stream.node();
-    this.storeId = response.headers().firstValue("Varve-Store-Id").orElse("");
-    this.startPosition =
-        storeId + '-' + response.headers().firstValue("Varve-Durable-Revision").orElse("0");
+    this.node = response.node();
+    this.storeId = response.header("Varve-Store-Id").orElse("");
+    this.startPosition = storeId + '-' + response.header("Varve-Durable-Revision").orElse("0");
     this.origins =
-        response
-            .headers()
-            .firstValue("Varve-Origins")
-            .map(ids -> List.of(ids.split(", ")))
-            .orElse(List.of());
-    this.body = response.body();
+        response.header("Varve-Origins").map(ids -> List.of(ids.split(", "))).orElse(List.of());
+    this.body = response;
     this.isBeforeSnapshot = hasSnapshot;
     this.maxCommitBytes = maxCommitBytes;
   }
@@ -56,7 +50,7 @@ final class WatchConnection implements AutoCloseable {
   static WatchConnection open(
       HttpTransport transport, WatchParameters request, @Nullable String position) {
     Call call = request.call(position);
-    HttpTransport.Endless stream = transport.openEndless(call, request.silence());
+    StreamedResponse stream = transport.openEndless(call, request.silence());
     return new WatchConnection(
         call, stream, request.asksForSnapshot(position), request.maxCommitBytes());
   }

@@ -1,6 +1,6 @@
 /**
- * A Java client on the JDK's own {@link java.net.http.HttpClient}. It knows the HTTP API and none
- * of the server's classes; besides the JDK, it needs only Jackson.
+ * The Java client. It knows the HTTP API and none of the server's classes; besides the JDK, it
+ * needs only Jackson and Apache HttpComponents Core.
  *
  * <p>Begin at {@link io.varve.client.VarveClient}.
  */

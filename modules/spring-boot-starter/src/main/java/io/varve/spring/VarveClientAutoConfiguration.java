@@ -1,12 +1,7 @@
 package io.varve.spring;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.java11.instrument.binder.jdk.MicrometerHttpClient;
 import io.micrometer.observation.ObservationRegistry;
 import io.varve.client.VarveClient;
-import java.net.http.HttpRequest;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
@@ -24,8 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Creates a {@link VarveClient} and its health indicator if {@code varve.client.url} is set, or if
- * there is a {@link VarveConnectionDetails} bean. The client has metrics and traces if {@code
- * micrometer-java11} is on the class path.
+ * there is a {@link VarveConnectionDetails} bean. The client has metrics and traces if there is an
+ * {@link ObservationRegistry}.
  */
 @AutoConfiguration
 @Conditional(VarveClientAutoConfiguration.OnConnection.class)
@@ -44,9 +39,11 @@ public final class VarveClientAutoConfiguration {
       VarveClientProperties properties,
       VarveConnectionDetails connection,
       ObjectProvider<JsonMapper> mappers,
+      ObjectProvider<ObservationRegistry> observations,
       ObjectProvider<VarveClientCustomizer> customizers) {
     VarveClient.Builder client = properties.builder(connection);
     mappers.ifUnique(client::jsonMapper);
+    observations.ifUnique(registry -> client.observer(new MicrometerAttemptObserver(registry)));
     client.beforeWrite(VarveTransactionManager::requireNoTransaction);
     customizers.orderedStream().forEach(customizer -> customizer.customize(client));
     return client.build();
@@ -65,32 +62,6 @@ public final class VarveClientAutoConfiguration {
 
     @ConditionalOnBean(VarveConnectionDetails.class)
     static final class Details {}
-  }
-
-  @ConditionalOnClass(MicrometerHttpClient.class)
-  static final class ObservationConfiguration {
-    /** The {@code uri} tag leaves out keys, which would each get a meter. */
-    private static final Pattern CALL = Pattern.compile("/v1/[^/]+");
-
-    @Bean
-    VarveClientCustomizer varveClientObservation(
-        ObjectProvider<MeterRegistry> meters, ObjectProvider<ObservationRegistry> observations) {
-      return client ->
-          meters.ifAvailable(
-              registry ->
-                  client.instrument(
-                      http ->
-                          MicrometerHttpClient.instrumentationBuilder(http, registry)
-                              .observationRegistry(
-                                  observations.getIfAvailable(() -> ObservationRegistry.NOOP))
-                              .uriMapper(ObservationConfiguration::call)
-                              .build()));
-    }
-
-    private static String call(HttpRequest request) {
-      Matcher call = CALL.matcher(request.uri().getRawPath());
-      return call.find() ? call.group() : "";
-    }
   }
 
   @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})

@@ -9,6 +9,8 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveValue;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -48,6 +50,11 @@ public final class VarveTemplate implements EntryReader {
   @Override
   public <T> Optional<T> get(String key, Class<T> type) {
     return read(reader -> reader.get(key, type));
+  }
+
+  @Override
+  public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys) {
+    return read(reader -> reader.getAllByKey(keys));
   }
 
   @Override

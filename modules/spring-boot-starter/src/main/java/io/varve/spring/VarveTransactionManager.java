@@ -10,7 +10,6 @@ import io.varve.client.VarveException;
 import io.varve.client.VarveIsolation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -68,13 +67,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
 
   @Override
   protected void doBegin(Object transaction, TransactionDefinition definition) {
-    BoundTransaction bound;
-    try {
-      bound = new BoundTransaction(client.begin(options(definition)));
-    } catch (VarveException e) {
-      throw new CannotCreateTransactionException(
-          "Cannot begin a Varve transaction. " + e.problem(), ExceptionTranslation.uncommitted(e));
-    }
+    var bound = new BoundTransaction(client.begin(options(definition)));
     ((TransactionObject) transaction).bound = bound;
     TransactionSynchronizationManager.bindResource(client, bound);
   }

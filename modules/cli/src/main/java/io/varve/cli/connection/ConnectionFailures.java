@@ -5,9 +5,9 @@ import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpConnectTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
@@ -35,14 +35,13 @@ public final class ConnectionFailures {
       return message + " The server is " + url + (mayNeedTls ? "; it may need https://." : ".");
     } else if (failure.status() != 0) {
       return message;
+    } else if (mentions(failure, "unrecognized SSL message")) {
+      return "The server at " + url + " does not use TLS. Write http:// in the URL.";
     } else if (!(failure instanceof UnknownOutcomeException)
-        && (has(failure, ConnectException.class)
-            || has(failure, HttpConnectTimeoutException.class))) {
+        && has(failure, ConnectException.class)) {
       return ("Cannot reach %s (%s). Start a server with 'varve serve', or name another with --url"
               + " or VARVE_URL.")
           .formatted(url, reason(failure));
-    } else if (mentions(failure, "plaintext")) {
-      return "The server at " + url + " does not use TLS. Write http:// in the URL.";
     }
     boolean mayNeedCertificate = connection.usesTls() && has(failure, IOException.class);
     return message
@@ -52,10 +51,10 @@ public final class ConnectionFailures {
   }
 
   private static String reason(VarveException failure) {
-    if (has(failure, UnresolvedAddressException.class)) {
+    if (has(failure, UnknownHostException.class)) {
       return "unknown host";
     }
-    return has(failure, HttpConnectTimeoutException.class) ? "timeout" : "connection failed";
+    return has(failure, SocketTimeoutException.class) ? "timeout" : "connection failed";
   }
 
   private static String tlsRemedy(VarveException failure, ConnectionSettings connection) {

@@ -1,0 +1,156 @@
+package io.varve.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The side of a {@link ClientTransaction} that sends requests. It begins the transaction with its
+ * first operations, and numbers the requests that change it. For one thread at a time.
+ */
+final class ServerTransaction {
+  /** The codes that tell that a transaction can no longer commit. */
+  static final Set<String> ENDED =
+      Set.of(
+          Problem.TRANSACTION_CONFLICT,
+          Problem.TRANSACTION_EXPIRED,
+          Problem.TRANSACTION_FINISHED,
+          Problem.TRANSACTION_NOT_FOUND);
+
+  private static final String STEP = "Varve-Step";
+
+  private final HttpTransport transport;
+  private final ClientTransactionOptions options;
+  private final long createdNanos;
+  private @Nullable Begun begun;
+
+  /** The requests that have changed the transaction since its beginning. */
+  private long steps;
+
+  /** The failure that ended the transaction, or made its writes uncertain. */
+  private @Nullable VarveException fatalFailure;
+
+  /** What the server has said at the beginning. */
+  record Begun(String id, long snapshotRevision, String expiresAt, boolean hasSnapshotIsolation) {
+    String path() {
+      return Call.TRANSACTIONS + '/' + id;
+    }
+  }
+
+  ServerTransaction(HttpTransport transport, ClientTransactionOptions options) {
+    this.transport = transport;
+    this.options = options;
+    this.createdNanos = transport.runtime().nanoTime().getAsLong();
+  }
+
+  boolean hasBegun() {
+    return begun != null;
+  }
+
+  /** Begins the transaction, unless it has begun. */
+  Begun begun() {
+    if (begun == null) {
+      OperationResults unused = begin(List.of());
+    }
+    return Objects.requireNonNull(begun);
+  }
+
+  /** Runs operations, all or none, in one request; that begins the transaction if need be. */
+  OperationResults run(List<VarveOperation> operations) {
+    // The error of an addition tells something about the snapshot, which must then stay.
+    if (begun == null && operations.stream().noneMatch(VarveOperation.Add.class::isInstance)) {
+      return begin(operations);
+    }
+    Call call =
+        Call.of("POST", begun().path() + "/operations", Call.Kind.SAFE)
+            .json(RequestJson.of(operations));
+    Response response =
+        operations.stream().allMatch(ServerTransaction::isRead) ? read(call) : change(call);
+    return response.read(results -> ResponseJson.results(results, response.storeId()));
+  }
+
+  private static boolean isRead(VarveOperation operation) {
+    return operation instanceof VarveOperation.Get
+        || operation instanceof VarveOperation.ReadRange
+        || operation instanceof VarveOperation.Count;
+  }
+
+  /** If the response is lost, the transaction that it names expires by itself. */
+  private OperationResults begin(List<VarveOperation> first) {
+    Response response =
+        transport.send(
+            Call.of("POST", Call.TRANSACTIONS, Call.Kind.SAFE)
+                .json(RequestJson.of(remaining(), first)));
+    return response.read(
+        json -> {
+          begun =
+              new Begun(
+                  ResponseJson.text(json, "id"),
+                  ResponseJson.number(json, "snapshotRevision"),
+                  ResponseJson.text(json, "expiresAt"),
+                  json.path("isolation").asString("").equals(VarveIsolation.SNAPSHOT.name()));
+          return first.isEmpty()
+              ? new OperationResults(List.of())
+              : ResponseJson.results(json, response.storeId());
+        });
+  }
+
+  /** Returns the options with what is left of their timeout, which counts from the creation. */
+  private ClientTransactionOptions remaining() {
+    Duration timeout = options.timeout();
+    if (timeout == null || timeout.isNegative() || timeout.isZero()) {
+      return options;
+    }
+    long usedNanos = transport.runtime().nanoTime().getAsLong() - createdNanos;
+    Duration left = timeout.minusMillis(TimeUnit.NANOSECONDS.toMillis(usedNanos));
+    if (left.isNegative() || left.isZero()) {
+      String detail =
+          "The transaction was open for longer than "
+              + timeout
+              + ". Run it again, or ask for a longer timeout.";
+      fatalFailure =
+          new VarveException(
+              Problem.of(0, Problem.TRANSACTION_EXPIRED, detail, true), FailureKind.REFUSED, null);
+      throw fatalFailure;
+    }
+    return options.timeout(left);
+  }
+
+  /** Sends a request that changes nothing, and records a failure that tells of the end. */
+  Response read(Call call) {
+    try {
+      return transport.send(call);
+    } catch (VarveException e) {
+      fatalFailure = ENDED.contains(e.code()) ? e : fatalFailure;
+      throw e;
+    }
+  }
+
+  /**
+   * Sends a request that changes the transaction, as its next step. It is not repeated if its
+   * response is lost; the server refuses a copy that arrives out of its turn.
+   */
+  Response change(Call call) {
+    try {
+      Response response = read(asNextStep(call).repeatedOnlyIfUndone());
+      steps++;
+      return response;
+    } catch (VarveException e) {
+      if (e.failureKind() == FailureKind.UNKNOWN || e.code().equals(Problem.WRONG_STEP)) {
+        fatalFailure = e;
+      }
+      throw e;
+    }
+  }
+
+  Call asNextStep(Call call) {
+    return call.header(STEP, Long.toString(steps + 1));
+  }
+
+  @Nullable VarveException fatalFailure() {
+    return fatalFailure;
+  }
+}

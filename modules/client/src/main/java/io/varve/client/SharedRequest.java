@@ -1,0 +1,203 @@
+package io.varve.client;
+
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One {@code POST /v1/calls}, which carries calls for the same node with the same credentials. The
+ * bytes are those of docs/reference/client-protocol.md. For one thread at a time.
+ */
+final class SharedRequest {
+  /** A larger call travels alone, so that others need not wait for its bytes. */
+  static final int MAX_CALL_BYTES = 16 << 10;
+
+  private static final int MAX_BYTES = 64 << 10;
+  private static final int MAX_CALLS = 128;
+  private static final String MEDIA_TYPE = "application/vnd.varve.calls";
+  private static final Call CALL = Call.of("POST", "/v1/calls", Call.Kind.ONCE);
+
+  private final List<QueuedCall> calls = new ArrayList<>();
+  private int bytes;
+
+  private SharedRequest() {}
+
+  /** Returns the size of a call in the body; {@link Integer#MAX_VALUE} if it cannot be in one. */
+  static int bytesOf(Attempt attempt) {
+    Call call = attempt.call();
+    long bytes = 3L * Short.BYTES + call.method().length() + call.target().length();
+    for (Headers.Header header : attempt.headers().all()) {
+      if (!isPrintable(header.value())) {
+        return Integer.MAX_VALUE;
+      }
+      bytes += 2L * Short.BYTES + header.name().length() + header.value().length();
+    }
+    return (int) Math.min(Integer.MAX_VALUE, bytes + Integer.BYTES + call.body().array().length);
+  }
+
+  private static boolean isPrintable(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Divides calls, of which there is at least one, into requests. */
+  static List<SharedRequest> pack(List<QueuedCall> calls) {
+    record Route(String node, Headers credentials) {}
+    List<SharedRequest> requests = new ArrayList<>();
+    Map<Route, SharedRequest> filling = new HashMap<>();
+    for (QueuedCall call : calls) {
+      var route = new Route(call.attempt().node(), call.attempt().credentials());
+      SharedRequest request = filling.get(route);
+      if (request == null
+          || request.calls.size() == MAX_CALLS
+          || request.bytes + call.bytes() > MAX_BYTES) {
+        request = new SharedRequest();
+        filling.put(route, request);
+        requests.add(request);
+      }
+      request.calls.add(call);
+      request.bytes += call.bytes();
+    }
+    return requests;
+  }
+
+  List<QueuedCall> calls() {
+    return calls;
+  }
+
+  /**
+   * Sends the calls, and ends each as soon as its own response has arrived. Throws nothing.
+   *
+   * @param onRefusal runs if the server or a proxy does not take shared requests
+   */
+  void send(HttpSender sender, Runnable onRefusal) {
+    QueuedCall first = calls.get(0);
+    try {
+      if (calls.size() == 1) {
+        first.respond(sender.send(first.attempt(), first.deadlineNanos()));
+        return;
+      }
+      Call call = CALL.body(VarveValue.wrap(encode(), MEDIA_TYPE));
+      var attempt =
+          new Attempt(call, first.attempt().node(), first.attempt().credentials(), call.headers());
+      try (StreamedResponse response = sender.open(attempt, lastDeadlineNanos())) {
+        if (response.status() == Response.SUCCESS
+            && response.header("Content-Type").orElse("").startsWith(MEDIA_TYPE)) {
+          receive(response);
+        } else {
+          refuse(response.readWhole(), onRefusal);
+        }
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      calls.forEach(call -> call.fail(e));
+    }
+  }
+
+  private long lastDeadlineNanos() {
+    long last = calls.get(0).deadlineNanos();
+    for (QueuedCall call : calls) {
+      last = call.deadlineNanos() - last > 0 ? call.deadlineNanos() : last;
+    }
+    return last;
+  }
+
+  /** Ends all calls after a response that is not theirs. */
+  private void refuse(Response response, Runnable onRefusal) throws IOException {
+    if (response.isSuccess()) {
+      onRefusal.run();
+      throw new IOException("The response to a shared request has another media type.");
+    }
+    FailureKind kind = FailureKind.of(response.problem());
+    if (kind == FailureKind.REFUSED
+        || response.status() == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+      if (response.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {
+        onRefusal.run();
+      }
+      calls.forEach(QueuedCall::sendAlone);
+    } else {
+      calls.forEach(call -> call.respond(response.to(call.attempt().call())));
+    }
+  }
+
+  private byte[] encode() {
+    ByteBuffer body = ByteBuffer.allocate(bytes);
+    for (QueuedCall queued : calls) {
+      Call call = queued.attempt().call();
+      List<Headers.Header> headers = queued.attempt().headers().all();
+      put(body, call.method());
+      put(body, call.target());
+      body.putShort((short) headers.size());
+      for (Headers.Header header : headers) {
+        put(body, header.name());
+        put(body, header.value());
+      }
+      body.putInt(call.body().array().length).put(call.body().array());
+    }
+    return body.array();
+  }
+
+  private static void put(ByteBuffer body, String text) {
+    body.putShort((short) text.length()).put(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private void receive(StreamedResponse response) throws IOException {
+    Map<Integer, ByteArrayOutputStream> begun = new HashMap<>();
+    byte[] head = new byte[Short.BYTES + 1 + Integer.BYTES];
+    int ended = 0;
+    while (response.readNBytes(head, 0, head.length) == head.length) {
+      ByteBuffer frame = ByteBuffer.wrap(head);
+      int index = Short.toUnsignedInt(frame.getShort());
+      boolean isLast = frame.get() == 1;
+      int length = frame.getInt();
+      byte[] piece = response.readNBytes(length);
+      if (piece.length < length) {
+        break;
+      }
+      if (!isLast || begun.containsKey(index)) {
+        begun.computeIfAbsent(index, unused -> new ByteArrayOutputStream()).writeBytes(piece);
+      }
+      if (isLast) {
+        ByteArrayOutputStream pieces = begun.remove(index);
+        QueuedCall call = calls.get(index);
+        call.respond(decode(call.attempt().call(), pieces == null ? piece : pieces.toByteArray()));
+        ended++;
+      }
+    }
+    if (ended < calls.size()) {
+      throw new EOFException("The shared response has ended without the response to this call.");
+    }
+  }
+
+  private static Response decode(Call call, byte[] bytes) {
+    ByteBuffer response = ByteBuffer.wrap(bytes);
+    int status = response.getShort();
+    int count = response.getShort();
+    List<Headers.Header> headers = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      headers.add(new Headers.Header(text(response), text(response)));
+    }
+    return new Response(
+        call,
+        status,
+        new Headers(headers),
+        Arrays.copyOfRange(bytes, response.position(), bytes.length));
+  }
+
+  private static String text(ByteBuffer source) {
+    byte[] text = new byte[Short.toUnsignedInt(source.getShort())];
+    source.get(text);
+    return new String(text, StandardCharsets.ISO_8859_1);
+  }
+}

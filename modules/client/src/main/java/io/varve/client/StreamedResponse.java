@@ -1,0 +1,184 @@
+package io.varve.client;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A response whose body is read while it arrives. A read throws a {@link VarveException} if the
+ * connection has failed or was silent for too long. For one reader; any thread may close it.
+ */
+final class StreamedResponse extends InputStream {
+  private static final Duration NO_TIMEOUT = VarveAdmin.NO_TIMEOUT;
+
+  /** The JDK reads through native memory of the size asked for, which it keeps for the thread. */
+  private static final int READ_BYTES = 64 << 10;
+
+  private final Attempt attempt;
+  private final int status;
+  private final Headers headers;
+  private final long contentLength;
+  private final InputStream body;
+  private final HttpConnection connection;
+  private final ConnectionPool pool;
+  private final boolean isReusable;
+  private final AtomicBoolean hasConnection = new AtomicBoolean(true);
+
+  /** How long each read may wait; null while the deadline of the attempt applies. */
+  private @Nullable Duration silence;
+
+  private boolean isEndless;
+  private boolean isComplete;
+
+  /** Takes over a connection; {@code isSent} tells whether all of the request was sent. */
+  StreamedResponse(
+      Attempt attempt,
+      ClassicHttpResponse response,
+      HttpConnection connection,
+      ConnectionPool pool,
+      boolean isSent)
+      throws IOException {
+    List<Headers.Header> all = new ArrayList<>();
+    for (Header header : response.getHeaders()) {
+      all.add(new Headers.Header(header.getName(), header.getValue()));
+    }
+    HttpEntity entity = response.getEntity();
+    this.attempt = attempt;
+    this.status = response.getCode();
+    this.headers = new Headers(all);
+    this.contentLength = entity == null ? 0 : entity.getContentLength();
+    this.body = entity == null ? InputStream.nullInputStream() : entity.getContent();
+    this.connection = connection;
+    this.pool = pool;
+    this.isReusable =
+        isSent
+            && DefaultConnectionReuseStrategy.INSTANCE.keepAlive(
+                null, response, HttpCoreContext.create());
+  }
+
+  /** Replaces the deadline of the attempt: from now on, each read may wait for {@code timeout}. */
+  StreamedResponse allowSilence(Duration timeout) {
+    silence = timeout;
+    boolean unused = pool.setDeadline(connection, ConnectionPool.deadline(NO_TIMEOUT));
+    return this;
+  }
+
+  /** Makes the end of the body a failure, as that of a watch is. */
+  StreamedResponse endless() {
+    isEndless = true;
+    return this;
+  }
+
+  /** The base URI of the node that responds. */
+  String node() {
+    return attempt.node();
+  }
+
+  int status() {
+    return status;
+  }
+
+  Optional<String> header(String name) {
+    return headers.first(name);
+  }
+
+  /** The length of the body, or -1 if the response does not tell. */
+  long contentLength() {
+    return contentLength;
+  }
+
+  /** Reads the rest of the body, and closes this response. */
+  Response readWhole() {
+    try {
+      boolean isShort = contentLength >= 0 && contentLength < READ_BYTES;
+      // One byte more, so that the end is seen.
+      byte[] bytes = isShort ? readNBytes((int) contentLength + 1) : readAllBytes();
+      return new Response(attempt.call(), status, headers, bytes);
+    } catch (IOException e) {
+      throw TransportFailures.of(attempt.call().name(), e);
+    } finally {
+      close();
+    }
+  }
+
+  @Override
+  public int read() {
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int length) {
+    if (isComplete || length == 0) {
+      return length == 0 ? 0 : -1;
+    }
+    try {
+      if (!hasConnection.get()) {
+        throw new EOFException("The connection was closed.");
+      }
+      int count = timedRead(target, offset, Math.min(length, READ_BYTES));
+      if (count < 0) {
+        end();
+      }
+      return count;
+    } catch (IOException e) {
+      hasConnection.set(false);
+      throw failure(pool.fail(connection, e));
+    }
+  }
+
+  private int timedRead(byte[] target, int offset, int length) throws IOException {
+    if (silence == null) {
+      return body.read(target, offset, length);
+    }
+    boolean unused = pool.setDeadline(connection, ConnectionPool.deadline(silence));
+    int count = body.read(target, offset, length);
+    unused = pool.setDeadline(connection, ConnectionPool.deadline(NO_TIMEOUT));
+    return count;
+  }
+
+  private void end() throws EOFException {
+    if (isEndless) {
+      throw new EOFException("The connection was closed.");
+    }
+    isComplete = true;
+    if (isReusable && hasConnection.getAndSet(false)) {
+      pool.release(attempt.node(), connection);
+    }
+    close();
+  }
+
+  private VarveException failure(Exception cause) {
+    String name = attempt.call().name();
+    if (silence == null || isEndless || !connection.isExpired()) {
+      return TransportFailures.of(name, cause);
+    }
+    String detail =
+        "The response to "
+            + name
+            + " is incomplete: the server has sent nothing for "
+            + silence
+            + ". Read again; if the server is only slow, set a longer idleTimeout.";
+    return new VarveException(
+        Problem.of(0, Problem.NO_RESPONSE, detail, true), FailureKind.UNKNOWN, cause);
+  }
+
+  /** Closes the connection, unless the body was read to its end. A read in another thread ends. */
+  @Override
+  public void close() {
+    if (hasConnection.getAndSet(false)) {
+      pool.discard(connection);
+    }
+  }
+}

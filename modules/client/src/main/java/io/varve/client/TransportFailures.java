@@ -1,0 +1,92 @@
+package io.varve.client;
+
+import java.io.EOFException;
+import java.net.ConnectException;
+import java.net.SocketException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the exceptions for requests without a response. {@code what} names the request in
+ * messages.
+ */
+final class TransportFailures {
+  private TransportFailures() {}
+
+  /**
+   * Returns the exception for a failure of the connection; a {@link ConnectException} sent nothing.
+   */
+  static VarveException of(String what, Throwable cause) {
+    if (Thread.currentThread().isInterrupted()) {
+      return interrupted(what, cause);
+    }
+    boolean wasSent = !(cause instanceof ConnectException);
+    if (isRefusedHandshake(wasSent ? cause : cause.getCause())) {
+      return tlsFailure(what, cause);
+    }
+    String detail =
+        wasSent
+            ? what
+                + " got no response in time: the connection broke, or the server has stopped or is"
+                + " too slow."
+            : what + " was not sent: the server cannot be reached.";
+    return new VarveException(
+        Problem.of(0, Problem.NO_RESPONSE, detail, true),
+        wasSent ? FailureKind.UNKNOWN : FailureKind.RETRYABLE,
+        cause);
+  }
+
+  /**
+   * A handshake also fails if its connection breaks, as when the server stops. That is no refusal.
+   */
+  private static boolean isRefusedHandshake(@Nullable Throwable failure) {
+    return failure instanceof SSLHandshakeException
+        && !(failure.getCause() instanceof EOFException
+            || failure.getCause() instanceof SocketException);
+  }
+
+  static VarveException interrupted(String what, Throwable cause) {
+    Problem problem = Problem.of(0, Problem.INTERRUPTED, what + " was interrupted.", false);
+    return new VarveException(problem, FailureKind.UNKNOWN, cause);
+  }
+
+  /**
+   * Returns the exception for a write that was not sent, since the request for a client id failed.
+   */
+  static VarveException noClientId(String what, VarveException failure) {
+    if (failure instanceof UnauthenticatedException || failure instanceof ForbiddenException) {
+      return failure;
+    }
+    Problem problem = failure.problem();
+    String detail = problem.detail().replace("POST /v1/clients", what);
+    if (problem.code().equals("NOT_FOUND")) {
+      detail =
+          what + " was not sent: the server is older than 0.4.0. Upgrade it before its clients.";
+    }
+    return new VarveException(
+        new Problem(
+            problem.status(), problem.code(), detail, problem.retryable(), problem.members()),
+        failure.failureKind() == FailureKind.REFUSED ? FailureKind.REFUSED : FailureKind.RETRYABLE,
+        failure.retryAfter(),
+        failure.getCause());
+  }
+
+  static VarveException closed(String what) {
+    String detail = what + " was not sent: the client is closed.";
+    return new VarveException(
+        Problem.of(0, Problem.NO_RESPONSE, detail, false), FailureKind.REFUSED, null);
+  }
+
+  /**
+   * A server reads no request before it has accepted the client's certificate, so nothing was done,
+   * and trying again would change nothing.
+   */
+  private static VarveException tlsFailure(String what, Throwable cause) {
+    String detail =
+        what
+            + " was not sent: the TLS handshake failed. The certificate of the server or of the"
+            + " client is not accepted, or they share no version of TLS.";
+    return new VarveException(
+        Problem.of(0, Problem.TLS_FAILED, detail, false), FailureKind.REFUSED, cause);
+  }
+}
