@@ -216,4 +216,64 @@ final class ClientTransactionsIT {
     assertThat(client.keys(Scan.prefix("bad/")).count()).isEqualTo(failure.committedOperations());
     assertThat(failure.line()).hasValue(3);
   }
+
+  @Test
+  void snapshot_isTakenByTheFirstRead() {
+    try (ClientTransaction transaction = client.begin()) {
+      transaction.put("first/own", "mine");
+      client.put("first/a", "before");
+      assertThat(transaction.get("first/own").orElseThrow().text()).isEqualTo("mine");
+      client.put("first/a", "after");
+
+      assertThat(transaction.getAll(List.of("first/a", "first/none", "first/own")).values())
+          .extracting(VarveEntry::text)
+          .containsExactly("before", "mine");
+    }
+  }
+
+  @Test
+  void writeThatIsRefused_failsEveryLaterCall_untilARollbackToASavepoint() {
+    try (ClientTransaction transaction = client.begin()) {
+      transaction.put("late/good", "v");
+      int savepoint = transaction.savepoint();
+      transaction.put("k".repeat(5_000), "v");
+
+      assertThatThrownBy(() -> transaction.get("late/good")).hasMessageContaining("KEY_TOO_LARGE");
+      assertThatThrownBy(transaction::commit).hasMessageContaining("KEY_TOO_LARGE");
+      assertThat(client.get("late/good")).isEmpty();
+
+      transaction.rollbackTo(savepoint);
+      assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
+    }
+    assertThat(client.get("late/good")).isPresent();
+  }
+
+  @Test
+  void manyAndLargeWrites_keepTheirOrder() {
+    String large = "x".repeat(100_000);
+    client.transact(
+        transaction -> {
+          for (int i = 0; i < 1_000; i++) {
+            transaction.put("order/" + i % 7, i % 300 == 0 ? large : "v" + i);
+          }
+          transaction.put("order/0", large);
+          transaction.delete("order/1");
+          return true;
+        });
+
+    assertThat(client.getAll(List.of("order/5", "order/1", "order/0", "order/5")).values())
+        .extracting(VarveEntry::text)
+        .containsExactly("v999", large);
+  }
+
+  @Test
+  void getAll_readsThePastToo() {
+    long revision =
+        client.batch(VarveOperation.put("all/a", "1"), VarveOperation.put("all/b", "2")).revision();
+    client.delete("all/a");
+
+    assertThat(client.at(revision).getAll(List.of("all/a", "all/b")))
+        .containsOnlyKeys("all/a", "all/b");
+    assertThat(client.getAll(List.of())).isEmpty();
+  }
 }

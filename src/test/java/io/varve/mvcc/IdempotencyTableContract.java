@@ -34,6 +34,8 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -402,6 +404,23 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   @Test
+  void time_staysAtTheLastRemoval_whenTheClockIsSetBack() {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    commit(List.of(outcome("a", SECOND, "v")));
+    store().flush();
+    clock.advance(HOUR);
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+
+    var restarted =
+        new IdempotencyTable(
+            store().storage(),
+            InstantSource.fixed(Instant.ofEpochMilli(START)),
+            IdempotencyLimits.DEFAULTS);
+
+    assertThat(restarted.timeMs()).isEqualTo(START + SECOND.toMillis());
+  }
+
+  @Test
   void id_usedAgainWhileTheOldRowIsThere() {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(List.of(outcome("a", SECOND, "old")));
@@ -414,7 +433,9 @@ abstract class IdempotencyTableContract extends CrashFixture {
     store().flush();
     checkKept("flushed", "a", "newer", 2, START + 1_000);
     checkTotals();
-    assertThat(store().expireIdempotencyRecords()).as("the end of the old one").isEqualTo(1);
+    assertThat(store().expireIdempotencyRecords())
+        .as("the old one has left no end behind")
+        .isZero();
     checkKept("expired", "a", "newer", 2, START + 1_000);
     checkRows(1);
     clock.advance(HOUR);

@@ -303,7 +303,7 @@ final class IdempotencyIT {
                 409,
                 "IDEMPOTENCY_IN_PROGRESS",
                 "Request is in progress",
-                "A request with this Idempotency-Key is running. Retry this request to get its"
+                "An earlier attempt at this request is running. Retry the request to get its"
                     + " response.",
                 "/v1/txn")
             .asRetryable()

@@ -452,10 +452,10 @@ final class TransactionsIT {
   }
 
   @Test
-  void commitWithABody_isRefused() {
+  void commitWithAnUnknownMember_isRefused() {
     String transaction = begin("{}");
     assertThat(api.post(transaction + "/commit", "{\"a\":1}").json().get("field").asString())
-        .isEqualTo("body");
+        .isEqualTo("a");
     assertThat(api.get(transaction).json().get("state").asString()).isEqualTo("ACTIVE");
   }
 

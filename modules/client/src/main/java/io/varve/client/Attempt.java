@@ -9,7 +9,8 @@ package io.varve.client;
  * @param headers the headers of this call alone, with those of its trace
  */
 record Attempt(Call call, String node, Headers credentials, Headers headers) {
+  /** Returns this attempt with more headers, which replace those of the same name. */
   Attempt with(Headers more) {
-    return new Attempt(call, node, credentials, more.with(headers));
+    return new Attempt(call, node, credentials, headers.with(more));
   }
 }

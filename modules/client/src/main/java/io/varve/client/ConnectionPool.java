@@ -26,7 +26,7 @@ final class ConnectionPool {
   private static final Duration MAX_IDLE = Duration.ofSeconds(30);
 
   /** A connection that was idle for longer is checked before it is used. */
-  private static final long TRUSTED_IDLE_NANOS = 1_000_000;
+  static final long TRUSTED_IDLE_NANOS = 1_000_000;
 
   private static final long LONGEST_SLEEP_NANOS = 1_000_000_000;
 

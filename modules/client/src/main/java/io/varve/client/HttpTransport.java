@@ -41,7 +41,7 @@ final class HttpTransport {
   HttpTransport(ClientSettings settings, ClientRuntime runtime) {
     this.pool = new ConnectionPool(settings.connectTimeout(), settings.tls());
     this.sender = new HttpSender(pool);
-    this.sharing = new RequestSharing(sender);
+    this.sharing = new RequestSharing(sender, RequestSharing.PERMIT_TIME);
     this.attempts = new AttemptFactory(settings);
     this.clientIds = new ClientIds(settings, runtime.nanoTime());
     this.closeActions = ConcurrentHashMap.newKeySet();

@@ -21,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestSharing {
   private static final int PERMITS = 2;
-  private static final long PERMIT_NANOS = 2_000_000;
+
+  /** How long a request keeps its permit, and so the longest that a call queues. */
+  static final Duration PERMIT_TIME = Duration.ofMillis(2);
 
   /** How long calls travel alone after a proxy or an older server has refused a shared request. */
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private final HttpSender sender;
+  private final long permitNanos;
   private final Lane reads = new Lane();
   private final Lane commits = new Lane();
 
@@ -36,7 +39,8 @@ final class RequestSharing {
 
   private volatile long resumeNanos = System.nanoTime();
 
-  RequestSharing(HttpSender sender) {
+  RequestSharing(HttpSender sender, Duration permitTime) {
+    this.permitNanos = permitTime.toNanos();
     this.sender = sender;
   }
 
@@ -93,7 +97,7 @@ final class RequestSharing {
     @GuardedBy("this")
     private @Nullable Permit tryTake() {
       if (taken.size() >= PERMITS
-          && System.nanoTime() - taken.getFirst().takenNanos < PERMIT_NANOS) {
+          && System.nanoTime() - taken.getFirst().takenNanos < permitNanos) {
         return null;
       }
       return take();
@@ -112,7 +116,7 @@ final class RequestSharing {
     /** Waits for a response. The first call of a queue also sends the queue when it is due. */
     private @Nullable Response await(QueuedCall call, boolean isFirst) {
       try {
-        return call.await(isFirst ? PERMIT_NANOS : Long.MAX_VALUE, () -> dispatchIfQueued(call));
+        return call.await(isFirst ? permitNanos : Long.MAX_VALUE, () -> dispatchIfQueued(call));
       } finally {
         if (isFirst && !call.response().isDone()) {
           dispatchIfQueued(call); // its thread was interrupted, and the others rely on it

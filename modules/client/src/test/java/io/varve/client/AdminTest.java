@@ -66,7 +66,7 @@ final class AdminTest {
   void change_whoseResponseIsLost_isNotRepeated(Consumer<VarveAdmin> change) {
     server.lose();
     assertThatThrownBy(() -> change.accept(admin)).isInstanceOf(UnknownOutcomeException.class);
-    assertThat(server.keys()).as("one request, without an idempotency key").containsExactly("");
+    assertThat(server.callIds()).as("one request, without an idempotency key").containsExactly("");
   }
 
   @Test
@@ -84,12 +84,14 @@ final class AdminTest {
   }
 
   @Test
-  void runJson_isRepeatedOnlyWithAKey() {
-    server.lose().json(200, "{'succeeded':true}").lose();
+  void runJson_isRepeatedUnderItsKey_orUnderACallId() {
+    server.lose().json(200, "{'succeeded':true}").lose().json(200, "{'succeeded':false}");
     assertThat(client.runJson("{}", "order-1")).isEqualTo("{\"succeeded\":true}");
-    assertThatThrownBy(() -> client.runJson("{}", null))
-        .isInstanceOf(UnknownOutcomeException.class);
-    assertThat(server.keys()).containsExactly("order-1", "order-1", "");
+    assertThat(client.runJson("{}", null)).isEqualTo("{\"succeeded\":false}");
+    assertThat(server.requests())
+        .extracting(request -> request.header("Idempotency-Key").orElse(""))
+        .containsExactly("order-1", "order-1", "", "");
+    assertThat(server.callIds()).containsExactly("", "", "c1.0.1", "c1.0.1");
   }
 
   /** The system accepts the connection, and nothing reads from it. */

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpExchange;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,7 @@ final class BulkLoadTest {
             """);
     assertThat(server.requests().getFirst().header("Content-Type"))
         .contains("application/x-ndjson");
-    assertThat(server.keys()).containsExactly("", "", "");
+    assertThat(server.callIds()).containsExactly("", "", "");
   }
 
   @Test
@@ -157,15 +158,21 @@ final class BulkLoadTest {
                   return VarveOperation.put("k" + i, large);
                 });
     Thread loader = Thread.ofPlatform().start(() -> load(writes, 1_000));
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> loader.getState() == Thread.State.TIMED_WAITING && taken.get() > 16);
-    // The pipe holds 16 blocks; the rest is in the buffers of the two sockets.
+    await().atMost(Duration.ofSeconds(20)).until(() -> isWriting(loader) && taken.get() > 16);
+    // What was taken is in the buffers of the two sockets.
     assertThat(taken.get()).isLessThan(400);
     goOn.countDown();
     loader.join(Duration.ofSeconds(30));
     assertThat(taken).hasValue(1_000);
     assertThat(chunks.getLast().operationsSoFar()).isEqualTo(1_000);
+  }
+
+  private static boolean isWriting(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(
+            frame ->
+                frame.getClassName().endsWith(".SocketChannelImpl")
+                    && frame.getMethodName().contains("rite"));
   }
 
   @Test
@@ -188,7 +195,7 @@ final class BulkLoadTest {
       BulkLoadException failure =
           catchThrowableOfType(BulkLoadException.class, () -> impatient.bulkLoad(writes));
       assertThat(failure.code()).isEqualTo("NO_RESPONSE");
-      assertThat(failure).hasRootCauseMessage("Nothing was read for PT0.5S");
+      assertThat(failure).hasRootCauseInstanceOf(SocketTimeoutException.class);
       assertThat(failure.exact()).isFalse();
     } finally {
       end.countDown();

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An open transaction, and what becomes of its commit. */
 final class ClientTransactionTest {
@@ -17,9 +18,13 @@ final class ClientTransactionTest {
   private static final RetryPolicy POLICY =
       new RetryPolicy(2, Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(20));
 
+  private static final String COMMITTED =
+      "{'id':'t1','state':'COMMITTED','revision':10,'durableRevision':8}";
+
+  private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client =
-      VarveClient.builder(server.uri()).retry(POLICY).build(new ManualClientRuntime().runtime());
+      VarveClient.builder(server.uri()).retry(POLICY).build(time.runtime());
 
   @AfterEach
   void stop() {
@@ -32,7 +37,64 @@ final class ClientTransactionTest {
         201,
         "{'id':'t1','isolation':'SERIALIZABLE','readOnly':false,'snapshotRevision':9,"
             + "'expiresAt':'2026-01-01T00:00:10Z'}");
-    return client.begin();
+    ClientTransaction transaction = client.begin();
+    assertThat(transaction.id()).isEqualTo("t1");
+    return transaction;
+  }
+
+  @Test
+  void transfer_takesThreeRequests() {
+    server
+        .json(
+            201,
+            "{'id':'t1','snapshotRevision':9,'expiresAt':'2026-01-01T00:00:10Z','results':[{'get':{'entry':{'key':'a','value':'5','revision':3}}}]}")
+        .raw("text/plain", "7")
+        .json(200, COMMITTED);
+
+    try (ClientTransaction transaction = client.begin()) {
+      assertThat(transaction.get("a").orElseThrow().text()).isEqualTo("5");
+      assertThat(transaction.get("b").orElseThrow().text()).isEqualTo("7");
+      transaction.put("a", "4");
+      transaction.put("b", "8");
+      assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(10, 8));
+    }
+
+    assertThat(server.asked())
+        .containsExactly("POST /v1/transactions", "GET /v1/transactions/t1/kv/b", COMMIT);
+  }
+
+  @Test
+  void unusedTransaction_sendsNothing() {
+    try (ClientTransaction transaction = client.begin()) {
+      transaction.put("k", "v");
+    }
+
+    assertThat(server.asked()).isEmpty();
+  }
+
+  @Test
+  void writeAfterTheEnd_isRefused() {
+    ClientTransaction committed = begun();
+    server.json(200, COMMITTED);
+    assertThat(committed.commit()).isInstanceOf(CommitOutcome.Committed.class);
+    ClientTransaction rolledBack = client.begin();
+    rolledBack.rollback();
+
+    assertThatThrownBy(() -> committed.put("k", "v")).hasMessageContaining("TRANSACTION_FINISHED");
+    assertThatThrownBy(() -> rolledBack.put("k", "v")).hasMessageContaining("TRANSACTION_FINISHED");
+    assertThat(rolledBack.commit()).isInstanceOf(CommitOutcome.RolledBack.class);
+  }
+
+  @Test
+  void timeout_countsFromTheBeginningInTheClient() {
+    ClientTransaction transaction =
+        client.begin(ClientTransactionOptions.DEFAULT.timeout(Duration.ofSeconds(1)));
+    transaction.put("k", "v");
+    time.pass(Duration.ofSeconds(1));
+
+    assertThat(((CommitOutcome.RolledBack) transaction.commit()).problem().code())
+        .isEqualTo("TRANSACTION_EXPIRED");
+    assertThat(server.asked()).isEmpty();
   }
 
   @Test
@@ -43,8 +105,7 @@ final class ClientTransactionTest {
       assertThat(transaction.expiresAt()).isEqualTo(Instant.parse("2026-01-01T00:00:10Z"));
       server
           .raw("text/plain", "own")
-          .json(202, "{'buffered':true}")
-          .json(202, "{'buffered':true}")
+          .json(200, "{'results':[{'put':{'buffered':true}},{'delete':{'deleted':true}}]}")
           .json(200, "{'entries':[{'key':'a','value':'1','revision':3}]}")
           .json(200, "{'results':[{'put':{'buffered':true}},{'add':{'value':5}}]}")
           .json(200, "{'id':'t1','state':'ACTIVE'}")
@@ -64,13 +125,15 @@ final class ClientTransactionTest {
         .containsExactly(
             "POST /v1/transactions",
             "GET /v1/transactions/t1/kv/k",
-            "PUT /v1/transactions/t1/kv-b64/YSBi",
-            "DELETE /v1/transactions/t1/kv/k",
+            "POST /v1/transactions/t1/operations",
             "GET /v1/transactions/t1/entries",
             "POST /v1/transactions/t1/operations",
             STATUS,
             COMMIT);
-    assertThat(server.keys()).containsExactly("", "", "", "", "", "", "", "name1");
+    assertThat(server.callIds()).containsExactly("", "", "", "", "", "", "c1.0.1");
+    assertThat(server.requests())
+        .extracting(request -> request.header("Varve-Step").orElse(""))
+        .containsExactly("", "", "1", "", "2", "", "3");
   }
 
   @Test
@@ -95,7 +158,8 @@ final class ClientTransactionTest {
   void lostWrite_isNotSentAgain_andBreaksTheTransaction() {
     ClientTransaction transaction = begun();
     server.lose();
-    assertThatThrownBy(() -> transaction.put("k", "v")).hasMessageContaining("NO_RESPONSE");
+    transaction.put("k", "v");
+    assertThatThrownBy(() -> transaction.get("k")).hasMessageContaining("NO_RESPONSE");
     assertThat(server.asked()).hasSize(2);
     assertThat(transaction.fatalFailure()).isNotNull();
   }
@@ -103,8 +167,11 @@ final class ClientTransactionTest {
   @Test
   void busyTransaction_isAskedAgain() {
     ClientTransaction transaction = begun();
-    server.problem(409, "TRANSACTION_BUSY", "").json(202, "{'buffered':true}");
-    transaction.put("k", "v");
+    server
+        .problem(409, "TRANSACTION_BUSY", "")
+        .json(200, "{'results':[{'put':{'buffered':true}}]}");
+
+    transaction.run(VarveOperation.put("k", "v"));
     assertThat(server.asked()).hasSize(3);
     assertThat(transaction.fatalFailure()).isNull();
   }
@@ -129,58 +196,55 @@ final class ClientTransactionTest {
     server.lose().json(200, "{'id':'t1','state':'COMMITTED','revision':10,'durableRevision':8}");
     assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(10, 8));
     assertThat(server.asked().subList(1, 3)).containsExactly(COMMIT, COMMIT);
-    assertThat(server.keys().subList(1, 3)).containsExactly("name1", "name1");
+    assertThat(server.callIds().subList(1, 3)).containsExactly("c1.0.1", "c1.0.1");
   }
 
-  @Test
-  void lostCommit_isKnownByItsState() {
+  @ParameterizedTest
+  @CsvSource({
+    "404,TRANSACTION_NOT_FOUND",
+    "410,TRANSACTION_EXPIRED",
+    "410,TRANSACTION_FINISHED",
+    "409,WRONG_STEP"
+  })
+  void lostCommit_ofATransactionThatCannotCommit_isRolledBack(int status, String code) {
     ClientTransaction transaction = begun();
-    server.lose().lose().json(200, "{'id':'t1','state':'COMMITTED','revision':10}");
-    assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(10, 5));
-    assertThat(server.asked().subList(1, 4)).containsExactly(COMMIT, COMMIT, STATUS);
-  }
+    server.lose().problem(status, code, "");
 
-  @Test
-  void forgottenTransaction_isKnownByItsState() {
-    ClientTransaction committed = begun();
-    server
-        .problem(404, "TRANSACTION_NOT_FOUND", "")
-        .json(200, "{'id':'t1','state':'COMMITTED','revision':10}");
-    assertThat(committed.commit()).isEqualTo(new CommitOutcome.Committed(10, 5));
-    ClientTransaction gone = begun();
-    server.problem(404, "TRANSACTION_NOT_FOUND", "").problem(404, "TRANSACTION_NOT_FOUND", "");
-    assertThat(gone.commit()).isInstanceOf(CommitOutcome.RolledBack.class);
-  }
-
-  @Test
-  void otherEnds_areOutcomes() {
-    for (String state : List.of("CONFLICTED", "EXPIRED", "ROLLED_BACK")) {
-      ClientTransaction transaction = begun();
-      server.lose().lose().json(200, "{'id':'t1','state':'" + state + "'}");
-      assertThat(transaction.commit()).isNotInstanceOf(CommitOutcome.Committed.class);
-    }
-    ClientTransaction transaction = begun();
-    server.problem(410, "TRANSACTION_EXPIRED", "");
     assertThat(transaction.commit())
         .isInstanceOfSatisfying(
             CommitOutcome.RolledBack.class,
-            outcome -> assertThat(outcome.problem().code()).isEqualTo("TRANSACTION_EXPIRED"));
+            outcome -> assertThat(outcome.problem().code()).isEqualTo(code));
   }
 
   @Test
   void commitOfUnknownFate_isSaid_andMayBeAskedForAgain() {
     try (ClientTransaction transaction = begun()) {
-      server.lose().lose().json(200, "{'id':'t1','state':'ACTIVE'}");
-      assertThatThrownBy(transaction::commit).isInstanceOf(UnknownOutcomeException.class);
-      server.lose().lose().problem(401, "UNAUTHENTICATED", "");
+      server.lose().lose();
       assertThatThrownBy(transaction::commit)
           .isInstanceOf(UnknownOutcomeException.class)
-          .hasMessageContaining("POST /v1/transactions/t1/commit");
-      server.problem(401, "UNAUTHENTICATED", "");
+          .hasMessageContaining(COMMIT);
+
+      server.problem(401, "UNAUTHENTICATED", "").problem(404, "TRANSACTION_NOT_FOUND", "");
       assertThatThrownBy(transaction::commit)
           .as("the first attempt may have committed, whatever becomes of this one")
           .isInstanceOf(UnknownOutcomeException.class);
+      assertThatThrownBy(transaction::status).isInstanceOf(UnknownOutcomeException.class);
+
+      server.json(200, COMMITTED);
+      assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(10, 8));
     }
+
+    assertThat(server.callIds()).containsExactly("", "c1.0.1", "c1.0.1", "c1.0.1", "", "c1.0.1");
+    assertThat(server.asked()).doesNotContain(ROLLBACK);
+  }
+
+  @Test
+  void commitOfUnknownFate_isNotRolledBack() {
+    try (ClientTransaction transaction = begun()) {
+      server.lose().lose();
+      assertThatThrownBy(transaction::commit).isInstanceOf(UnknownOutcomeException.class);
+    }
+
     assertThat(server.asked()).doesNotContain(ROLLBACK);
   }
 

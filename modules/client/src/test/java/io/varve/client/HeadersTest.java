@@ -47,13 +47,13 @@ final class HeadersTest {
     server.json(201, "{'revision':7,'created':true}");
     try (VarveClient client =
         builder()
-            .headers(() -> Map.of("authorization", "theirs", "idempotency-key", "theirs"))
+            .headers(() -> Map.of("authorization", "theirs", "varve-call-id", "theirs"))
             .build(new ManualClientRuntime().runtime())) {
       client.put("k", "v");
     }
     ScriptedServer.Request request = server.requests().getFirst();
     assertThat(request.header("Authorization")).contains("Bearer ours");
-    assertThat(request.header("Idempotency-Key")).contains("name1");
+    assertThat(request.header("Varve-Call-Id")).contains("c1.0.1");
   }
 
   @Test

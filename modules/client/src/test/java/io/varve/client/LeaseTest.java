@@ -22,7 +22,7 @@ final class LeaseTest {
   private final ScriptedServer server = new ScriptedServer();
   private final ClientRuntime real = ClientRuntime.real();
   private final ClientRuntime runtime =
-      new ClientRuntime(_ -> {}, nanos::get, () -> 0, real.idempotencyKeys(), real.background());
+      new ClientRuntime(_ -> {}, nanos::get, () -> 0, real.uniqueIds(), real.background());
   private final VarveClient client =
       VarveClient.builder(server.uri())
           .retry(RetryPolicy.NONE)
@@ -85,7 +85,7 @@ final class LeaseTest {
     grants();
     succeeds(8, "");
     assertThatThrownBy(lock::acquire).isInstanceOf(UnknownOutcomeException.class);
-    assertThat(server.keys().get(1)).isNotEmpty().isEqualTo(server.keys().get(0));
+    assertThat(server.callIds().get(1)).isNotEmpty().isEqualTo(server.callIds().get(0));
     assertThat(server.requests().get(2).body()).contains("{\"delete\":{\"key\":\"" + KEY + "\"}}");
   }
 

@@ -183,7 +183,7 @@ final class NodeSelectorTest {
     assertThat(client.get("k")).isPresent();
     client.put("k", "2");
     assertThat(n1.asked()).containsExactly("PUT /v1/kv/first", PUT, "GET /v1/kv/k");
-    assertThat(n3.keys()).containsExactly("name3");
+    assertThat(n3.callIds()).containsExactly("c1.0.3");
     assertThat(time.pausesMs()).containsExactly(100L);
   }
 
@@ -193,8 +193,8 @@ final class NodeSelectorTest {
     n2.lose();
     acceptWrites(n1, 1);
     client.put("k", "v");
-    assertThat(n2.keys()).containsExactly("name2");
-    assertThat(n1.keys()).containsExactly("name1", "name2");
+    assertThat(n2.callIds()).containsExactly("c1.0.2");
+    assertThat(n1.callIds()).containsExactly("c1.0.1", "c1.0.2");
   }
 
   @Test
@@ -211,17 +211,18 @@ final class NodeSelectorTest {
   @Test
   void writeWithoutAKey_isNotRepeatedWhereItMayBeDone() {
     findCluster();
+    String large = "v".repeat(40_000); // too large to wait in the client
     String begun = "{'id':'t1','snapshotRevision':5,'expiresAt':'2026-12-18T12:00:00Z'}";
     n2.json(201, begun).problem(503, "STORE_UNAVAILABLE", ",'outcome':'unknown'");
     ClientTransaction unconfirmed = client.begin();
-    assertThatThrownBy(() -> unconfirmed.put("k", "v")).hasMessageContaining("STORE_UNAVAILABLE");
+    assertThatThrownBy(() -> unconfirmed.put("k", large)).hasMessageContaining("STORE_UNAVAILABLE");
     assertThat(n2.asked()).containsExactly("POST /v1/transactions", "PUT /v1/transactions/t1/kv/k");
     assertThat(n1.asked()).hasSize(1);
 
     n1.json(201, begun);
     n2.lose();
     ClientTransaction interrupted = client.begin();
-    assertThatThrownBy(() -> interrupted.put("k", "v")).hasMessageContaining("NO_RESPONSE");
+    assertThatThrownBy(() -> interrupted.put("k", large)).hasMessageContaining("NO_RESPONSE");
     assertThat(Stream.of(n1, n2, n3).flatMap(node -> node.asked().stream()))
         .filteredOn(line -> line.startsWith("PUT /v1/transactions"))
         .hasSize(2);

@@ -54,16 +54,18 @@ final class RequestJsonTest {
 
   @Test
   void options_areLeftOutWhereTheServerChooses() {
-    assertJson(RequestJson.of(ClientTransactionOptions.DEFAULT), "{}");
+    assertJson(RequestJson.of(ClientTransactionOptions.DEFAULT, List.of()), "{}");
     assertJson(
         RequestJson.of(
             ClientTransactionOptions.DEFAULT
                 .isolation(VarveIsolation.SNAPSHOT)
                 .timeout(Duration.ofSeconds(10))
-                .labelled("x")),
+                .labelled("x"),
+            List.of()),
         "{'isolation':'SNAPSHOT','timeout':'PT10S','label':'x'}");
     assertJson(
-        RequestJson.of(ClientTransactionOptions.readingAt(5)), "{'readOnly':true,'revision':5}");
+        RequestJson.of(ClientTransactionOptions.readingAt(5), List.of()),
+        "{'readOnly':true,'revision':5}");
     assertThatThrownBy(() -> new ClientTransactionOptions(null, false, null, null, 5L))
         .hasMessageContaining("Only a read-only transaction");
   }

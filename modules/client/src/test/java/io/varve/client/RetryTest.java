@@ -18,6 +18,8 @@ final class RetryTest {
   private static final RetryPolicy POLICY =
       new RetryPolicy(3, Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(20));
 
+  private static final String WRITTEN = "{'revision':7,'created':false}";
+
   private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client = client(server.uri());
@@ -33,21 +35,21 @@ final class RetryTest {
   }
 
   @Test
-  void lostResponse_isAskedForAgainUnderTheSameKey() {
+  void lostResponse_isAskedForAgainUnderTheSameId() {
     server.lose().json(201, "{'revision':7,'created':true}");
     assertThat(client.put("k", "v")).isEqualTo(new PutResult(7, true, "00000000000000aa"));
     assertThat(server.asked()).containsExactly("PUT /v1/kv/k", "PUT /v1/kv/k");
-    assertThat(server.keys()).containsExactly("name1", "name1");
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1");
     assertThat(server.requests().getLast().body()).isEqualTo("v");
     assertThat(time.pausesMs()).containsExactly(100L);
   }
 
   @Test
-  void twoCalls_haveTwoKeys() {
+  void twoCalls_followEachOtherInOneSlot() {
     server.json(200, "{'revision':7,'created':false}").json(200, "{'revision':8,'deleted':true}");
     client.put("k", "v");
     assertThat(client.delete("k")).isEqualTo(new DeleteResult(8, true));
-    assertThat(server.keys()).containsExactly("name1", "name2");
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.2");
   }
 
   @ParameterizedTest
@@ -57,7 +59,7 @@ final class RetryTest {
         .problem(status, code, "", "Retry-After", "3")
         .json(200, "{'revision':7,'created':false}");
     assertThat(client.put("k", "v").created()).isFalse();
-    assertThat(server.keys()).containsExactly("name1", "name1");
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1");
     assertThat(time.pausesMs()).containsExactly(3_000L);
   }
 
@@ -77,7 +79,7 @@ final class RetryTest {
         .problem(503, "STORE_UNAVAILABLE", ",'outcome':'unknown'")
         .json(200, "{'revision':7,'created':false}");
     assertThat(client.put("k", "v").revision()).isEqualTo(7);
-    assertThat(server.keys()).containsExactly("name1", "name1");
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1");
   }
 
   @Test
@@ -118,7 +120,7 @@ final class RetryTest {
     assertThatThrownBy(() -> client.batch(VarveOperation.delete("k")))
         .isInstanceOf(UnknownOutcomeException.class)
         .hasMessageContaining("POST /v1/batch got status 503");
-    assertThat(server.keys()).containsExactly("name1", "name1", "name1");
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c1.0.1");
   }
 
   @Test
@@ -213,11 +215,68 @@ final class RetryTest {
 
   @Test
   void interruption_endsTheCall() {
-    Thread.currentThread().interrupt();
+    Thread caller = Thread.currentThread();
+    server.then(_ -> caller.interrupt());
+
     assertThatThrownBy(() -> client.put("k", "v"))
         .isInstanceOf(UnknownOutcomeException.class)
         .hasMessageContaining("INTERRUPTED");
     assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void slotOfAWriteInDoubt_isNotUsedAgain() {
+    server.lose().lose().lose().json(200, WRITTEN);
+
+    assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
+    client.put("k", "w");
+
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c1.0.1", "c1.1.1");
+  }
+
+  @Test
+  void clientId_isReplacedAfterHalfOfItsTime() {
+    server.json(200, WRITTEN).json(200, WRITTEN).json(200, WRITTEN);
+
+    client.put("k", "v");
+    time.pass(Duration.ofSeconds(299));
+    client.put("k", "v");
+    time.pass(Duration.ofSeconds(1));
+    client.put("k", "v");
+
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.2", "c2.0.1");
+  }
+
+  @Test
+  void newWrite_withAnIdThatIsNoLongerValid_getsANewIdAtOnce() {
+    server.problem(410, "CLIENT_EXPIRED", "").json(200, WRITTEN);
+
+    assertThat(client.put("k", "v").revision()).isEqualTo(7);
+
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c2.0.1");
+    assertThat(time.pausesMs()).isEmpty();
+  }
+
+  @Test
+  void writeThatWasSentBefore_neverGetsANewId() {
+    server.lose().problem(410, "CLIENT_EXPIRED", "");
+    server.problem(503, "STORE_UNAVAILABLE", "").problem(410, "CLIENT_EXPIRED", "");
+    server.problem(410, "CLIENT_EXPIRED", ",'outcome':'unknown'");
+
+    for (int i = 0; i < 3; i++) {
+      assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
+    }
+
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c2.0.1", "c2.0.1", "c3.0.1");
+  }
+
+  @Test
+  void writeWhoseRefusalWasLost_isTriedUnderTheNextNumber() {
+    server.lose().problem(410, "CALL_FINISHED", "").problem(412, "PRECONDITION_FAILED", "");
+
+    assertThat(client.putIfAbsent("k", "v")).isInstanceOf(Conditional.Refused.class);
+
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c1.0.2");
   }
 
   @Test

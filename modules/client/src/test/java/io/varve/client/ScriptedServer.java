@@ -35,6 +35,7 @@ final class ScriptedServer implements AutoCloseable {
   private final BlockingQueue<Step> script = new LinkedBlockingQueue<>();
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private final AtomicInteger clusterQuestions = new AtomicInteger();
+  private final AtomicInteger clientIds = new AtomicInteger();
   private volatile String cluster = "{\"members\":[]}";
 
   /** What it does with a request whose body is not read yet. */
@@ -103,6 +104,15 @@ final class ScriptedServer implements AutoCloseable {
     if (exchange.getRequestURI().getPath().equals("/v1/cluster")) {
       clusterQuestions.incrementAndGet();
       send(exchange, 200, "application/json", cluster);
+      return;
+    }
+    if (exchange.getRequestURI().getPath().equals("/v1/clients")) {
+      exchange.getRequestBody().readAllBytes();
+      send(
+          exchange,
+          200,
+          "application/json",
+          "{\"id\":\"c" + clientIds.incrementAndGet() + "\",\"ttlMs\":600000}");
       return;
     }
     Step step = script.poll();
@@ -241,9 +251,9 @@ final class ScriptedServer implements AutoCloseable {
     return requests.stream().map(Request::line).toList();
   }
 
-  /** The idempotency keys of all requests, in turn; "" where there was none. */
-  List<String> keys() {
-    return requests.stream().map(request -> request.header("Idempotency-Key").orElse("")).toList();
+  /** The call ids of all requests, in turn; "" where there was none. Client ids count from c1. */
+  List<String> callIds() {
+    return requests.stream().map(request -> request.header("Varve-Call-Id").orElse("")).toList();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import javax.net.ssl.KeyManagerFactory;
@@ -108,6 +109,33 @@ final class TlsTest {
           .isInstanceOfSatisfying(
               VarveException.class, failure -> assertThat(failure.code()).isEqualTo("TLS_FAILED"));
       assertThat(scripted.requests()).isEmpty();
+    }
+  }
+
+  @Test
+  void trustedServer_underANameThatItsCertificateLacks_isToldNothing() throws Exception {
+    try (var scripted = ScriptedServer.ofTls(server.trusting(user));
+        var client =
+            VarveClient.builder(URI.create("https://localhost:" + scripted.uri().getPort()))
+                .sslContext(user.trusting(server))
+                .build()) {
+      assertThatThrownBy(() -> client.get("k"))
+          .hasMessageStartingWith("TLS_FAILED")
+          .hasRootCauseInstanceOf(CertificateException.class);
+      assertThat(scripted.requests()).isEmpty();
+    }
+  }
+
+  @Test
+  void proxy_isAskedForATunnel() throws Exception {
+    try (var scripted = ScriptedServer.ofTls(server.trusting(user));
+        var proxy = new ForwardProxy(scripted.uri());
+        var client = client(scripted, user.trusting(server))) {
+      scripted.raw("text/plain", "v");
+
+      assertThat(client.get("k").orElseThrow().text()).isEqualTo("v");
+      assertThat(proxy.firstLines())
+          .containsOnly("CONNECT " + scripted.uri().getAuthority() + " HTTP/1.1");
     }
   }
 

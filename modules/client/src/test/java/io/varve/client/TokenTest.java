@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -210,13 +209,15 @@ final class TokenTest {
               List.of("http://localhost"),
               true,
               Duration.ofSeconds(1),
+              null,
+              Duration.ofSeconds(1),
               Duration.ofSeconds(1),
               token,
               RetryPolicy.DEFAULT,
               RetryPolicy.CONFLICTS,
               null,
               Map::of,
-              UnaryOperator.identity(),
+              null,
               () -> {});
       assertThat(settings.toString()).doesNotContain("secret");
       assertThat(token.toString()).doesNotContain("secret");

@@ -41,10 +41,15 @@ final class TransactTest {
     return client.transact(_ -> "run " + runs.incrementAndGet());
   }
 
+  /** Writes in a request of its own, after that which begins the transaction. */
+  private static void write(TransactionView transaction) {
+    transaction.run(VarveOperation.add("n", 1));
+  }
+
   private String transactWriting() {
     return client.transact(
         transaction -> {
-          transaction.put("k", "v");
+          write(transaction);
           return "run " + runs.incrementAndGet();
         });
   }
@@ -54,17 +59,17 @@ final class TransactTest {
     begins("t1");
     commits("t1");
     assertThat(transact()).isEqualTo("run 1");
-    assertThat(server.keys()).containsExactly("", "name1-1");
+    assertThat(server.callIds()).containsExactly("", "c1.0.1");
   }
 
   @Test
-  void conflict_runsItAgain_underAKeyOfTheSameBeginning() {
+  void conflict_runsItAgain_underANewCallId() {
     begins("t1").problem(409, "TRANSACTION_CONFLICT", "");
     begins("t2").problem(410, "TRANSACTION_EXPIRED", "");
     begins("t3");
     commits("t3");
     assertThat(transact()).isEqualTo("run 3");
-    assertThat(server.keys()).containsExactly("", "name1-1", "", "name1-2", "", "name1-3");
+    assertThat(server.callIds()).containsExactly("", "c1.0.1", "", "c1.0.2", "", "c1.0.3");
     assertThat(time.pausesMs()).as("conflicts are counted apart").containsExactly(100L, 100L);
   }
 
@@ -108,25 +113,20 @@ final class TransactTest {
     commits("t1");
     assertThat(transact()).isEqualTo("run 1");
     assertThat(server.asked()).containsExactly("POST /v1/transactions", COMMIT, COMMIT);
-    assertThat(server.keys()).containsExactly("", "name1-1", "name1-1");
+    assertThat(server.callIds()).containsExactly("", "c1.0.1", "c1.0.1");
   }
 
   @Test
   void unknownCommit_isNeverRunAgain() {
-    begins("t1").lose().lose().lose().json(200, "{'id':'t1','state':'ACTIVE'}");
+    begins("t1").lose().lose().lose();
     assertThatThrownBy(this::transact).isInstanceOf(UnknownOutcomeException.class);
     assertThat(runs).hasValue(1);
-    assertThat(server.asked())
-        .containsExactly(
-            "POST /v1/transactions", COMMIT, COMMIT, COMMIT, "GET /v1/transactions/t1");
+    assertThat(server.asked()).containsExactly("POST /v1/transactions", COMMIT, COMMIT, COMMIT);
   }
 
   @Test
   void lostCommit_thatTheRestartedServerDoesNotKnow_isRunAgain() {
-    begins("t1")
-        .lose()
-        .problem(404, "TRANSACTION_NOT_FOUND", "")
-        .problem(404, "TRANSACTION_NOT_FOUND", "");
+    begins("t1").lose().problem(404, "TRANSACTION_NOT_FOUND", "");
     begins("t2");
     commits("t2");
     assertThat(transact()).isEqualTo("run 2");
@@ -135,7 +135,7 @@ final class TransactTest {
   @Test
   void transactionThatEndsWithin_isRunAgain() {
     begins("t1").problem(404, "TRANSACTION_NOT_FOUND", "");
-    begins("t2").json(202, "{'buffered':true}");
+    begins("t2").json(200, "{'results':[{'add':{'value':1}}]}");
     commits("t2");
     assertThat(transactWriting()).isEqualTo("run 1");
     assertThat(server.asked()).doesNotContain("POST /v1/transactions/t1/rollback");
@@ -144,7 +144,7 @@ final class TransactTest {
   @Test
   void lostWrite_isRunAgainInANewTransaction() {
     begins("t1").lose().json(200, "{'id':'t1','state':'ROLLED_BACK'}");
-    begins("t2").json(202, "{'buffered':true}");
+    begins("t2").json(200, "{'results':[{'add':{'value':1}}]}");
     commits("t2");
     assertThat(transactWriting()).isEqualTo("run 1");
     assertThat(server.asked()).contains("POST /v1/transactions/t1/rollback").doesNotContain(COMMIT);
@@ -159,8 +159,7 @@ final class TransactTest {
         client.transact(
             transaction -> {
               if (runs.incrementAndGet() == 1) {
-                assertThatThrownBy(() -> transaction.put("k", "v"))
-                    .isInstanceOf(VarveException.class);
+                assertThatThrownBy(() -> write(transaction)).isInstanceOf(VarveException.class);
               }
               return "run " + runs.get();
             });
@@ -172,7 +171,8 @@ final class TransactTest {
   void failureOfTheWork_rollsBackAndIsThrown() {
     begins("t1").json(200, "{'id':'t1','state':'ROLLED_BACK'}");
     TransactionWork<String, IOException> work =
-        _ -> {
+        transaction -> {
+          assertThat(transaction.snapshotRevision()).isEqualTo(9);
           throw new IOException("of the work");
         };
     assertThatThrownBy(() -> client.transact(work))
