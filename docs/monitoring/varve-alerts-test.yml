@@ -2193,3 +2193,24 @@ tests:
       - expr: count by (alertname, severity) (ALERTS{alertname="VarveReloadFailing",alertstate="firing"})
         eval_time: 21m
         exp_samples: []
+
+  - name: VarveTableNearlyFull fires for each table above 80 % of its limit
+    interval: 1m
+    input_series:
+      - series: 'varve_table_used{table="idempotency_records",instance="a"}'
+        values: '80x5 81x10'
+      - series: 'varve_table_limit{table="idempotency_records",instance="a"}'
+        values: '100x16'
+      - series: 'varve_table_used{table="watchers",instance="a"}'
+        values: '0x16'
+      - series: 'varve_table_limit{table="watchers",instance="a"}'
+        values: '0x16'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveTableNearlyFull",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveTableNearlyFull",alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - labels: '{alertname="VarveTableNearlyFull",severity="warning"}'
+            value: 1

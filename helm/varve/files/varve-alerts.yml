@@ -392,6 +392,16 @@ groups:
 
   - name: varve-capacity
     rules:
+      - alert: VarveTableNearlyFull
+        expr: max by (namespace, instance, table) (varve_table_used / varve_table_limit) > 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The table {{ $labels.table }} on {{ $labels.instance }} is nearly full.
+          description: "{{ $value | humanizePercentage }} of it is used. From 90 %, new work of its largest caller may be refused."
+          runbook_url: docs/monitoring/runbooks.md#varvetablenearlyfull
+
       - alert: VarveQuotaNearlyFull
         expr: >-
           max by (namespace, instance) (sgn(varve_quota_bytes) * varve_db_bytes)

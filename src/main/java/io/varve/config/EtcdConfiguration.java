@@ -16,6 +16,7 @@ import io.varve.etcd.server.JsonGateway;
 import io.varve.etcd.store.RowLayout;
 import io.varve.model.Key;
 import io.varve.model.OwnedRange;
+import io.varve.model.capacity.TableUsage;
 import io.varve.mvcc.MvccSettings;
 import io.varve.process.MemoryBudget;
 import io.varve.security.AuthenticationMode;
@@ -28,6 +29,7 @@ import io.varve.web.filter.RateLimitFilter;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -118,6 +120,17 @@ final class EtcdConfiguration {
             Ssl.isEnabled(server.getSsl()),
             memory.heapBytes());
     return new EtcdService(backend, settings, registry);
+  }
+
+  @Bean
+  TableUsage.Source etcdTables(EtcdService service) {
+    return () -> {
+      EtcdService.Usage now = service.usage();
+      return List.of(
+          new TableUsage("etcd_leases", now.leases(), now.maxLeases(), "the heap size"),
+          new TableUsage(
+              "etcd_watch_bytes", now.watchBytes(), now.maxWatchBytes(), "the heap size"));
+    };
   }
 
   /** {@code FilterConfiguration} finds it by its name. */

@@ -7,6 +7,7 @@ import io.varve.evm.Chain;
 import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.methods.EthereumMethods;
+import io.varve.evm.methods.FilterRegistry;
 import io.varve.evm.rpc.JsonRpc;
 import io.varve.evm.rpc.RpcLimits;
 import io.varve.evm.rpc.RpcListener;
@@ -90,16 +91,24 @@ final class EvmConfiguration {
   }
 
   @Bean
+  FilterRegistry evmFilters(EvmProperties evm) {
+    return new FilterRegistry(evm.rpc().toLimits(), System::nanoTime, new SecureRandom());
+  }
+
+  @Bean
   JsonRpc jsonRpc(
-      EvmProperties evm, Chain chain, ObjectProvider<BuildProperties> build, RpcListener listener) {
+      EvmProperties evm,
+      Chain chain,
+      FilterRegistry filters,
+      ObjectProvider<BuildProperties> build,
+      RpcListener listener) {
     String version =
         Optional.ofNullable(build.getIfAvailable())
             .map(BuildProperties::getVersion)
             .orElse("unknown");
     RpcLimits limits = evm.rpc().toLimits();
     List<RpcMethod> methods =
-        EthereumMethods.of(
-            chain, limits, evm.clientName() + "/" + version, System::nanoTime, new SecureRandom());
+        EthereumMethods.of(chain, limits, evm.clientName() + "/" + version, filters);
     return new JsonRpc(methods, limits, System::nanoTime, listener);
   }
 

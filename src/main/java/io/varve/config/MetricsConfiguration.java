@@ -20,8 +20,10 @@ import io.varve.metrics.RocksDbMeters;
 import io.varve.metrics.SecurityMeters;
 import io.varve.metrics.SlowTransactionLog;
 import io.varve.metrics.StoreMeters;
+import io.varve.metrics.TableMeters;
 import io.varve.metrics.TransactionMeters;
 import io.varve.metrics.TransactionRateWindow;
+import io.varve.model.capacity.TableUsage;
 import io.varve.process.MemoryBudget;
 import io.varve.security.CertificateMonitor;
 import io.varve.security.IssuerMonitor;
@@ -49,7 +51,8 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
   CachedStoreStats.class,
   StoreMeters.class,
   MaintenanceMeters.class,
-  MirrorMeters.class
+  MirrorMeters.class,
+  TableMeters.class
 })
 final class MetricsConfiguration {
   static final String SCHEDULER = "metricsScheduler";
@@ -57,6 +60,7 @@ final class MetricsConfiguration {
   private static final Duration CHECKPOINTS_INTERVAL = Duration.ofSeconds(10);
   private static final Duration CERTIFICATES_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration TABLES_INTERVAL = Duration.ofSeconds(10);
   private static final Duration KEYS_INTERVAL = Duration.ofMinutes(1);
 
   @Bean
@@ -109,6 +113,11 @@ final class MetricsConfiguration {
   }
 
   @Bean
+  TableUsage.Source storeTables(StoreManager storeManager) {
+    return () -> storeManager.latest().tables();
+  }
+
+  @Bean
   MeterBinder engineMeters(WriteMonitor monitor) {
     return new RocksDbMeters(monitor::lastStatus);
   }
@@ -145,6 +154,7 @@ final class MetricsConfiguration {
       TransactionRateWindow recent,
       CachedStoreStats readings,
       CertificateMonitor certificates,
+      TableMeters tables,
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
       var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
@@ -152,6 +162,7 @@ final class MetricsConfiguration {
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshKeys, KEYS_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshRetention, RETENTION_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(tables::warnOfFullTables, TABLES_INTERVAL);
     };
   }
 }

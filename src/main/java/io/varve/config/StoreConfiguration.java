@@ -84,6 +84,7 @@ final class StoreConfiguration {
     logs = backup == null ? logs : logs.with(backup);
     return store
         .toSettings(log.toSettings(diskBytes, maxStoreBytes))
+        .with(store.idempotency().toLimits(DataDirectory.diskBytes(store.dataDir()), maxStoreBytes))
         .with(cluster == null ? logs : logs.with(cluster));
   }
 

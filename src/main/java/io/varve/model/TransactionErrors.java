@@ -135,6 +135,20 @@ public final class TransactionErrors {
         Map.of("revision", revision));
   }
 
+  /** A caller may add no slot; {@code retryAfterMs} is the time until the first record expires. */
+  public static StoreException tooManySlots(long count, long limit, long retryAfterMs) {
+    return error(
+        ErrorCode.STORE_UNAVAILABLE,
+        "The service stores "
+            + count
+            + " of at most "
+            + limit
+            + " client slots, and this caller may add no more. Reuse one client instead of creating"
+            + " many, wait until the slots of earlier clients expire, or raise"
+            + " varve.idempotency.max-bytes.",
+        context("limit", limit, "retryAfterMs", retryAfterMs));
+  }
+
   /**
    * The limit of idempotency records is reached; {@code retryAfterMs} is the time until the first
    * one expires.
@@ -143,12 +157,13 @@ public final class TransactionErrors {
       long count, long bytes, long retryAfterMs) {
     return error(
         ErrorCode.STORE_UNAVAILABLE,
-        "The service stores the responses to "
+        "The service stores "
             + count
-            + " requests with an Idempotency-Key ("
+            + " idempotency records ("
             + bytes
-            + " bytes), which is the limit. Try again later, send the request without this header,"
-            + " or raise varve.idempotency.max-count or .max-bytes.",
+            + " bytes), and this caller may add no more. Until records expire, send writes without"
+            + " an Idempotency-Key and transactions as one request to /v1/txn, or raise"
+            + " varve.idempotency.max-count and .max-bytes.",
         // "outcomes" and "outcomeBytes" are the deprecated names.
         context(
             "idempotencyRecords",

@@ -11,6 +11,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.Hold;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.SafePoints;
@@ -367,6 +368,11 @@ public final class RevisionHolds {
         .mapToLong(entry -> entry.lease.revision())
         .filter(revision -> revision >= from)
         .reduce(Long.MAX_VALUE, Math::min);
+  }
+
+  /** Returns the number of holds, with its limit. */
+  public TableUsage usage() {
+    return new TableUsage("holds", count(), limits.maxCount(), "varve.holds.max");
   }
 
   /** The number of holds that are not released yet, expired ones included. */

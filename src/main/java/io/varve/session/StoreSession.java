@@ -2,12 +2,15 @@ package io.varve.session;
 
 import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedEndReason;
+import io.varve.model.capacity.TableUsage;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.interactive.TransactionRegistry;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An open store and the services on top of it. When the store is reopened or replaced, a new
@@ -37,6 +40,13 @@ public record StoreSession(
   /** The secret that signs page tokens. It may change later in a store that follows a leader. */
   public byte[] pageSecret() {
     return store.secret(newSecret);
+  }
+
+  /** Returns how full the tables of this session are. Works after it is closed too. */
+  public List<TableUsage> tables() {
+    return Stream.of(store.idempotency().usage(), registry.usage(), List.of(store.holds().usage()))
+        .flatMap(List::stream)
+        .toList();
   }
 
   /** Closes the session cleanly: flushes all acknowledged commits and closes the engine. */

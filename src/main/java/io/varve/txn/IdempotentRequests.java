@@ -38,8 +38,8 @@ public final class IdempotentRequests {
 
   /**
    * Claims a name. The claim must be closed. Throws {@code IDEMPOTENCY_IN_PROGRESS} while another
-   * request with that name runs. Throws {@code STORE_UNAVAILABLE} if no more idempotency records
-   * can be stored, or if the outcome of an earlier request is unknown.
+   * request with that name runs. Throws {@code STORE_UNAVAILABLE} if the outcome of an earlier
+   * request is unknown.
    */
   public Claim claim(IdempotencyId id) {
     if (!running.add(id)) {
@@ -55,9 +55,7 @@ public final class IdempotentRequests {
 
   private @Nullable CommittedIdempotencyRecord findVisible(IdempotencyId id) {
     CommittedIdempotencyRecord found = store.idempotency().find(id);
-    if (found == null) {
-      store.idempotency().requireCapacity();
-    } else {
+    if (found != null) {
       awaitVisible(store, found, commitTimeout);
     }
     return found;

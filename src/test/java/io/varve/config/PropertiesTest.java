@@ -121,6 +121,7 @@ final class PropertiesTest {
     assertThat(
             mvcc()
                 .with(onALargeDisk)
+                .with(bind(StoreProperties.class, "varve").idempotency().toLimits(1L << 40, 0))
                 .with(new CommitLogOptions(mvcc().logs().directory(), 64 << 20)))
         .usingRecursiveComparison()
         .isEqualTo(MvccSettings.defaults(directory));

@@ -19,6 +19,8 @@ import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.capacity.IdempotencyAccount;
+import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.Retention;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.gc.PruneRequest;
@@ -510,29 +512,28 @@ abstract class IdempotencyTableContract extends CrashFixture {
   @ValueSource(booleans = {false, true})
   void requireCapacity_upToTheCount(boolean flushed) {
     open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(3, 1 << 20)));
-    outcomes().requireCapacity();
-    commit(List.of(outcome("a", Duration.ofMillis(1_500), "x"), outcome("b", HOUR, "x")));
-    outcomes().requireCapacity();
+    requireCapacity();
+    commit(List.of(outcome("a", Duration.ofSeconds(2), "x"), outcome("b", HOUR, "x")));
+    requireCapacity();
     commit(List.of(outcome("c", HOUR, "x")));
     if (flushed) {
       store().flush();
     }
     clock.advance(SECOND);
 
-    StoreException full =
-        StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
+    StoreException full = StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, this::requireCapacity);
 
     assertThat(full.context())
         .containsEntry("idempotencyRecords", 3L)
         .containsEntry("idempotencyBytes", 3L * (ROW_HEAD + 1))
         .containsEntry("outcomes", 3L)
         .containsEntry("outcomeBytes", 3L * (ROW_HEAD + 1))
-        .containsEntry("retryAfterMs", flushed ? 500L : 1L);
+        .containsEntry("retryAfterMs", flushed ? 1_000L : 1L);
     clock.advance(SECOND);
     store().flush();
-    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
+    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, this::requireCapacity);
     assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
-    outcomes().requireCapacity();
+    requireCapacity();
   }
 
   @ParameterizedTest
@@ -543,18 +544,84 @@ abstract class IdempotencyTableContract extends CrashFixture {
     if (flushed) {
       store().flush();
     }
-    outcomes().requireCapacity();
+    requireCapacity();
     commit(List.of(outcome("b", HOUR, "x".repeat(52))));
 
-    StoreException full =
-        StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
+    StoreException full = StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, this::requireCapacity);
 
     assertThat(full.context()).containsEntry("idempotencyBytes", 200L);
     assertThat(full.context()).containsEntry("retryAfterMs", flushed ? HOUR.toMillis() : 1L);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(1_000, 200)));
-    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
+    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, this::requireCapacity);
     reopen(settings(Durability.SYNC_ON_COMMIT));
-    outcomes().requireCapacity();
+    requireCapacity();
+  }
+
+  @Test
+  void capacity_ofKeysAndOfSlots_isSeparate() {
+    open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(5, 8 * 512)));
+
+    assertThat(fill(IdempotencyAccount.ofSlots(""), SECOND)).isEqualTo(8);
+    assertThat(fill(IdempotencyAccount.ofRequests(""), HOUR)).isEqualTo(5);
+    store().flush();
+    clock.advance(SECOND.multipliedBy(2));
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(8);
+
+    assertThat(fill(IdempotencyAccount.ofSlots(""), HOUR)).isEqualTo(8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void share_leavesRoomForOthers_alsoAfterACrash(boolean flushed) {
+    MvccSettings small =
+        settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(100, 1 << 20));
+    IdempotencyAccount greedy = IdempotencyAccount.ofRequests("token:greedy");
+    open(small);
+    assertThat(fill(greedy, SECOND)).isEqualTo(90);
+    if (flushed) {
+      store().flush();
+    }
+
+    reopenAfterCrash(small);
+
+    assertThat(fill(greedy, HOUR)).isZero();
+    assertThat(fill(IdempotencyAccount.ofRequests("token:other"), HOUR)).isEqualTo(9);
+    store().flush();
+    clock.advance(SECOND.multipliedBy(2));
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(90);
+    assertThat(fill(greedy, HOUR)).as("nine tenths of the 91 that are free").isEqualTo(82);
+  }
+
+  @Test
+  void slot_usedAgain_countsOnce() {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    for (int call = 0; call < 6; call++) {
+      commit(List.of(IdempotencyAccount.ofSlots("a").charge(outcome("slot", HOUR, "x"))));
+      if (call % 2 == 1) {
+        store().flush();
+      }
+    }
+
+    assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(0L, 0L, 1L, ROW_HEAD + 1L);
+  }
+
+  /** Version 0.3.0 changes the total, and leaves the accounts as they were. */
+  @Test
+  void accounts_thatAnEarlierVersionLeftBehind_startAgain() {
+    IdempotencyAccount slots = IdempotencyAccount.ofSlots("a");
+    open(settings(Durability.SYNC_ON_COMMIT));
+    commit(List.of(slots.charge(outcome("old", SECOND, "x"))));
+    store().flush();
+    writeMeta("outcome-total", ByteBuffer.allocate(16).putLong(2).putLong(100).array());
+    reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
+    assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(2L, 100L, 0L, 0L);
+
+    commit(List.of(slots.charge(outcome("new", HOUR, "x"))));
+    store().flush();
+    clock.advance(SECOND.multipliedBy(2));
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+
+    assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(1L, 75L, 1L, 25L);
   }
 
   @Test
@@ -563,8 +630,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     commit(List.of(outcome("a", Duration.ofDays(1), "x")));
     store().flush();
 
-    assertThat(
-            StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity).context())
+    assertThat(StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, this::requireCapacity).context())
         .containsEntry("retryAfterMs", HOUR.toMillis());
   }
 
@@ -680,6 +746,19 @@ abstract class IdempotencyTableContract extends CrashFixture {
   private void crash() {
     disks.kill();
     endProcess();
+  }
+
+  private void requireCapacity() {
+    outcomes().requireCapacity(IdempotencyAccount.DEFAULT);
+  }
+
+  /** Adds records until the account is refused, and returns how many. */
+  private int fill(IdempotencyAccount account, Duration keep) {
+    int added = 0;
+    while (outcomes().hasCapacity(account)) {
+      commit(List.of(account.charge(outcome(account + " " + keep + " " + added++, keep, "x"))));
+    }
+    return added;
   }
 
   private IdempotencyTable outcomes() {

@@ -304,12 +304,7 @@ final class IdempotentRequestsTest {
     assertThat(send(A)).isEqualTo("1");
     manager.store.flush();
 
-    StoreException full = StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, () -> requests.claim(B));
-    assertThat(full.context()).containsEntry("retryAfterMs", HOUR.toMillis());
     assertThat(send(A)).as("what is kept is told").isEqualTo("again 1");
-    manager.clockMs.addAndGet(HOUR.toMillis());
-    assertThat(manager.store.expireIdempotencyRecords()).isEqualTo(1);
-    assertThat(send(B)).as("the refused claim is not held").isEqualTo("2");
   }
 
   @Test

@@ -264,24 +264,34 @@ public record StoreProperties(
 
   /**
    * Limits on idempotency records, which let clients retry requests and commits safely. At the
-   * limit, requests with an idempotency key and transactions get 503 until records expire.
+   * limit, new requests with an idempotency key and new transactions get 503 until records expire.
    *
    * @param keepRequests how long the response to a request with an Idempotency-Key is stored
    * @param keepTransactions how long the outcome of an interactive transaction is stored
-   * @param maxCount maximum number of stored idempotency records
-   * @param maxBytes maximum disk space of all idempotency records
+   * @param maxCount maximum number of stored responses and transaction outcomes
+   * @param maxBytes maximum size of responses and outcomes, and of client slots; by default 1GB, at
+   *     most a 16th of the quota or the disk
    */
   public record Idempotency(
       @DefaultValue("24h") Duration keepRequests,
       @DefaultValue("1h") Duration keepTransactions,
       @DefaultValue("5000000") long maxCount,
-      @DefaultValue("1GB") DataSize maxBytes) {
+      @Nullable DataSize maxBytes) {
     public Idempotency {
       var check = new ValueCheck("varve.idempotency");
       check.atLeast("keep-requests", keepRequests, "1s");
       check.atLeast("keep-transactions", keepTransactions, "1s");
       check.atLeast("max-count", maxCount, 1);
       check.atLeast("max-bytes", maxBytes, "1B");
+    }
+
+    /** Returns the limits on a disk of this size; {@code maxStoreBytes} is 0 without a quota. */
+    public IdempotencyLimits toLimits(long diskBytes, long maxStoreBytes) {
+      return new IdempotencyLimits(
+          maxCount,
+          maxBytes == null
+              ? IdempotencyLimits.defaultMaxBytes(diskBytes, maxStoreBytes)
+              : maxBytes.toBytes());
     }
   }
 
@@ -447,7 +457,6 @@ public record StoreProperties(
             log,
             recovery.acceptDataLoss(),
             testing.revisionBlock())
-        .with(new IdempotencyLimits(idempotency.maxCount(), idempotency.maxBytes().toBytes()))
         .with(new HoldLimits(holds.max(), holds.maxTtl()));
   }
 }

@@ -3,15 +3,17 @@ package io.varve.evm.methods;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.evm.rpc.RpcException;
 import io.varve.evm.rpc.RpcLimits;
+import io.varve.model.capacity.TableUsage;
 import java.math.BigInteger;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** Keeps the filters of callers in the heap, until they expire. Thread-safe. */
-final class FilterRegistry {
+public final class FilterRegistry implements TableUsage.Source {
   private final RpcLimits limits;
   private final LongSupplier nanoTime;
 
@@ -27,7 +29,8 @@ final class FilterRegistry {
 
   private record Installed(PollingFilter filter, long usedNanos) {}
 
-  FilterRegistry(RpcLimits limits, LongSupplier nanoTime, RandomGenerator random) {
+  /** Creates an empty registry, whose ids come from {@code random}. */
+  public FilterRegistry(RpcLimits limits, LongSupplier nanoTime, RandomGenerator random) {
     this.limits = limits;
     this.nanoTime = nanoTime;
     this.random = random;
@@ -69,6 +72,14 @@ final class FilterRegistry {
   synchronized boolean remove(String caller, BigInteger id) {
     expire();
     return filters.remove(new Name(caller, id)) != null;
+  }
+
+  @Override
+  public synchronized List<TableUsage> tables() {
+    expire();
+    return List.of(
+        new TableUsage(
+            "evm_filters", filters.size(), limits.maxFilters(), "varve.evm.rpc.max-filters"));
   }
 
   @GuardedBy("this")

@@ -8,7 +8,11 @@ import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.capacity.CallerShare;
+import io.varve.model.capacity.IdempotencyAccount;
+import io.varve.model.capacity.TableUsage;
 import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
@@ -35,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * outcome/     id, 16 bytes                    | row of IdempotencyRecordCodec |
  * outcome-end/ ms at which it ends, 8 | id, 16 | bytes of the row, 8 |
  * outcome-total                                | records, 8 | bytes of their rows, 8 |
+ * outcome-accounts                             | row of AccountTotals |
  * outcome-expired                              | the latest end of a removed record, ms, 8 |
  * </pre>
  */
@@ -55,6 +60,7 @@ public final class IdempotencyTable {
   private static final byte[] ROW_PREFIX = StoreMeta.ascii("outcome/");
   private static final byte[] END_PREFIX = StoreMeta.ascii("outcome-end/");
   private static final byte[] TOTAL_KEY = StoreMeta.ascii("outcome-total");
+  private static final byte[] ACCOUNTS_KEY = StoreMeta.ascii("outcome-accounts");
   private static final byte[] EXPIRED_KEY = StoreMeta.ascii("outcome-expired");
 
   /** Rows that one step of the expiry removes, unless their bytes end the step earlier. */
@@ -72,6 +78,7 @@ public final class IdempotencyTable {
   private final Map<IdempotencyId, CommittedIdempotencyRecord> recent = new ConcurrentHashMap<>();
 
   private final AtomicLong recentBytes = new AtomicLong();
+  private final AccountTotals recentAccounts = new AccountTotals();
   private final AtomicLong expiredBytes = new AtomicLong();
 
   /**
@@ -82,6 +89,9 @@ public final class IdempotencyTable {
 
   /** The total in the row on disk. Written under {@link #writing}, read without it. */
   private volatile Total total;
+
+  /** The accounts of the rows on disk. Replaced under {@link #writing}, read without it. */
+  private volatile AccountTotals accounts;
 
   /** The latest end of a removed record. Raised under {@link #writing}, before the removal. */
   private volatile long expiredUpToMs;
@@ -95,6 +105,10 @@ public final class IdempotencyTable {
     Total plus(Total more) {
       return new Total(count + more.count, bytes + more.bytes);
     }
+
+    byte[] encode() {
+      return StoreMeta.longs(count, bytes);
+    }
   }
 
   public IdempotencyTable(StorageService storage, InstantSource clock, IdempotencyLimits limits) {
@@ -102,6 +116,7 @@ public final class IdempotencyTable {
     this.clock = clock;
     this.limits = limits;
     this.total = readTotal();
+    this.accounts = readAccounts(total);
     byte[] expired = storage.get(ColumnFamily.META, EXPIRED_KEY);
     this.expiredUpToMs = expired == null ? 0 : longOf(expired);
   }
@@ -123,6 +138,10 @@ public final class IdempotencyTable {
     return new Total(fields.getLong(), fields.getLong());
   }
 
+  private AccountTotals readAccounts(Total stored) {
+    return AccountTotals.decode(storage.get(ColumnFamily.META, ACCOUNTS_KEY), stored.encode());
+  }
+
   public void noteLost(List<LostRevisions> ranges) {
     lostRanges = List.copyOf(ranges);
   }
@@ -130,10 +149,12 @@ public final class IdempotencyTable {
   /** Adds the idempotency records of a log record that was ordered or replayed. */
   public void add(LogRecord logged) {
     for (IdempotencyRecord entry : logged.idempotencyRecords()) {
-      CommittedIdempotencyRecord before =
-          recent.put(
-              entry.id(),
-              new CommittedIdempotencyRecord(entry, logged.revision(), logged.timeMs()));
+      var added = new CommittedIdempotencyRecord(entry, logged.revision(), logged.timeMs());
+      recentAccounts.add(added);
+      CommittedIdempotencyRecord before = recent.put(entry.id(), added);
+      if (before != null) {
+        recentAccounts.remove(before);
+      }
       recentBytes.addAndGet(bytesOf(entry) - (before == null ? 0 : bytesOf(before.record())));
     }
   }
@@ -165,30 +186,86 @@ public final class IdempotencyTable {
     return lostRanges.stream().anyMatch(range -> range.contains(revision));
   }
 
-  /**
-   * Throws {@code STORE_UNAVAILABLE} if no more idempotency records can be stored until some
-   * expire.
-   */
-  public void requireCapacity() {
-    requireCapacity(limits.maxBytes());
+  /** Returns whether {@code account} may add a record. Slots are admitted by their number alone. */
+  public boolean hasCapacity(IdempotencyAccount account) {
+    return account.isOfSlots()
+        ? hasCount(account, limits.maxSlots())
+        : hasCount(account, limits.maxCount()) && hasBytes(account, limits.maxBytes());
   }
 
-  /**
-   * Throws as {@link #requireCapacity()} does, but leaves a quarter of the bytes to small
-   * idempotency records.
-   */
-  public void requireCapacityForLarge() {
-    requireCapacity(limits.maxBytes() - limits.maxBytes() / 4);
-  }
-
-  private void requireCapacity(long maxBytes) {
-    Total rows = total;
-    long count = rows.count() + recent.size();
-    long bytes = rows.bytes() + recentBytes.get();
-    if (count >= limits.maxCount() || bytes >= maxBytes) {
-      throw TransactionErrors.tooManyIdempotencyRecords(
-          count, bytes, Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS));
+  /** Throws {@code STORE_UNAVAILABLE} unless {@code account} may add a record. */
+  public void requireCapacity(IdempotencyAccount account) {
+    if (!hasCapacity(account)) {
+      throw full(account);
     }
+  }
+
+  /**
+   * Throws as {@link #requireCapacity} does, but leaves a quarter of the bytes to small idempotency
+   * records.
+   */
+  public void requireCapacityForLarge(IdempotencyAccount account) {
+    if (!hasBytes(account, limits.maxBytes() - limits.maxBytes() / 4)) {
+      throw full(account);
+    }
+  }
+
+  /**
+   * Returns whether the commit of a transaction may add a slot. Commits may exceed the limit by a
+   * quarter, so that clients with slots can begin transactions while new slots are refused.
+   */
+  public boolean hasSlotForCommit(IdempotencyAccount slots) {
+    return hasCount(slots, limits.maxSlots() + Math.ceilDiv(limits.maxSlots(), 4));
+  }
+
+  /** Returns whether {@code account} stays within its share if it adds {@code moreBytes}. */
+  public boolean hasBytesFor(IdempotencyAccount account, long moreBytes) {
+    return hasBytes(account, limits.maxBytes() - moreBytes);
+  }
+
+  private boolean hasCount(IdempotencyAccount account, long limit) {
+    return CallerShare.allows(
+        account.isAnonymous(),
+        used(account.isOfSlots()).count(),
+        limit,
+        () -> accounts.count(account) + recentAccounts.count(account));
+  }
+
+  private boolean hasBytes(IdempotencyAccount account, long limit) {
+    return CallerShare.allows(
+        account.isAnonymous(),
+        used(account.isOfSlots()).bytes(),
+        limit,
+        () -> accounts.bytes(account) + recentAccounts.bytes(account));
+  }
+
+  /** Returns the total of the slots, or the total of all other records. */
+  private Total used(boolean ofSlots) {
+    AccountTotals rows = accounts;
+    long slots = rows.slotCount() + recentAccounts.slotCount();
+    long slotBytes = rows.slotBytes() + recentAccounts.slotBytes();
+    return ofSlots ? new Total(slots, slotBytes) : new Total(count() - slots, bytes() - slotBytes);
+  }
+
+  private StoreException full(IdempotencyAccount account) {
+    Total used = used(account.isOfSlots());
+    long retryAfterMs = Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS);
+    return account.isOfSlots()
+        ? TransactionErrors.tooManySlots(used.count(), limits.maxSlots(), retryAfterMs)
+        : TransactionErrors.tooManyIdempotencyRecords(used.count(), used.bytes(), retryAfterMs);
+  }
+
+  /** Returns how full the table is, by each of its limits. Does not read the disk. */
+  public List<TableUsage> usage() {
+    Total requests = used(false);
+    Total slots = used(true);
+    String maxCount = "varve.idempotency.max-count";
+    String maxBytes = "varve.idempotency.max-bytes";
+    return List.of(
+        new TableUsage("idempotency_records", requests.count(), limits.maxCount(), maxCount),
+        new TableUsage("idempotency_bytes", requests.bytes(), limits.maxBytes(), maxBytes),
+        new TableUsage("client_slots", slots.count(), limits.maxSlots(), maxBytes),
+        new TableUsage("client_slot_bytes", slots.bytes(), limits.maxBytes(), maxBytes));
   }
 
   private long msToNextEnd() {
@@ -222,16 +299,18 @@ public final class IdempotencyTable {
       // Not the total in the heap: a write that reported a failure may have succeeded.
       Total before = readTotal();
       Total next = before;
+      AccountTotals charged = readAccounts(before);
       for (CommittedIdempotencyRecord entry : flushed) {
-        next = next.plus(put(rows, entry));
+        next = next.plus(put(rows, entry, charged));
       }
-      write(rows, before, next);
+      write(rows, next, charged, !flushed.isEmpty());
     } finally {
       writing.unlock();
     }
     for (CommittedIdempotencyRecord entry : flushed) {
       if (recent.remove(entry.record().id(), entry)) {
         recentBytes.addAndGet(-bytesOf(entry.record()));
+        recentAccounts.remove(entry);
       }
     }
   }
@@ -254,7 +333,7 @@ public final class IdempotencyTable {
    * Adds the rows of an idempotency record, unless it has them. Returns what that adds to the
    * total.
    */
-  private Total put(StorageBatch rows, CommittedIdempotencyRecord entry) {
+  private Total put(StorageBatch rows, CommittedIdempotencyRecord entry, AccountTotals charged) {
     IdempotencyId id = entry.record().id();
     byte[] before = storage.get(ColumnFamily.META, rowKey(id));
     Total replaced = Total.NONE;
@@ -265,7 +344,9 @@ public final class IdempotencyTable {
       }
       rows.delete(ColumnFamily.META, endKey(earlier));
       replaced = new Total(-1, -before.length);
+      charged.remove(earlier);
     }
+    charged.add(entry);
     byte[] row = IdempotencyRecordCodec.encodeRow(entry);
     rows.put(ColumnFamily.META, rowKey(id), row);
     rows.put(ColumnFamily.META, endKey(entry), StoreMeta.longs(row.length));
@@ -296,6 +377,7 @@ public final class IdempotencyTable {
       StorageBatch rows = new StorageBatch();
       Total before = readTotal();
       Total next = before;
+      AccountTotals charged = readAccounts(before);
       Step step = new Step(0, 0);
       for (ends.seek(END_PREFIX);
           !step.isFull() && StoreMeta.hasPrefix(ends, END_PREFIX);
@@ -304,7 +386,7 @@ public final class IdempotencyTable {
         if (end.timeMs() > now) {
           break;
         }
-        int readBytes = removeIfEnded(rows, end);
+        int readBytes = removeIfEnded(rows, end, charged);
         rows.delete(ColumnFamily.META, ends.key());
         next = next.plus(new Total(-1, -longOf(ends.value())));
         step = new Step(step.removed() + 1, step.readBytes() + readBytes);
@@ -312,7 +394,7 @@ public final class IdempotencyTable {
       }
       if (step.removed() > 0) {
         rows.put(ColumnFamily.META, EXPIRED_KEY, StoreMeta.longs(expiredUpToMs));
-        write(rows, before, next);
+        write(rows, next, charged, true);
         expiredBytes.addAndGet(before.bytes() - next.bytes());
       }
       return step;
@@ -322,25 +404,36 @@ public final class IdempotencyTable {
   }
 
   /** Returns the bytes of the row that it read, which may belong to a later use of the id. */
-  private int removeIfEnded(StorageBatch rows, End end) {
+  private int removeIfEnded(StorageBatch rows, End end, AccountTotals charged) {
     byte[] key = rowKey(end.id());
     byte[] row = storage.get(ColumnFamily.META, key);
-    if (row != null
-        && IdempotencyRecordCodec.decodeRow(end.id(), row).keptUntilMs() == end.timeMs()) {
-      rows.delete(ColumnFamily.META, key);
+    if (row == null) {
+      return 0;
     }
-    return row == null ? 0 : row.length;
+    CommittedIdempotencyRecord stored = IdempotencyRecordCodec.decodeRow(end.id(), row);
+    if (stored.keptUntilMs() == end.timeMs()) {
+      rows.delete(ColumnFamily.META, key);
+      charged.remove(stored);
+    }
+    return row.length;
   }
 
   @GuardedBy("writing")
-  private void write(StorageBatch rows, Total before, Total next) {
-    if (!next.equals(before)) {
-      rows.put(ColumnFamily.META, TOTAL_KEY, StoreMeta.longs(next.count(), next.bytes()));
+  private void write(StorageBatch rows, Total next, AccountTotals charged, boolean hasRecords) {
+    if (hasRecords) {
+      rows.put(ColumnFamily.META, TOTAL_KEY, next.encode());
+      byte[] row = charged.encode(next.encode());
+      if (row == null) {
+        rows.delete(ColumnFamily.META, ACCOUNTS_KEY);
+      } else {
+        rows.put(ColumnFamily.META, ACCOUNTS_KEY, row);
+      }
     }
     if (!rows.isEmpty()) {
       storage.write(rows);
     }
     total = next;
+    accounts = charged;
   }
 
   private record End(long timeMs, IdempotencyId id) {}

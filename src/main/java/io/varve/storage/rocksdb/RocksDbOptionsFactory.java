@@ -5,6 +5,7 @@ import io.varve.storage.ColumnFamily;
 import java.nio.file.Path;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyOptions;
@@ -52,6 +53,9 @@ final class RocksDbOptionsFactory {
    * rows before it, and each read of one of those reads the large row too.
    */
   private static final int META_BLOCK_FREE_PERCENT = 99;
+
+  /** About 1 % of the lookups of a missing row pass the filter. */
+  private static final int META_FILTER_BITS_PER_KEY = 10;
 
   private final RocksDbSettings settings;
   private final RocksDbHandles handles;
@@ -218,7 +222,13 @@ final class RocksDbOptionsFactory {
   private ColumnFamilyOptions meta(Cache cache) {
     ColumnFamilyOptions options = base(cache, 4 * KIB);
     options
-        .setTableFormatConfig(table(cache, 4 * KIB).setBlockSizeDeviation(META_BLOCK_FREE_PERCENT))
+        .setTableFormatConfig(
+            table(cache, 4 * KIB)
+                .setBlockSizeDeviation(META_BLOCK_FREE_PERCENT)
+                // Most lookups of idempotency records miss, and would read a neighboring row. The
+                // filter is in parts, as the index is.
+                .setFilterPolicy(handles.own(new BloomFilter(META_FILTER_BITS_PER_KEY)))
+                .setPartitionFilters(true))
         .setWriteBufferSize(settings.metaWriteBufferBytes())
         .setMaxWriteBufferNumber(2)
         .setLevel0FileNumCompactionTrigger(4)

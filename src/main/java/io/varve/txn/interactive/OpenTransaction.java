@@ -29,6 +29,9 @@ final class OpenTransaction {
   @GuardedBy("this")
   private boolean uncounted;
 
+  /** Whether it began without capacity for an outcome record, so it must commit in a slot. */
+  private volatile boolean needsSlot;
+
   /** The numbered steps that have succeeded. Used by the thread that entered. */
   private long steps;
 
@@ -73,6 +76,18 @@ final class OpenTransaction {
       total.addAndGet(now - countedBytes);
       countedBytes = now;
     }
+  }
+
+  synchronized long countedBytes() {
+    return countedBytes;
+  }
+
+  void requireCommitInSlot() {
+    needsSlot = true;
+  }
+
+  boolean needsSlot() {
+    return needsSlot;
   }
 
   /**

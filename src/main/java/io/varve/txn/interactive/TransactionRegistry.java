@@ -9,7 +9,11 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.capacity.CallerShare;
+import io.varve.model.capacity.IdempotencyAccount;
+import io.varve.model.capacity.TableUsage;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.txn.CommitResult;
 import io.varve.txn.GeneratedKeys;
 import io.varve.txn.IdempotentRequests;
@@ -31,9 +35,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,14 +110,28 @@ public final class TransactionRegistry {
   /**
    * Begins a transaction of {@code owner} under a new id; one in the options is ignored. Throws as
    * {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or
-   * too long, and {@code TOO_MANY_REQUESTS} if open transactions take too much heap.
+   * too long, {@code TOO_MANY_REQUESTS} if open transactions take too much heap, and {@code
+   * STORE_UNAVAILABLE} if there is no capacity for its outcome.
    */
   public TransactionStatus begin(String owner, TransactionOptions options, ReadPoint point) {
+    return begin(owner, options, point, false);
+  }
+
+  /**
+   * Begins a transaction as {@link #begin(String, TransactionOptions, ReadPoint)} does.
+   *
+   * @param isNumbered whether its commit will be a call in the slot of a client
+   */
+  public TransactionStatus begin(
+      String owner, TransactionOptions options, ReadPoint point, boolean isNumbered) {
     if (options.timeout().compareTo(settings.maxTimeout()) > 0 || options.timeout().isZero()) {
       throw StoreErrors.malformed(
           "timeout", "The timeout must be above 0 and at most " + settings.maxTimeout() + ".");
     }
-    requireHeap();
+    requireHeap(owner);
+    requireShare(owner);
+    boolean needsSlot =
+        options.isolation() != Isolation.READ_ONLY && admitOutcome(owner, isNumbered);
     String id = HexFormat.of().toHexDigits(random.nextLong());
     id += HexFormat.of().toHexDigits(random.nextLong());
     TransactionOptions identified = options.withId(id);
@@ -120,8 +140,43 @@ public final class TransactionRegistry {
     Instant expiresAt = clock.instant().plus(options.timeout());
     TransactionRef ref = new TransactionRef(owner, id);
     OpenTransaction begun = new OpenTransaction(ref, transaction, expiresAt);
+    if (needsSlot) {
+      begun.requireCommitInSlot();
+    }
     open.put(ref, begun);
     return begun.status();
+  }
+
+  /**
+   * Checks the capacity for the outcome now, because a commit is never refused for it. Returns
+   * whether only a slot can store the outcome.
+   */
+  private boolean admitOutcome(String owner, boolean isNumbered) {
+    IdempotencyTable table = store.idempotency();
+    IdempotencyAccount requests = IdempotencyAccount.ofRequests(owner);
+    if (!isNumbered) {
+      table.requireCapacity(requests);
+      return false;
+    }
+    IdempotencyAccount slots = IdempotencyAccount.ofSlots(owner);
+    if (!table.hasSlotForCommit(slots)) {
+      table.requireCapacity(slots);
+    }
+    return !table.hasCapacity(requests);
+  }
+
+  /** Refuses an owner who has used their share. The manager refuses all owners at the limit. */
+  private void requireShare(String owner) {
+    int limit = transactions.limits().maxActive();
+    int used = open.size();
+    if (used < limit
+        && !CallerShare.allows(owner.isEmpty(), used, limit, () -> openOf(owner).count())) {
+      throw TransactionErrors.tooManyTransactionsOfCaller(openOf(owner).count());
+    }
+  }
+
+  private Stream<OpenTransaction> openOf(String owner) {
+    return open.values().stream().filter(each -> each.ref().owner().equals(owner));
   }
 
   /**
@@ -140,7 +195,7 @@ public final class TransactionRegistry {
    */
   public <T extends @Nullable Object> T call(
       TransactionRef ref, long step, Function<WriteView, T> work) {
-    requireHeap();
+    requireHeap(ref.owner());
     return runExclusively(
         ref,
         called -> {
@@ -175,15 +230,16 @@ public final class TransactionRegistry {
                     }));
   }
 
-  private void requireHeap() {
+  private void requireHeap(String owner) {
     long bytes = openBytes.get();
-    if (bytes >= settings.maxOpenBytes()) {
+    LongSupplier own = () -> openOf(owner).mapToLong(OpenTransaction::countedBytes).sum();
+    if (!CallerShare.allows(owner.isEmpty(), bytes, settings.maxOpenBytes(), own)) {
       throw LimitErrors.tooManyRequests(
           "Open transactions hold "
               + bytes
               + " bytes; the limit is "
               + settings.maxOpenBytes()
-              + ". Finish one or try later.",
+              + ", of which one caller gets at most 90 %. Finish one or try later.",
           settings.maxOpenBytes(),
           RETRY_MS);
     }
@@ -264,6 +320,10 @@ public final class TransactionRegistry {
   }
 
   private CommittedTransaction commit(OpenTransaction called, FinalStep last) {
+    if (called.needsSlot() && !last.isInSlot()) {
+      throw StoreErrors.malformed(
+          "Varve-Call-Id", "This transaction began as numbered, so its commit needs this header.");
+    }
     Transaction transaction = called.transaction();
     last.writes().accept(transaction);
     transaction.forEachWritten(last.guard());
@@ -284,8 +344,8 @@ public final class TransactionRegistry {
       records.addAll(last.records().apply(ahead));
     }
     if (!last.isInSlot() && transaction.options().isolation() != Isolation.READ_ONLY) {
-      store.idempotency().requireCapacity();
-      records.add(commitRecord(called.ref(), ahead, durableWithCommit));
+      IdempotencyRecord outcome = commitRecord(called.ref(), ahead, durableWithCommit);
+      records.add(IdempotencyAccount.ofRequests(called.ref().owner()).charge(outcome));
     }
     return switch (transaction.commit(records)) {
       case CommitResult.Committed committed -> {
@@ -423,6 +483,18 @@ public final class TransactionRegistry {
 
   public long openBytes() {
     return openBytes.get();
+  }
+
+  /** Returns how many transactions are open and how much heap they take, with the limits. */
+  public List<TableUsage> usage() {
+    int maxActive = transactions.limits().maxActive();
+    return List.of(
+        new TableUsage("transactions", open.size(), maxActive, "varve.transaction.max-active"),
+        new TableUsage(
+            "transaction_bytes",
+            openBytes.get(),
+            settings.maxOpenBytes(),
+            "varve.transaction.max-open-bytes"));
   }
 
   public RegistrySettings settings() {

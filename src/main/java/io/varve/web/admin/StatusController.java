@@ -7,6 +7,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
+import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
@@ -41,6 +42,7 @@ final class StatusController {
   private final PruneJob prune;
   private final CheckpointJob checkpoint;
   private final Supplier<TransactionRates> rates;
+  private final List<TableUsage.Source> tables;
   private final InstantSource clock;
   private final Instant startedAt;
   private final String version;
@@ -53,6 +55,7 @@ final class StatusController {
       PruneJob prune,
       CheckpointJob checkpoint,
       Supplier<TransactionRates> rates,
+      List<TableUsage.Source> tables,
       HoldLimits holds,
       WatchSettings watch,
       WebLimits limits,
@@ -64,6 +67,7 @@ final class StatusController {
     this.prune = prune;
     this.checkpoint = checkpoint;
     this.rates = rates;
+    this.tables = tables;
     this.clock = clock;
     this.startedAt = clock.instant();
     BuildProperties properties = build.getIfAvailable();
@@ -130,6 +134,7 @@ final class StatusController {
         JobJson.Flush.of(flush.stats()),
         JobJson.Prune.of(prune.stats()),
         JobJson.Checkpoints.of(checkpoint.stats()),
+        tables.stream().flatMap(source -> source.tables().stream()).map(TableJson::of).toList(),
         limits);
   }
 
@@ -155,6 +160,22 @@ final class StatusController {
       @Schema(description = "The last revision of the range.", example = "710") long upTo) {
     static LostRangeJson of(LostRevisions range) {
       return new LostRangeJson(range.above().value(), range.upTo().value());
+    }
+  }
+
+  @Schema(
+      name = "Table",
+      description = "How full a table is that the server keeps for its callers.")
+  record TableJson(
+      @Schema(description = "The name of the table.", example = "idempotency_records") String name,
+      @Schema(
+              description = "Its entries, or its bytes if the name ends with `_bytes`.",
+              example = "1200")
+          long used,
+      @Schema(description = "The value of `used` at which it is full.", example = "5000000")
+          long limit) {
+    static TableJson of(TableUsage usage) {
+      return new TableJson(usage.table(), usage.used(), usage.limit());
     }
   }
 
@@ -248,5 +269,7 @@ final class StatusController {
       @Schema(description = "The totals of all flushes.") JobJson.Flush flush,
       @Schema(description = "The totals of all prunes.") JobJson.Prune prune,
       @Schema(description = "The totals of all checkpoints.") JobJson.Checkpoints checkpoints,
+      @Schema(description = "The tables that the server keeps for its callers.")
+          List<TableJson> tables,
       @Schema(description = "The limits in force.") LimitsJson limits) {}
 }

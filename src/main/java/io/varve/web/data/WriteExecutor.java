@@ -9,6 +9,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
 import io.varve.txn.Executed;
@@ -175,6 +176,26 @@ public final class WriteExecutor {
       Execution<T> execution,
       ResponseFactory<T> responseFactory)
       throws IOException {
+    runOnce(request, response, execution, responseFactory, false);
+  }
+
+  /** Runs the commit of an open transaction, which a full table of records does not refuse. */
+  public <T> void commit(
+      ApiRequest request,
+      HttpServletResponse response,
+      Execution<T> execution,
+      ResponseFactory<T> responseFactory)
+      throws IOException {
+    runOnce(request, response, execution, responseFactory, true);
+  }
+
+  private <T> void runOnce(
+      ApiRequest request,
+      HttpServletResponse response,
+      Execution<T> execution,
+      ResponseFactory<T> responseFactory,
+      boolean isCommit)
+      throws IOException {
     // One session throughout: a key that is claimed in one store must not run a write in another.
     StoreSession session = stores.current();
     String callerId = request.caller().principal().id();
@@ -191,7 +212,14 @@ public final class WriteExecutor {
     try (IdempotentRequests.Claim claim = session.idempotentRequests().claim(id)) {
       recorded = call == null ? claim.stored() : recordOf(call, claim.stored(), session);
       if (recorded == null) {
-        done = call == null ? runKeyed(execution, recorder) : runNumbered(execution, recorder);
+        IdempotencyTable table = session.store().idempotency();
+        done =
+            call == null
+                ? runKeyed(execution, recorder, RecordAdmission.ofKey(table, callerId, isCommit))
+                : runNumbered(
+                    execution,
+                    recorder,
+                    RecordAdmission.ofSlot(table, callerId, claim.stored(), isCommit));
       }
     } // the response may take as long as the client does
     if (recorded != null) {
@@ -227,10 +255,19 @@ public final class WriteExecutor {
     return null;
   }
 
-  private <T> Executed<T> runKeyed(Execution<T> execution, ResponseRecorder<T> recorder) {
-    Executed<T> done = write(recorder.session, execution, recorder::toRecords);
-    if (recorder.last == null) { // done before, without this key
-      recordEarlierCommit(recorder, done);
+  /** Runs a write with a key. Over the limit, only a commit that writes stores its response. */
+  private <T> Executed<T> runKeyed(
+      Execution<T> execution, ResponseRecorder<T> recorder, RecordAdmission admission) {
+    Executed<T> done =
+        write(
+            recorder.session,
+            execution,
+            pending ->
+                admission.isOverLimit() && !pending.wrote()
+                    ? List.of()
+                    : recorder.toRecords(pending, admission));
+    if (recorder.last == null && !admission.isOverLimit()) { // done before, without this key
+      recordEarlierCommit(recorder, done, admission);
     }
     return done;
   }
@@ -240,13 +277,15 @@ public final class WriteExecutor {
    * a duplicate that arrives later might succeed, after the client has reported that nothing was
    * written.
    */
-  private <T> Executed<T> runNumbered(Execution<T> execution, ResponseRecorder<T> recorder) {
+  private <T> Executed<T> runNumbered(
+      Execution<T> execution, ResponseRecorder<T> recorder, RecordAdmission admission) {
     try {
-      return write(recorder.session, execution, recorder::toRecords);
+      return write(recorder.session, execution, pending -> recorder.toRecords(pending, admission));
     } catch (StoreException e) {
       boolean hasEndedTransaction = e.context().containsKey("state");
       if (REFUSALS_BY_STATE.contains(e.code()) && !hasEndedTransaction) {
-        commitAlone(recorder.session, recorder.toRecordsOfRefusal());
+        admission.requireCapacityForRefusal();
+        commitAlone(recorder.session, admission.charge(recorder.toRecordsOfRefusal()));
       }
       throw e;
     }
@@ -275,9 +314,10 @@ public final class WriteExecutor {
    * cannot be used for another request. If the store takes no writes, the response is still right,
    * and a retry finds it again by the transaction.
    */
-  private <T> void recordEarlierCommit(ResponseRecorder<T> recorder, Executed<T> done) {
+  private <T> void recordEarlierCommit(
+      ResponseRecorder<T> recorder, Executed<T> done, RecordAdmission admission) {
     try {
-      commitAlone(recorder.session, recorder.toRecordsAfterCommit(done));
+      commitAlone(recorder.session, recorder.toRecordsAfterCommit(done, admission));
     } catch (StoreException e) {
       log.warn(
           "Cannot store the idempotency record of a committed transaction; a retry of the commit"
@@ -312,7 +352,7 @@ public final class WriteExecutor {
       this.responseFactory = responseFactory;
     }
 
-    List<IdempotencyRecord> toRecords(Executed<T> pending) {
+    List<IdempotencyRecord> toRecords(Executed<T> pending, RecordAdmission admission) {
       long read = pending.wrote() ? 0 : pending.revision().value();
       long revision = pending.wrote() ? RevisionPlaceholder.VALUE : read;
       long durable =
@@ -320,30 +360,30 @@ public final class WriteExecutor {
               ? revision
               : session.store().durable().value();
       WriteResponse response = responseFactory.create(pending.result(), revision, durable);
-      return toRecords(response, out -> writer.writeValue(out, response.body()), read);
+      return toRecords(response, out -> writer.writeValue(out, response.body()), read, admission);
     }
 
     /** Creates the response to what an earlier commit did: all its revisions are known. */
-    List<IdempotencyRecord> toRecordsAfterCommit(Executed<T> done) {
+    List<IdempotencyRecord> toRecordsAfterCommit(Executed<T> done, RecordAdmission admission) {
       long revision = done.revision().value();
       long durable = session.store().durable().value();
       WriteResponse response = responseFactory.create(done.result(), revision, durable);
-      return toRecords(response, body(response, done), revision);
+      return toRecords(response, body(response, done), revision, admission);
     }
 
     private List<IdempotencyRecord> toRecords(
-        WriteResponse response, BudgetedJsonWriter.Content body, long read) {
+        WriteResponse response,
+        BudgetedJsonWriter.Content body,
+        long read,
+        RecordAdmission admission) {
       byte[] template = StoredResponse.template(body, this::reserve);
       StoredResponse stored =
-          template == null
+          template == null || !admission.admitsBody(template.length)
               ? StoredResponse.gone(read, fingerprint.bytes())
               : new StoredResponse(
                   response.status(), response.hasEtag(), read, fingerprint.bytes(), template);
-      if (stored.isLarge()) {
-        session.store().idempotency().requireCapacityForLarge();
-      }
       last = stored;
-      return stored.toRecords(id, keep);
+      return admission.charge(stored.toRecords(id, keep));
     }
 
     List<IdempotencyRecord> toRecordsOfRefusal() {

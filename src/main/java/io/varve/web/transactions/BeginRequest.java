@@ -35,8 +35,10 @@ record BeginRequest(
             description =
                 "Operations to run at once, which saves a request. If they fail, no transaction"
                     + " begins.")
-        @Nullable List<@Nullable OperationJson> operations) {
-  static final BeginRequest DEFAULTS = new BeginRequest(null, null, null, null, null, null);
+        @Nullable List<@Nullable OperationJson> operations,
+    // For client libraries: the commit will have a Varve-Call-Id, and needs no outcome record.
+    @Schema(hidden = true) @Nullable Boolean numbered) {
+  static final BeginRequest DEFAULTS = new BeginRequest(null, null, null, null, null, null, null);
 
   TransactionOptions options(TransactionOptions defaults) {
     TransactionOptions chosen =

@@ -116,7 +116,13 @@ final class TransactionsController {
     caller.requireSome(Action.READ);
     TransactionOperations.Authorized first = operations.authorize(request, begin.operations());
     TransactionStatus begun =
-        stores.registry().begin(caller.principal().id(), begin.options(options), begin.point());
+        stores
+            .registry()
+            .begin(
+                caller.principal().id(),
+                begin.options(options),
+                begin.point(),
+                Boolean.TRUE.equals(begin.numbered()));
     if (begun.lease() != null) {
       headers.set(response, begun.lease().snapshot());
     }
@@ -194,7 +200,7 @@ final class TransactionsController {
                   ? pools.write(() -> session.registry().commit(transaction, commit))
                   : session.registry().commit(transaction, commit));
         };
-    writes.run(
+    writes.commit(
         request,
         response,
         execution,

@@ -1,6 +1,9 @@
 package io.varve.web.watch;
 
 import io.varve.model.LimitErrors;
+import io.varve.model.capacity.CallerShare;
+import io.varve.model.capacity.TableUsage;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /** Bounds how many watchers there are, and how fast they read the log together. Thread-safe. */
-public final class WatcherLimit {
+public final class WatcherLimit implements TableUsage.Source {
   private static final long RETRY_MS = 5_000;
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -35,7 +38,8 @@ public final class WatcherLimit {
 
   /** Acquires a permit for a caller. Throws TOO_MANY_REQUESTS. */
   Permit acquire(String callerId) {
-    if (all.incrementAndGet() > settings.maxWatchers()) {
+    int before = all.getAndIncrement();
+    if (before >= settings.maxWatchers()) {
       all.decrementAndGet();
       throw tooMany("There are", settings.maxWatchers());
     }
@@ -49,7 +53,17 @@ public final class WatcherLimit {
       permit.close();
       throw tooMany("This caller has", settings.maxWatchersPerCaller());
     }
+    if (!CallerShare.allows(callerId.isEmpty(), before, settings.maxWatchers(), () -> own - 1)) {
+      permit.close();
+      throw tooMany("This caller has", own - 1);
+    }
     return permit;
+  }
+
+  @Override
+  public List<TableUsage> tables() {
+    return List.of(
+        new TableUsage("watchers", all.get(), settings.maxWatchers(), "varve.watch.max-watchers"));
   }
 
   private static RuntimeException tooMany(String subject, int limit) {

@@ -3,6 +3,7 @@ package io.varve.evm.rpc;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.TestChain;
 import io.varve.evm.methods.EthereumMethods;
+import io.varve.evm.methods.FilterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +45,12 @@ final class TestEndpoint implements AutoCloseable {
                 dev.mempool(),
                 calls));
     var limits = new RpcLimits(100, 1 << 20, 1 << 20, Duration.ofMinutes(1), 3, 2, FILTER_EXPIRY);
-    methods = EthereumMethods.of(chain.chain(), limits, "Varve/1.2", nanos::get, new Random(1));
+    methods =
+        EthereumMethods.of(
+            chain.chain(),
+            limits,
+            "Varve/1.2",
+            new FilterRegistry(limits, nanos::get, new Random(1)));
     server = new JsonRpc(methods, limits, nanos::get, RpcListener.NONE);
     client = host.client(server);
   }

@@ -117,6 +117,14 @@ final class RocksDbOptionsFactoryTest {
         .containsEntry("max_write_buffer_number", "2");
   }
 
+  /** Without it, the lookup of a new idempotency key reads a neighboring row, however large. */
+  @Test
+  void metadata_hasABloomFilter() {
+    assertThat(effective.get("[TableOptions/BlockBasedTable \"meta\"]"))
+        .hasEntrySatisfying("filter_policy", policy -> assertThat(policy).contains("bloom"))
+        .containsEntry("partition_filters", "true");
+  }
+
   @Test
   void families_compressAndCheckAlike() {
     for (String family : new String[] {"default", "versions", "meta"}) {

@@ -563,28 +563,41 @@ final class TransactionRegistryTest {
   }
 
   @Test
-  void commit_withoutCapacityForItsIdempotencyRecord() {
+  void withoutCapacityForAnOutcome_theBeginningIsRefusedAndNotTheCommit() {
     start(
         ControlledManager.in(directory, state).on(logs).with(new IdempotencyLimits(1, 1 << 20)),
         SETTINGS);
-    String first = begin();
-    put(first, "a", "1");
-    commit(first);
-    manager.store.flush();
     String second = begin();
     put(second, "b", "1");
+    commit(begin());
+    manager.store.flush();
 
-    StoreException full = StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, () -> commit(second));
+    StoreException full = StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, this::begin);
+    commit(second);
 
     assertThat(full.context()).containsEntry("retryAfterMs", HOUR.toMillis());
-    assertThat(registry.status(of(second)).state()).isEqualTo(TransactionState.ACTIVE);
-    assertThat(manager.value("b")).isNull();
-    assertThat(commit(begin(READ_ONLY)).revision()).as("it keeps none").isEqualTo(rev(1));
-    manager.clockMs.addAndGet(HOUR.toMillis());
-    manager.store.expireIdempotencyRecords();
-    commit(second);
     assertThat(manager.value("b")).isEqualTo("1");
+    commit(begin(READ_ONLY));
+    String numbered = registry.begin(NOBODY, SERIALIZABLE, ReadPoint.LATEST, true).id();
+    StoreFailure.expect(ErrorCode.MALFORMED_REQUEST, () -> commit(numbered));
+    registry.rollback(of(numbered));
     assertNothingOpen();
+  }
+
+  @Test
+  void begin_oneOwnerLeavesRoomForOthers() {
+    start(
+        ControlledManager.in(directory, state).with(new TransactionLimits(16, 64, 20, 256, 20)),
+        SETTINGS);
+    for (int i = 0; i < 18; i++) {
+      registry.begin("greedy", SERIALIZABLE, ReadPoint.LATEST);
+    }
+
+    StoreFailure.expect(
+        ErrorCode.TOO_MANY_TRANSACTIONS,
+        () -> registry.begin("greedy", SERIALIZABLE, ReadPoint.LATEST));
+    registry.begin("other", SERIALIZABLE, ReadPoint.LATEST);
+    assertThat(registry.usage().getFirst().used()).isEqualTo(19);
   }
 
   @ParameterizedTest

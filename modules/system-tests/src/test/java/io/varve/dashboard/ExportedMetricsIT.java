@@ -37,7 +37,8 @@ final class ExportedMetricsIT {
   private static final Set<String> LABELS =
       Set.of(
           "class", "code", "dir", "holder", "java", "job", "kind", "method", "outcome", "part",
-          "phase", "pool", "reason", "result", "rocksdb", "rule", "state", "type", "version");
+          "phase", "pool", "reason", "result", "rocksdb", "rule", "state", "table", "type",
+          "version");
 
   /** Their values are those of a build. */
   private static final Set<String> VERSIONS = Set.of("java", "rocksdb", "version");
@@ -100,7 +101,7 @@ final class ExportedMetricsIT {
         .allSatisfy(
             family -> {
               assertThat(LABELS).as(family.name()).containsAll(family.labels().keySet());
-              assertThat(family.labels().values()).allMatch(values -> values.size() <= 10);
+              assertThat(family.labels().values()).allMatch(values -> values.size() <= 11);
             });
   }
 

@@ -59,6 +59,11 @@ public final class Leases {
 
   private final RandomGenerator random = new SecureRandom();
 
+  /** Returns how many leases fit into {@code maxHeapBytes}. */
+  public static long maxCount(long maxHeapBytes) {
+    return maxHeapBytes / LEASE_BYTES;
+  }
+
   /** {@code maxHeapBytes} bounds all deadlines together, and the deletes of one commit. */
   Leases(Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
     this.writer = writer;

@@ -29,6 +29,7 @@ import io.varve.etcd.backend.Caller;
 import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.kv.Leases;
 import io.varve.etcd.watch.WatchLimits;
 import io.varve.etcd.watch.WatchStream;
 import java.util.function.Supplier;
@@ -42,6 +43,7 @@ public final class EtcdService {
 
   private final Backend backend;
   private final EtcdSettings settings;
+  private final Keyspaces keyspaces;
   private final Router router;
   private final LocksAndElections locks;
   private final StatusAndAuthCalls statusCalls;
@@ -54,7 +56,7 @@ public final class EtcdService {
   public EtcdService(Backend backend, EtcdSettings settings, MeterRegistry registry) {
     this.backend = backend;
     this.settings = settings;
-    Keyspaces keyspaces = new Keyspaces(backend, settings);
+    this.keyspaces = new Keyspaces(backend, settings);
     Peers peers = new Peers(backend.node());
     this.router = new Router(backend, keyspaces, peers, settings);
     this.locks = new LocksAndElections(router);
@@ -74,6 +76,17 @@ public final class EtcdService {
   public void stop() {
     isStopping = true;
     tasks.close();
+  }
+
+  /** The number of leases and the heap of the watches, each with its limit. */
+  public record Usage(long leases, long maxLeases, long watchBytes, long maxWatchBytes) {}
+
+  public Usage usage() {
+    return new Usage(
+        keyspaces.leaseCount(),
+        Leases.maxCount(settings.maxLeaseHeapBytes()),
+        watchLimits.bytes(),
+        settings.maxWatchHeapBytes());
   }
 
   EtcdSettings settings() {

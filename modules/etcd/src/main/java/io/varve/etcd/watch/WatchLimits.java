@@ -41,6 +41,11 @@ public final class WatchLimits {
     watches.decrementAndGet();
   }
 
+  /** The estimated heap of all watches. */
+  public long bytes() {
+    return bytes.get();
+  }
+
   /** The number of open watches. */
   public int watches() {
     return watches.get();

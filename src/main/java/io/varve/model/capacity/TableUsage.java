@@ -1,0 +1,18 @@
+package io.varve.model.capacity;
+
+import java.util.List;
+
+/**
+ * How full a table is that the server keeps for its callers.
+ *
+ * @param table its name in the status, the metrics and the log
+ * @param used its entries, or its bytes if the name ends with {@code _bytes}
+ * @param limit the value of {@code used} at which the table is full
+ * @param setting the setting that raises the limit
+ */
+public record TableUsage(String table, long used, long limit, String setting) {
+  /** Reports tables: always the same ones, and without reading the disk. Thread-safe. */
+  public interface Source {
+    List<TableUsage> tables();
+  }
+}

@@ -1,0 +1,100 @@
+package io.varve.web.data;
+
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.capacity.IdempotencyAccount;
+import io.varve.mvcc.schema.IdempotencyTable;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permission of one write to store idempotency records, and the account that they are charged
+ * to. Only new work is refused: never the commit of an open transaction, and never a call in a slot
+ * that has a record.
+ */
+final class RecordAdmission {
+  /** A slot always stores a response up to this size; the number of slots bounds these bytes. */
+  private static final int SHORT_BODY_BYTES = 256;
+
+  private final IdempotencyTable table;
+  private final IdempotencyAccount account;
+  private final boolean isSlot;
+
+  /** Whether the write is a commit that adds a record although its account is full. */
+  private final boolean isOverLimit;
+
+  private final boolean isCommit;
+
+  private RecordAdmission(
+      IdempotencyTable table,
+      IdempotencyAccount account,
+      boolean isSlot,
+      boolean isCommit,
+      boolean isNew) {
+    if (isNew && !isCommit) {
+      table.requireCapacity(account);
+    }
+    this.table = table;
+    this.account = account;
+    this.isSlot = isSlot;
+    this.isCommit = isCommit;
+    this.isOverLimit = isNew && isCommit && !table.hasCapacity(account);
+  }
+
+  /** Admits a write with a new idempotency key, or throws {@code STORE_UNAVAILABLE}. */
+  static RecordAdmission ofKey(IdempotencyTable table, String callerId, boolean isCommit) {
+    var account = IdempotencyAccount.ofRequests(callerId);
+    return new RecordAdmission(table, account, false, isCommit, true);
+  }
+
+  /**
+   * Admits a new call of a slot, or throws {@code STORE_UNAVAILABLE}.
+   *
+   * @param latest the record of the slot, or null
+   */
+  static RecordAdmission ofSlot(
+      IdempotencyTable table,
+      String callerId,
+      @Nullable CommittedIdempotencyRecord latest,
+      boolean isCommit) {
+    IdempotencyAccount account =
+        latest == null
+            ? IdempotencyAccount.ofSlots(callerId)
+            : IdempotencyAccount.of(latest.record());
+    if (latest == null && isCommit && !table.hasSlotForCommit(account)) {
+      // This account bounds the transactions that did not announce a commit in a slot.
+      account = IdempotencyAccount.ofRequests(callerId);
+    }
+    return new RecordAdmission(table, account, true, isCommit, latest == null);
+  }
+
+  /** Whether records that no write depends on are left out, because the account is full. */
+  boolean isOverLimit() {
+    return isOverLimit;
+  }
+
+  /** Throws {@code STORE_UNAVAILABLE} if the record of a refusal would exceed the limit. */
+  void requireCapacityForRefusal() {
+    if (isOverLimit) {
+      table.requireCapacity(account);
+    }
+  }
+
+  /**
+   * Returns whether a response body is stored. Without its body, a record still keeps the write
+   * from running again. Throws {@code STORE_UNAVAILABLE} if a write with a key has to be refused.
+   */
+  boolean admitsBody(int bytes) {
+    if (isSlot) {
+      return bytes <= SHORT_BODY_BYTES || table.hasBytesFor(account, bytes);
+    }
+    if (!isCommit && bytes > StoredResponse.MAX_BODY_BYTES) {
+      table.requireCapacityForLarge(account);
+    }
+    return true;
+  }
+
+  List<IdempotencyRecord> charge(List<IdempotencyRecord> records) {
+    return records.stream().map(account::charge).toList();
+  }
+}
