@@ -56,6 +56,8 @@ final class RequestJson {
     ObjectNode body = withText(object(), "isolation", options.isolation());
     if (options.readOnly()) {
       body.put("readOnly", true);
+    } else {
+      body.put("numbered", true); // its commit has a call id
     }
     body = withText(body, "timeout", options.timeout());
     body = withText(body, "label", options.label());

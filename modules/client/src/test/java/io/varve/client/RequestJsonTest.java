@@ -54,7 +54,7 @@ final class RequestJsonTest {
 
   @Test
   void options_areLeftOutWhereTheServerChooses() {
-    assertJson(RequestJson.of(ClientTransactionOptions.DEFAULT, List.of()), "{}");
+    assertJson(RequestJson.of(ClientTransactionOptions.DEFAULT, List.of()), "{'numbered':true}");
     assertJson(
         RequestJson.of(
             ClientTransactionOptions.DEFAULT
@@ -62,7 +62,7 @@ final class RequestJsonTest {
                 .timeout(Duration.ofSeconds(10))
                 .labelled("x"),
             List.of()),
-        "{'isolation':'SNAPSHOT','timeout':'PT10S','label':'x'}");
+        "{'isolation':'SNAPSHOT','numbered':true,'timeout':'PT10S','label':'x'}");
     assertJson(
         RequestJson.of(ClientTransactionOptions.readingAt(5), List.of()),
         "{'readOnly':true,'revision':5}");
