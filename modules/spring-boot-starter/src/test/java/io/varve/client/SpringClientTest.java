@@ -4,11 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.SenderContext;
 import io.varve.spring.VarveClientAutoConfiguration;
 import io.varve.spring.VarveClientCustomizer;
 import java.nio.file.Path;
@@ -57,7 +56,7 @@ final class SpringClientTest {
   }
 
   @Test
-  void calls_areObserved_withoutTheirKeys() {
+  void calls_areObserved_withoutTheirKeys_andCarryTheirTrace() {
     List<String> observed = new ArrayList<>();
     ObservationRegistry observations = ObservationRegistry.create();
     observations
@@ -65,8 +64,16 @@ final class SpringClientTest {
         .observationHandler(
             new ObservationHandler<>() {
               @Override
+              public void onStart(Observation.Context call) {
+                propagate((SenderContext<?>) call);
+              }
+
+              @Override
               public void onStop(Observation.Context call) {
-                observed.add(requireNonNull(call.getLowCardinalityKeyValue("uri")).getValue());
+                observed.add(
+                    requireNonNull(call.getLowCardinalityKeyValue("uri")).getValue()
+                        + " "
+                        + requireNonNull(call.getLowCardinalityKeyValue("status")).getValue());
               }
 
               @Override
@@ -76,11 +83,16 @@ final class SpringClientTest {
             });
     server.raw("text/plain", "v");
     application
-        .withBean(MeterRegistry.class, SimpleMeterRegistry::new)
         .withBean(ObservationRegistry.class, () -> observations)
         .withPropertyValues(URL + server.uri())
         .run(context -> assertThat(context.getBean(VarveClient.class).get("users/42")).isPresent());
-    assertThat(observed).containsExactly("/v1/kv");
+    assertThat(observed).containsExactly("/v1/kv 200");
+    assertThat(server.requests().getFirst().header("traceparent")).contains("of-the-tracer");
+  }
+
+  /** Does what the handler of a tracer does. */
+  private static <C> void propagate(SenderContext<C> call) {
+    call.getSetter().set(call.getCarrier(), "traceparent", "of-the-tracer");
   }
 
   private static Status health(ApplicationContext context) {
