@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -317,8 +318,19 @@ final class ClientExamplesIT {
     assertThat(earlier).isEqualTo("10");
   }
 
+  @Test
+  void severalKeys() {
+    varve.put("users/43", "Grace");
+
+    Map<String, VarveEntry> found = varve.getAll(List.of("users/42", "users/43"));
+
+    assertThat(found)
+        .hasEntrySatisfying("users/43", user -> assertThat(user.text()).isEqualTo("Grace"));
+    varve.delete("users/43");
+  }
+
   @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 24", "README.md, 1"})
+  @CsvSource({"docs/use/java-client.md, 25", "README.md, 1"})
   void document_showsTheseExamples(Path document, int examples) throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");

@@ -59,6 +59,11 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     this.isReadOnly = options.readOnly();
   }
 
+  /** Whether the server has begun the transaction, and so has taken its snapshot. */
+  public boolean hasSnapshot() {
+    return server.hasBegun();
+  }
+
   /** The id that the server gave the transaction. Takes the snapshot, if there is none yet. */
   public String id() {
     return begun().id();

@@ -6,6 +6,7 @@ import io.varve.client.VarveException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.TransientDataAccessException;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -37,7 +38,18 @@ final class BoundTransaction extends ResourceHolderSupport {
     if (translated instanceof TransientDataAccessException uncertain) {
       failure = uncertain;
     }
-    return translated;
+    return unlessNeverBegun(translated);
+  }
+
+  /**
+   * Marks a transient failure of the request that begins the transaction. Applications exclude that
+   * one from their retries, so that they do not wait through a long outage.
+   */
+  RuntimeException unlessNeverBegun(RuntimeException translated) {
+    return translated instanceof TransientDataAccessException && !transaction.hasSnapshot()
+        ? new CannotCreateTransactionException(
+            "Cannot begin a Varve transaction. " + translated.getMessage(), translated)
+        : translated;
   }
 
   void end() {
@@ -51,7 +63,7 @@ final class BoundTransaction extends ResourceHolderSupport {
   /** Throws the transient failure of an earlier call, if there was one. */
   void requireIntact() {
     if (failure != null) {
-      throw failure;
+      throw unlessNeverBegun(failure);
     }
   }
 }

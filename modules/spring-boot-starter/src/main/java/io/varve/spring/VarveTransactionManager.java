@@ -104,7 +104,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
       bound.requireIntact();
       outcome = transaction.commit();
     } catch (VarveException e) {
-      throw ExceptionTranslation.of(e);
+      throw bound.unlessNeverBegun(ExceptionTranslation.of(e));
     }
     if (outcome instanceof CommitOutcome.Conflicted conflicted) {
       throw ExceptionTranslation.rolledBack(conflicted.problem());

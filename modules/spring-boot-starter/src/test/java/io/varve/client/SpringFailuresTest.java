@@ -76,7 +76,8 @@ final class SpringFailuresTest {
     server.json(201, BEGUN).lose().json(200, "{}");
     Runnable catching =
         () ->
-            assertThatThrownBy(() -> varve.put("k", "v"))
+            assertThatThrownBy(
+                    () -> varve.execute(transaction -> transaction.run(VarveOperation.add("n", 1))))
                 .isInstanceOf(TransientDataAccessException.class);
     assertThatThrownBy(() -> inTransaction(catching))
         .isInstanceOf(TransientDataAccessException.class);
@@ -89,6 +90,7 @@ final class SpringFailuresTest {
     server.json(201, BEGUN).lose();
     Runnable failing =
         () -> {
+          assertThat(varve.execute(TransactionView::snapshotRevision)).isOne();
           throw new ArithmeticException();
         };
     assertThatThrownBy(() -> inTransaction(failing)).isInstanceOf(ArithmeticException.class);
@@ -97,12 +99,14 @@ final class SpringFailuresTest {
 
   @Test
   void failedBegin_hasItsReasonAsTheCause() {
-    server.lose().problem(401, "UNAUTHENTICATED", "");
+    server.lose().lose().problem(401, "UNAUTHENTICATED", "");
+    for (Runnable first : List.<Runnable>of(() -> varve.get("k"), () -> varve.put("k", "v"))) {
+      assertThatThrownBy(() -> inTransaction(first))
+          .isInstanceOf(CannotCreateTransactionException.class)
+          .hasCauseInstanceOf(TransientDataAccessException.class);
+    }
     assertThatThrownBy(() -> inTransaction(() -> {}))
-        .isInstanceOf(CannotCreateTransactionException.class)
-        .hasCauseInstanceOf(TransientDataAccessException.class);
-    assertThatThrownBy(() -> inTransaction(() -> {}))
-        .hasCauseInstanceOf(PermissionDeniedDataAccessException.class);
+        .isInstanceOf(PermissionDeniedDataAccessException.class);
   }
 
   @Test

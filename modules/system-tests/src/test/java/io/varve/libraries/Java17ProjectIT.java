@@ -71,7 +71,7 @@ final class Java17ProjectIT {
   }
 
   @Test
-  void client_bringsOnlyJacksonAndAnnotations() throws IOException {
+  void client_bringsOnlyJacksonHttpCoreAndAnnotations() throws IOException {
     List<Path> jars = Stream.of(libraries().split(File.pathSeparator)).map(Path::of).toList();
     assertThat(jars)
         .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
@@ -80,6 +80,7 @@ final class Java17ProjectIT {
             "jackson-databind",
             "jackson-core",
             "jackson-annotations",
+            "httpcore5",
             "jspecify",
             "error_prone_annotations");
     assertThat(jars.getFirst())
