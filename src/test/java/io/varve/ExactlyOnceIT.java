@@ -1,7 +1,9 @@
 package io.varve;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.varve.UnreliableProxy.Fault;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
@@ -9,10 +11,13 @@ import io.varve.client.VarveException;
 import io.varve.client.VarveOperation;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,20 +29,30 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What a client repeats until it gets a response happens once, whatever is lost on the way. */
 @Tag("system")
 final class ExactlyOnceIT {
+  private static final Logger log = LoggerFactory.getLogger(ExactlyOnceIT.class);
+
   private static final int CLIENTS = 16;
   private static final int INCREMENTS = 2_000;
   private static final int ONE_IN = 5;
   private static final int INTERACTIVE_ONE_IN = 12;
   private static final int KILLS = 3;
+  private static final int SHARED_KILLS = 2;
+  private static final int WRITES_BETWEEN_KILLS = 400;
+  private static final int MOST_ROUNDS = 100;
+  private static final long SEED = 42;
   private static final Duration PATIENCE = Duration.ofSeconds(100);
 
   /** With shorter pauses, the transactions spend most of the test making each other fail. */
@@ -71,7 +86,8 @@ final class ExactlyOnceIT {
     ServerProcess server = start("server-0", port);
     Queue<Long> values = new ConcurrentLinkedQueue<>();
     List<Future<?>> clients = new ArrayList<>();
-    try (DroppingProxy proxy = new DroppingProxy(port, ONE_IN, seed);
+    try (var proxy =
+            new UnreliableProxy(List.of(port), EnumSet.of(Fault.DROP_RESPONSE), ONE_IN, seed);
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < CLIENTS; i++) {
         String name = "client-" + i;
@@ -102,6 +118,102 @@ final class ExactlyOnceIT {
     } finally {
       server.close();
     }
+  }
+
+  @Test
+  @Timeout(900)
+  void sharedClient_throughUnreliableProxyAndKills_writesOnce() throws Exception {
+    int port = FreePorts.find(1).getFirst();
+    ServerProcess server = start("server-0", port);
+    try (var proxy = new UnreliableProxy(List.of(port), EnumSet.allOf(Fault.class), ONE_IN, SEED);
+        var writes = new SharedClientWrites(proxy.uri(), SEED)) {
+      for (int kill = 1; kill <= SHARED_KILLS; kill++) {
+        writes.awaitAcknowledged(WRITES_BETWEEN_KILLS);
+        server.kill();
+        assertThat(server.log()).doesNotContain(" ERROR ");
+        server = start("server-" + kill, port);
+      }
+      finish(writes, proxy, port);
+      assertThat(server.log()).doesNotContain(" ERROR ");
+    } finally {
+      server.close();
+    }
+  }
+
+  /** The proxy gives two of three connections to followers, which forward their requests. */
+  @Test
+  @Timeout(900)
+  void sharedClient_throughUnreliableProxyAndFailovers_writesOnce() throws Exception {
+    List<Integer> ports = FreePorts.find(6);
+    List<ServerProcess> nodes = new ArrayList<>();
+    try {
+      for (int node = 0; node < 3; node++) {
+        nodes.add(launchNode(node, "server-0", ports));
+      }
+      nodes.forEach(ServerProcess::awaitStarted);
+      try (var proxy =
+              new UnreliableProxy(ports.subList(0, 3), EnumSet.allOf(Fault.class), ONE_IN, SEED);
+          var writes = new SharedClientWrites(proxy.uri(), SEED)) {
+        writes.awaitAcknowledged(WRITES_BETWEEN_KILLS);
+        int first = killLeader(nodes);
+        nodes.set(first, launchNode(first, "server-1", ports));
+        nodes.get(first).awaitStarted();
+        writes.awaitAcknowledged(WRITES_BETWEEN_KILLS);
+        nodes.remove(killLeader(nodes));
+        finish(writes, proxy, awaitLeader(nodes).port());
+      }
+    } finally {
+      nodes.forEach(ServerProcess::close);
+    }
+  }
+
+  /** Goes on until each fault has hit a shared request, and then checks the store. */
+  private static void finish(SharedClientWrites writes, UnreliableProxy proxy, int serverPort) {
+    writes.awaitAcknowledged(WRITES_BETWEEN_KILLS);
+    for (int i = 0; i < MOST_ROUNDS && !proxy.hasCausedEachFaultToSharedRequest(); i++) {
+      writes.awaitAcknowledged(WRITES_BETWEEN_KILLS / 4);
+    }
+    String outcomes = writes.verify(serverPort);
+    log.info("{} shared requests; writes: {}", proxy.shared(), outcomes);
+    assertThat(proxy.shared()).isPositive();
+    assertThat(proxy.hasCausedEachFaultToSharedRequest()).isTrue();
+  }
+
+  /** Launches a node; {@code ports} has the three HTTP ports, and then the three Raft ports. */
+  private ServerProcess launchNode(int node, String name, List<Integer> ports) throws IOException {
+    List<String> members = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      members.add("n" + i + "=127.0.0.1:" + ports.get(3 + i) + "/" + ports.get(i));
+    }
+    return ServerProcess.launch(
+        Files.createDirectories(temp.resolve("n" + node)),
+        name,
+        List.of("-Xmx256m"),
+        "--server.port=" + ports.get(node),
+        "--varve.cluster.enabled=true",
+        "--varve.cluster.node-id=n" + node,
+        "--varve.cluster.members=" + String.join(",", members));
+  }
+
+  /** Kills the leader, and returns its index. */
+  private static int killLeader(List<ServerProcess> nodes) throws InterruptedException {
+    ServerProcess leader = awaitLeader(nodes);
+    leader.kill();
+    return nodes.indexOf(leader);
+  }
+
+  private static ServerProcess awaitLeader(List<ServerProcess> nodes) {
+    return Objects.requireNonNull(
+        await().atMost(PATIENCE).until(() -> leader(nodes), Objects::nonNull));
+  }
+
+  private static @Nullable ServerProcess leader(List<ServerProcess> nodes) throws IOException {
+    for (ServerProcess node : nodes) {
+      if (node.isLeader()) {
+        return node;
+      }
+    }
+    return null;
   }
 
   /** Limits the wait for each increment, because their rate depends on the machine. */

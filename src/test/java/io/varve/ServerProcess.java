@@ -144,11 +144,12 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Waits until this server leads its cluster. */
   public void awaitLeader() {
-    await()
-        .atMost(PATIENCE)
-        // The line end excludes the HELP line, which starts with the same text.
-        .until(
-            () -> api().get("/actuator/prometheus").body().contains("\nvarve_cluster_leading 1"));
+    await().atMost(PATIENCE).until(this::isLeader);
+  }
+
+  boolean isLeader() throws IOException {
+    // The line end excludes the HELP line, which starts with the same text.
+    return api().get("/actuator/prometheus").body().contains("\nvarve_cluster_leading 1");
   }
 
   static String javaTool(String name) {

@@ -4,6 +4,7 @@ import io.varve.bench.histories.Attempt.Completion;
 import io.varve.bench.histories.Attempt.Via;
 import io.varve.bench.histories.Keys.State;
 import io.varve.bench.histories.Txn.Outcome;
+import io.varve.client.VarveClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of one workload on one store, and their history. Each client stays with one node.
@@ -25,6 +27,7 @@ final class Clients implements AutoCloseable {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private final HistoryRun.Plan plan;
+  private final @Nullable VarveClient shared;
   private final Workload workload;
   private final Keys keys;
   private final Keys markers;
@@ -37,12 +40,20 @@ final class Clients implements AutoCloseable {
   /**
    * Clients that are not started yet.
    *
+   * @param shared the Java client that runs all transactions, or null for plain HTTP calls
    * @param prefix of the keys; a restored store continues with the same one
    * @param values the last value written, in this history or an earlier one
    */
-  Clients(HistoryRun.Plan plan, Workload workload, String prefix, AtomicLong values, Path file)
+  Clients(
+      HistoryRun.Plan plan,
+      @Nullable VarveClient shared,
+      Workload workload,
+      String prefix,
+      AtomicLong values,
+      Path file)
       throws IOException {
     this.plan = plan;
+    this.shared = shared;
     this.workload = workload;
     this.keys = new Keys(prefix + workload.label() + "/");
     this.markers = new Keys(prefix + "commits/" + file.getFileName() + "/");
@@ -116,7 +127,10 @@ final class Clients implements AutoCloseable {
   private Outcome run(long process, int node, Api api, List<Step> steps, Via via) {
     long index = recorder.add("invoke", process, workload.toEdn(steps, false));
     Completion end =
-        new Attempt(api, keys, steps, markers.put(index, index)).run(via, plan.isolation());
+        shared == null
+            ? new Attempt(api, keys, steps, markers.put(index, index)).run(via, plan.isolation())
+            : new ClientAttempt(shared, keys, steps, markers.name(index))
+                .run(via, plan.isolation());
     Map<Object, Object> entry = workload.toEdn(end.steps(), end.type() == Outcome.OK);
     entry.putAll(Edn.map("node", node, "via", Edn.keyword(Edn.name(via))));
     entry.putAll(end.details());

@@ -1,6 +1,7 @@
 package io.varve.bench.histories;
 
 import io.varve.bench.faults.FaultTarget;
+import io.varve.client.VarveClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -51,6 +53,7 @@ public final class HistoryRun {
 
   private final Plan plan;
   private final FaultTarget target;
+  private final @Nullable VarveClient shared;
   private final Servers servers;
   private final Path directory;
   private final SplittableRandom random;
@@ -59,9 +62,15 @@ public final class HistoryRun {
   private final List<Clients> running = new ArrayList<>();
   private final List<Path> files = new ArrayList<>();
 
-  private HistoryRun(Plan plan, FaultTarget target, Servers servers, Path directory) {
+  private HistoryRun(
+      Plan plan,
+      FaultTarget target,
+      @Nullable VarveClient shared,
+      Servers servers,
+      Path directory) {
     this.plan = plan;
     this.target = target;
+    this.shared = shared;
     this.servers = servers;
     this.directory = directory;
     this.random = new SplittableRandom(plan.seed);
@@ -95,12 +104,23 @@ public final class HistoryRun {
    */
   public static List<Path> record(
       Plan plan, FaultTarget target, Path directory, Consumer<String> progress) throws IOException {
+    return record(plan, target, null, directory, progress);
+  }
+
+  /** Records histories whose transactions all go through {@code shared}, unless that is null. */
+  static List<Path> record(
+      Plan plan,
+      FaultTarget target,
+      @Nullable VarveClient shared,
+      Path directory,
+      Consumer<String> progress)
+      throws IOException {
     if (!faults(target).containsAll(plan.faults)) {
       throw new IllegalArgumentException("The faults of this target are " + faults(target) + ".");
     }
     Files.createDirectories(directory);
     try (Servers servers = new Servers(target, plan.token)) {
-      HistoryRun run = new HistoryRun(plan, target, servers, directory);
+      HistoryRun run = new HistoryRun(plan, target, shared, servers, directory);
       try {
         run.run(progress);
         return run.files;
@@ -138,7 +158,7 @@ public final class HistoryRun {
       Path file = directory.resolve(workload.label() + "-" + store + ".edn");
       AtomicLong last = values.computeIfAbsent(workload, _ -> new AtomicLong());
       files.add(file);
-      running.add(new Clients(plan, workload, prefix, last, file));
+      running.add(new Clients(plan, shared, workload, prefix, last, file));
       running.getLast().start(servers, random);
     }
   }

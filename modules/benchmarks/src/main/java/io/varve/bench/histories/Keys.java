@@ -71,6 +71,10 @@ record Keys(String prefix) {
   }
 
   private long number(JsonNode entry) {
-    return Long.parseLong(entry.required("key").asString().substring(prefix.length()));
+    return number(entry.required("key").asString());
+  }
+
+  long number(String name) {
+    return Long.parseLong(name.substring(prefix.length()));
   }
 }

@@ -3,27 +3,39 @@ package io.varve.bench.histories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.ServerProcess;
+import io.varve.UnreliableProxy;
+import io.varve.bench.faults.Fault;
 import io.varve.bench.faults.FaultTarget;
 import io.varve.bench.histories.HistoryRun.Plan;
 import io.varve.bench.histories.Txn.Outcome;
+import io.varve.client.RetryPolicy;
+import io.varve.client.VarveClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Short runs on one node; {@code benchmarks.jar histories} goes on for longer. */
+/** Short runs; {@code benchmarks.jar histories} goes on for longer. */
 @Timeout(600)
 final class HistoriesIT {
   private static final int TRANSACTIONS = 25;
   private static final int MOST_RUNS = 50;
+  private static final int FAULT_ONE_IN = 8;
+
+  /** Has few attempts, so that some outcomes stay unknown. */
+  private static final RetryPolicy RETRY =
+      new RetryPolicy(4, Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10));
 
   private static FaultTarget node;
 
@@ -73,14 +85,56 @@ final class HistoriesIT {
     assertThat(missing).isEmpty();
   }
 
+  @Test
+  void sharedClient_throughUnreliableProxyAndKills_isStrictlySerializable() throws IOException {
+    assertSharedClientIsStrictlySerializable(node, "kill");
+  }
+
+  @Test
+  void sharedClient_throughUnreliableProxyAndFailover_isStrictlySerializable() throws IOException {
+    List<String> command = ServerProcess.command("-Xmx256m");
+    try (FaultTarget cluster = FaultTarget.cluster(directory.resolve("cluster"), command)) {
+      assertSharedClientIsStrictlySerializable(cluster, Fault.KILL_LEADER.label());
+    }
+  }
+
+  private void assertSharedClientIsStrictlySerializable(FaultTarget target, String fault)
+      throws IOException {
+    List<Integer> ports = target.uris().stream().map(URI::getPort).toList();
+    var faults = EnumSet.allOf(UnreliableProxy.Fault.class);
+    try (var proxy = new UnreliableProxy(ports, faults, FAULT_ONE_IN, seed);
+        VarveClient client =
+            VarveClient.builder(proxy.uri())
+                .discoverNodes(false)
+                .requestTimeout(Duration.ofSeconds(2))
+                .retry(RETRY)
+                .build()) {
+      assertThat(run(target, client, List.of(fault), 1, 4 * TRANSACTIONS, "SERIALIZABLE"))
+          .hasSameSizeAs(Workload.values())
+          .allSatisfy(verdict -> assertThat(verdict.anomalies()).as(verdict.summary()).isEmpty());
+      assertThat(proxy.shared()).isPositive();
+    }
+  }
+
   private List<Verdict> run(FaultTarget target, List<String> faults, String isolation)
+      throws IOException {
+    return run(target, null, faults, 5, TRANSACTIONS, isolation);
+  }
+
+  private List<Verdict> run(
+      FaultTarget target,
+      @Nullable VarveClient shared,
+      List<String> faults,
+      int rounds,
+      int transactions,
+      String isolation)
       throws IOException {
     Plan plan =
         new Plan(
             List.of(Workload.values()),
             faults,
-            5,
-            TRANSACTIONS,
+            rounds,
+            transactions,
             Duration.ofSeconds(1),
             12,
             200,
@@ -88,7 +142,7 @@ final class HistoriesIT {
             "",
             seed++);
     List<Verdict> verdicts = new ArrayList<>();
-    for (Path file : HistoryRun.record(plan, target, directory, _ -> {})) {
+    for (Path file : HistoryRun.record(plan, target, shared, directory, _ -> {})) {
       verdicts.add(Verdict.of(file));
     }
     return verdicts;
