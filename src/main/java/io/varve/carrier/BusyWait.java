@@ -18,8 +18,8 @@ public final class BusyWait {
    */
   private static final long YIELD_NANOS = Duration.ofMillis(5).toNanos();
 
-  /** About the processor time that sleeping and waking up take. */
-  private static final long POLL_NANOS = 100_000;
+  /** Long enough for a client on the same machine to wake up, and to send its next request. */
+  private static final long POLL_NANOS = 300_000;
 
   /** Polls in a row that may be in vain. After that, only a few waits try it. */
   static final int MAX_MISSES = 3;

@@ -4,6 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -16,20 +19,26 @@ import java.util.concurrent.locks.ReentrantLock;
 final class FrameWriter {
   private static final int HEADER_BYTES = Short.BYTES + 1 + Integer.BYTES;
 
+  /** How long a finished response waits for the others, so that one packet carries them all. */
+  private static final Duration LINGER = Duration.ofMillis(1);
+
   /** Fair, so that a small response waits for one frame of a large response at most. */
   private final ReentrantLock lock = new ReentrantLock(true);
+
+  /** Signaled by the first frame after a flush, and by the end of the last call. */
+  private final Condition changed = lock.newCondition();
 
   @GuardedBy("lock")
   private final OutputStream out;
 
   @GuardedBy("lock")
-  private boolean flushesEach;
-
-  @GuardedBy("lock")
   private boolean hasUnsent;
 
-  FrameWriter(OutputStream out) {
+  private final AtomicInteger running;
+
+  FrameWriter(OutputStream out, int calls) {
     this.out = out;
+    this.running = new AtomicInteger(calls);
   }
 
   /** Writes a frame with the bytes of both arrays. Blocks while the client does not read. */
@@ -46,27 +55,61 @@ final class FrameWriter {
     lock.lock();
     try {
       out.write(frame);
-      hasUnsent = true;
-      if (flushesEach && !lock.hasQueuedThreads()) { // otherwise the next writer flushes
-        out.flush();
+      if (!hasUnsent) {
+        hasUnsent = true;
+        changed.signal();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  /** Sends what is written, and each later frame at once. */
-  void flushFromNowOn() {
+  /** Notes that a call has ended, with or without its response. */
+  void ended() {
+    if (running.decrementAndGet() == 0) {
+      lock.lock();
+      try {
+        changed.signal();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /**
+   * Sends the frames that have lingered, until all calls have ended. An interrupt does not end the
+   * wait, because the calls use the request and its response.
+   */
+  void flushUntilEnded() {
+    boolean isInterrupted = false;
     lock.lock();
     try {
-      flushesEach = true;
-      if (hasUnsent) {
-        out.flush();
+      while (running.get() > 0) {
+        try {
+          if (!hasUnsent) {
+            changed.await();
+          } else if (changed.awaitNanos(LINGER.toNanos()) <= 0 && running.get() > 0) {
+            flush();
+          }
+        } catch (InterruptedException _) {
+          isInterrupted = true;
+        }
       }
-    } catch (IOException _) {
-      // The client is gone, which the calls notice when they write.
     } finally {
       lock.unlock();
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void flush() {
+    hasUnsent = false;
+    try {
+      out.flush();
+    } catch (IOException _) {
+      // The client is gone, which the calls notice when they write.
     }
   }
 }

@@ -16,11 +16,8 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -42,9 +39,6 @@ public final class SharedRequestFilter implements ApiFilter {
 
   private static final EndpointInputSpec INPUT =
       new EndpointInputSpec(Set.of(), Set.of(), true, false);
-
-  /** How long finished responses wait for the others, so that one packet carries them all. */
-  private static final Duration LINGER = Duration.ofMillis(1);
 
   private final Filter callFilters;
 
@@ -72,14 +66,13 @@ public final class SharedRequestFilter implements ApiFilter {
     request.caller().markAuthorized(); // each call is authorized by itself
     response.setContentType(MEDIA_TYPE);
     response.setHeader("X-Accel-Buffering", "no");
-    var frames = new FrameWriter(response.getOutputStream());
-    var running = new CountDownLatch(calls.size());
+    var frames = new FrameWriter(response.getOutputStream(), calls.size());
     for (int index = 0; index < calls.size(); index++) {
       CallRequest call = calls.get(index);
-      var answer = new CallResponse(response, frames, index);
-      Thread.startVirtualThread(() -> serve(call, answer, running));
+      var own = new CallResponse(response, frames, index);
+      Thread.startVirtualThread(() -> serve(call, own, frames));
     }
-    await(running, frames);
+    frames.flushUntilEnded();
   }
 
   private static List<CallRequest> read(ApiRequest request) {
@@ -99,7 +92,7 @@ public final class SharedRequestFilter implements ApiFilter {
   }
 
   /** Serves one call. A response that breaks off lacks its last frame, which tells the client. */
-  private void serve(CallRequest call, CallResponse response, CountDownLatch running) {
+  private void serve(CallRequest call, CallResponse response, FrameWriter frames) {
     try {
       callFilters.doFilter(call, response, SharedRequestFilter::refuse);
       response.getOutputStream().close();
@@ -107,30 +100,12 @@ public final class SharedRequestFilter implements ApiFilter {
       log.atLevel(response.isCommitted() ? Level.DEBUG : Level.ERROR)
           .log("A call of a shared request ended without a complete response", e);
     } finally {
-      running.countDown();
+      frames.ended();
     }
   }
 
   private static void refuse(ServletRequest call, ServletResponse response) {
     throw StoreErrors.malformed(
         "path", "This call cannot be shared. Send it as a request of its own.");
-  }
-
-  /** Waits for all calls, even if interrupted, because they use the request and its response. */
-  private static void await(CountDownLatch running, FrameWriter frames) {
-    boolean isInterrupted = false;
-    while (running.getCount() > 0) {
-      try {
-        if (!running.await(LINGER.toNanos(), TimeUnit.NANOSECONDS)) {
-          frames.flushFromNowOn();
-          running.await();
-        }
-      } catch (InterruptedException _) {
-        isInterrupted = true;
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -4,6 +4,7 @@ import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.mvcc.schema.IdempotencyTable;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,8 @@ final class RecordAdmission {
   }
 
   List<IdempotencyRecord> charge(List<IdempotencyRecord> records) {
-    return records.stream().map(account::charge).toList();
+    List<IdempotencyRecord> charged = new ArrayList<>(records);
+    charged.replaceAll(account::charge);
+    return charged;
   }
 }

@@ -5,8 +5,6 @@ import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +23,12 @@ public record CallId(ClientId client, int slot, long sequence) {
    */
   private static final long MARGIN_MS = 60_000;
 
-  private static final Pattern FORM =
-      Pattern.compile("([0-9a-f]{48})\\.([0-9]{1,9})\\.([0-9]{1,18})");
+  /** Throws {@code IllegalArgumentException} if a number is negative. */
+  public CallId {
+    if (slot < 0 || sequence < 0) {
+      throw new IllegalArgumentException("A slot and a sequence number are not negative.");
+    }
+  }
 
   /** Returns the id of a request, or null if it has none. Throws {@code MALFORMED_REQUEST}. */
   public static @Nullable CallId of(HttpServletRequest request) {
@@ -34,19 +36,21 @@ public record CallId(ClientId client, int slot, long sequence) {
     if (sent == null) {
       return null;
     }
-    Matcher parts = FORM.matcher(sent);
-    if (!parts.matches()) {
+    if (IdempotencyKey.isPresent(request)) {
+      throw StoreErrors.malformed(HEADER, "Send either this header or Idempotency-Key.");
+    }
+    try {
+      int first = sent.indexOf('.');
+      int second = sent.indexOf('.', first + 1);
+      return new CallId(
+          ClientId.parse(sent.substring(0, first)),
+          Integer.parseInt(sent, first + 1, second, 10),
+          Long.parseLong(sent, second + 1, sent.length(), 10));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
       throw StoreErrors.malformed(
           HEADER,
           "This header must be a client id, a slot and a sequence number, with dots between them.");
     }
-    if (IdempotencyKey.isPresent(request)) {
-      throw StoreErrors.malformed(HEADER, "Send either this header or Idempotency-Key.");
-    }
-    return new CallId(
-        ClientId.parse(parts.group(1)),
-        Integer.parseInt(parts.group(2)),
-        Long.parseLong(parts.group(3)));
   }
 
   /** Returns the id of the idempotency record of this slot, for the caller with this id. */

@@ -12,6 +12,8 @@ import java.util.HexFormat;
  * @param nonce random bits that tell clients apart
  */
 public record ClientId(StoreId store, long expiresAtMs, long nonce) {
+  private static final int DIGITS = 16;
+
   /** Returns the form in which clients get and send the id: three times 16 hexadecimal digits. */
   public String text() {
     return store.text()
@@ -19,11 +21,14 @@ public record ClientId(StoreId store, long expiresAtMs, long nonce) {
         + HexFormat.of().toHexDigits(nonce);
   }
 
+  /** Reads a {@link #text}. Throws {@code IllegalArgumentException} for any other text. */
   static ClientId parse(String text) {
-    int part = text.length() / 3;
+    if (text.length() != 3 * DIGITS) {
+      throw new IllegalArgumentException("A client id has " + 3 * DIGITS + " digits.");
+    }
     return new ClientId(
-        new StoreId(text.substring(0, part)),
-        HexFormat.fromHexDigitsToLong(text, part, 2 * part),
-        HexFormat.fromHexDigitsToLong(text, 2 * part, text.length()));
+        new StoreId(text.substring(0, DIGITS)),
+        HexFormat.fromHexDigitsToLong(text, DIGITS, 2 * DIGITS),
+        HexFormat.fromHexDigitsToLong(text, 2 * DIGITS, text.length()));
   }
 }

@@ -23,7 +23,7 @@ final class RequestSharing {
   private static final int PERMITS = 2;
 
   /** How long a request keeps its permit, and so the longest that a call queues. */
-  static final Duration PERMIT_TIME = Duration.ofMillis(2);
+  static final Duration PERMIT_TIME = Duration.ofMillis(5);
 
   /** How long calls travel alone after a proxy or an older server has refused a shared request. */
   private static final Duration PAUSE = Duration.ofMinutes(1);
