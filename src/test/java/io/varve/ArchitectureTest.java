@@ -540,7 +540,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void client_needsOnlyTheJdkAndJackson() {
+  void client_needsOnlyTheJdkJacksonAndHttpCore() {
     check(
         noClasses()
             .that()
@@ -552,6 +552,7 @@ final class ArchitectureTest {
                 "java..",
                 "javax.net.ssl..",
                 "tools.jackson..",
+                "org.apache.hc.core5..",
                 "org.jspecify.annotations..",
                 "com.google.errorprone.annotations..")
             .because("an application takes the client alone, without the server's libraries"));

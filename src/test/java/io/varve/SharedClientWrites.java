@@ -125,7 +125,10 @@ final class SharedClientWrites implements AutoCloseable {
         writes.add(new Write(name, kind, isApplied ? Outcome.ACKNOWLEDGED : Outcome.REFUSED, ""));
         acknowledged.addAndGet(isApplied ? 1 : 0);
       } catch (VarveException e) {
-        Outcome outcome = e instanceof UnknownOutcomeException ? Outcome.UNKNOWN : Outcome.REFUSED;
+        // The server cannot record a 429 or a 503, so a late copy of the proxy may still run.
+        boolean isBusy = e.status() == 429 || e.status() == 503;
+        Outcome outcome =
+            e instanceof UnknownOutcomeException || isBusy ? Outcome.UNKNOWN : Outcome.REFUSED;
         writes.add(new Write(name, kind, outcome, e.code()));
       }
     }

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -161,8 +162,9 @@ public final class UnreliableProxy implements AutoCloseable {
         goesOn = response != null && pass(response, fault, client);
         if (fault == Fault.REPEAT_LATE) {
           late.add(request);
-        } else if (random.nextInt(LATE_ONE_IN) == 0 && late.poll() instanceof RawMessage old) {
-          Thread.ofVirtual().start(() -> sendCopy(old));
+        } else if (random.nextInt(LATE_ONE_IN) == 0) {
+          Optional.ofNullable(late.poll())
+              .ifPresent(old -> Thread.ofVirtual().start(() -> sendCopy(old)));
         }
       }
     } catch (IOException _) {

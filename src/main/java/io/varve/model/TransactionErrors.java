@@ -93,11 +93,12 @@ public final class TransactionErrors {
   }
 
   /** The client id was issued by a store that a restore has replaced. */
-  public static StoreException clientOfAnotherStore() {
-    return StoreErrors.of(
+  public static StoreException clientOfAnotherStore(long storeAgeMs) {
+    return error(
         ErrorCode.CLIENT_EXPIRED,
         "The store was restored or replaced since the client id was issued, so the call was not run"
-            + " now. Get a new id for new calls.");
+            + " now. Get a new id for new calls.",
+        Map.of("storeAgeMs", storeAgeMs));
   }
 
   /** A duplicate of a call that the state of the keys has refused. */

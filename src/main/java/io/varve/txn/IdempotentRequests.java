@@ -24,6 +24,7 @@ public final class IdempotentRequests {
 
   private final MvccStore store;
   private final Duration commitTimeout;
+  private final long openedMs;
   private final Set<IdempotencyId> running = ConcurrentHashMap.newKeySet();
 
   /**
@@ -34,6 +35,12 @@ public final class IdempotentRequests {
   public IdempotentRequests(MvccStore store, Duration commitTimeout) {
     this.store = store;
     this.commitTimeout = commitTimeout;
+    this.openedMs = store.clock().millis();
+  }
+
+  /** Returns for how long this node has served the store without a break, in milliseconds. */
+  public long storeAgeMs() {
+    return Math.max(0, store.clock().millis() - openedMs);
   }
 
   /**

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.clock.StoreClock;
 import io.varve.session.StoreManager;
 import io.varve.testing.TestSize;
+import io.varve.web.EmptyStore;
 import io.varve.web.TokenFixture;
 import io.varve.web.VarveServer;
 import java.net.URI;
@@ -26,7 +27,7 @@ import org.springframework.test.context.ContextConfiguration;
 
 /** A write with a call id runs once, and the server keeps only what may still be asked for. */
 @VarveServer
-@ContextConfiguration(initializers = TokenFixture.TokensNeeded.class)
+@ContextConfiguration(initializers = {EmptyStore.class, TokenFixture.TokensNeeded.class})
 @Import(CallIdsIT.MovableClock.class)
 final class CallIdsIT {
   private static final AtomicLong SKIPPED_NANOS = new AtomicLong();

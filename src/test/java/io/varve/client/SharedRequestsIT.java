@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.varve.web.EmptyStore;
 import io.varve.web.TokenFixture;
 import io.varve.web.VarveServer;
 import io.varve.web.limits.Bulkheads;
@@ -28,7 +29,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /** Calls that share a request stay calls of their own. */
 @VarveServer
-@ContextConfiguration(initializers = TokenFixture.TokensNeeded.class)
+@ContextConfiguration(initializers = {EmptyStore.class, TokenFixture.TokensNeeded.class})
 @TestPropertySource(
     properties = {
       "varve.security.tokens.reader.sha256=913c7673f66c6073a0c51e4f3076f2b1aabafd6f1869ade5efb974e58cb2ef70",

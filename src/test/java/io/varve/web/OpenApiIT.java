@@ -44,6 +44,10 @@ final class OpenApiIT {
           ErrorCode.STORE_LOCKED,
           ErrorCode.DATA_DIRECTORY_NOT_WRITABLE);
 
+  /** Errors of headers that only docs/reference/client-protocol.md describes. */
+  private static final Set<ErrorCode> OF_CLIENT_LIBRARIES =
+      EnumSet.of(ErrorCode.WRONG_STEP, ErrorCode.CLIENT_EXPIRED, ErrorCode.CALL_FINISHED);
+
   @LocalServerPort int port;
 
   private JsonNode served() {
@@ -218,6 +222,8 @@ final class OpenApiIT {
                     .filter(pattern -> pattern.startsWith("/v1/"))
                     // The deprecated path of the mirrors is served, and no longer offered.
                     .filter(pattern -> !pattern.startsWith("/v1/admin/sync"))
+                    // It is for client libraries; see docs/reference/client-protocol.md.
+                    .filter(pattern -> !pattern.equals("/v1/clients"))
                     // It is there to refuse an empty key.
                     .filter(pattern -> !info.getPatternValues().contains(pattern + "/**"))
                     .forEach(
@@ -245,6 +251,7 @@ final class OpenApiIT {
         .forEach(name -> described.add(ErrorCode.valueOf(name)));
     Set<ErrorCode> expected = EnumSet.allOf(ErrorCode.class);
     expected.removeAll(AT_START);
+    expected.removeAll(OF_CLIENT_LIBRARIES);
     assertThat(described).isEqualTo(expected);
   }
 

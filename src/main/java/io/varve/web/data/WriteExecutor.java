@@ -242,7 +242,8 @@ public final class WriteExecutor {
             ? -1
             : RequestFingerprint.sequenceIn(StoredResponse.decode(latest).fingerprint());
     if (!call.client().store().equals(session.store().storeId())) {
-      StoreException refusal = TransactionErrors.clientOfAnotherStore();
+      StoreException refusal =
+          TransactionErrors.clientOfAnotherStore(session.idempotentRequests().storeAgeMs());
       throw sequence < call.sequence() ? refusal : refusal.withUnknownOutcome();
     }
     if (sequence > call.sequence()) {

@@ -141,6 +141,8 @@ public record ProblemJson(
             description = "How long to wait before the next attempt, in milliseconds.",
             example = "1000")
         @Nullable Long retryAfterMs,
+    // For client libraries; see docs/reference/client-protocol.md.
+    @Schema(hidden = true) @Nullable Long storeAgeMs,
     @Schema(description = "The job that is running.", example = "flush") @Nullable String job,
     @Schema(description = "The mirror that owns the range.", example = "settings")
         @Nullable String mirror,

@@ -117,7 +117,8 @@ final class EndpointInputSpecIT {
   void body_isRefusedByEveryCallThatTakesNone() throws Exception {
     Set<String> refusing = new TreeSet<>();
     for (Call call : calls) {
-      if (call.contentType().equals("text/plain") && !call.method().equals("PUT")) {
+      boolean takesAnyType = call.method().equals("PUT") || call.name().endsWith("/commit");
+      if (call.contentType().equals("text/plain") && !takesAnyType) {
         assertRefused(call, "", "{\"dryRun\":true}", "body");
         refusing.add(call.name());
       }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * one time. Thread-safe.
  */
 final class ClientIds {
-  /** The least time for which an id is asked. An id serves new calls for half of its time. */
+  /** The least time for which an id is asked. An id is replaced after half of its time. */
   private static final Duration MIN_TTL = Duration.ofMinutes(10);
 
   private static final Duration MAX_TTL = Duration.ofDays(1);
@@ -33,10 +33,13 @@ final class ClientIds {
   private final AtomicReference<@Nullable CompletableFuture<ClientId>> current =
       new AtomicReference<>();
 
+  /** The newest id, which serves new calls for a while longer while the next one is on its way. */
+  private volatile @Nullable ClientId latest;
+
   /** Asks for ids that outlast the retries of every call that begins with them. */
-  ClientIds(ClientSettings settings, LongSupplier nanoTime) {
-    Duration retries = atMost(settings.retry().totalTime()).plus(atMost(settings.requestTimeout()));
-    Duration ttl = Collections.max(List.of(MIN_TTL, retries.multipliedBy(2)));
+  ClientIds(RetryPolicy retry, Duration requestTimeout, LongSupplier nanoTime) {
+    Duration retries = atMost(retry.totalTime()).plus(atMost(requestTimeout));
+    Duration ttl = Collections.max(List.of(MIN_TTL, retries.multipliedBy(3)));
     this.request =
         Call.of("POST", "/v1/clients", Call.Kind.SAFE).json(RequestJson.member("ttl", ttl));
     this.nanoTime = nanoTime;
@@ -49,14 +52,21 @@ final class ClientIds {
   /** An id, and the slots that no call uses. */
   private static final class ClientId {
     private final String text;
-    private final long renewNanos;
+    private final long askedNanos;
+    private final long ttlNanos;
     private final Deque<Slot> free = new ConcurrentLinkedDeque<>();
     private final AtomicInteger slots = new AtomicInteger();
     private volatile boolean isRefused;
 
-    ClientId(String text, long renewNanos) {
+    ClientId(String text, long askedNanos, long ttlNanos) {
       this.text = text;
-      this.renewNanos = renewNanos;
+      this.askedNanos = askedNanos;
+      this.ttlNanos = ttlNanos;
+    }
+
+    /** Whether the server takes this id for more than one in {@code parts} of its time. */
+    boolean hasLeft(int parts, long nowNanos) {
+      return !isRefused && ttlNanos - (nowNanos - askedNanos) > ttlNanos / parts;
     }
   }
 
@@ -104,8 +114,12 @@ final class ClientIds {
   private ClientId usable(Function<Call, Response> send, long deadlineNanos) {
     while (true) {
       CompletableFuture<ClientId> known = current.get();
+      ClientId old = latest;
+      if (known != null && !known.isDone() && old != null && old.hasLeft(3, nanoTime.getAsLong())) {
+        return old;
+      }
       ClientId client = known == null ? null : await(known, deadlineNanos);
-      if (client != null && !client.isRefused && nanoTime.getAsLong() - client.renewNanos < 0) {
+      if (client != null && client.hasLeft(2, nanoTime.getAsLong())) {
         return client;
       }
       var next = new CompletableFuture<ClientId>();
@@ -124,9 +138,9 @@ final class ClientIds {
                   json ->
                       new ClientId(
                           ResponseJson.text(json, "id"),
-                          askedNanos
-                              + TimeUnit.MILLISECONDS.toNanos(ResponseJson.number(json, "ttlMs"))
-                                  / 2));
+                          askedNanos,
+                          TimeUnit.MILLISECONDS.toNanos(ResponseJson.number(json, "ttlMs"))));
+      latest = client;
       result.complete(client);
       return client;
     } catch (RuntimeException | Error e) {

@@ -190,6 +190,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   @Override
   public OperationResults run(List<VarveOperation> operations) {
     requireOpen();
+
     List<VarveOperation> all = new ArrayList<>(waiting);
     all.addAll(operations);
     List<OperationResult> results = server.run(all).list();
@@ -198,12 +199,19 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     return new OperationResults(results.subList(earlier, results.size()));
   }
 
-  /** Gives the server all writes so far, and returns the path of the transaction. */
-  private String sendWaiting() {
-    requireOpen();
+  /**
+   * Sends the writes that wait, so that their errors are thrown now. Does nothing if none waits.
+   */
+  public void flush() {
     if (!waiting.isEmpty()) {
       OperationResults unused = run(List.of());
     }
+  }
+
+  /** Gives the server all writes so far, and returns the path of the transaction. */
+  private String sendWaiting() {
+    requireOpen();
+    flush();
     return server.begun().path();
   }
 
@@ -245,7 +253,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    * Commits the transaction. Calling this again gives the same outcome.
    *
    * @throws UnknownOutcomeException if no response tells whether it is committed; calling this
-   *     again asks the server again
+   *     again asks the server again, which can tell for at least three minutes
    * @throws VarveException if the server refuses the commit or a write that waited for it; the
    *     transaction is still open then
    */
@@ -317,8 +325,14 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     isRolledBack = true;
   }
 
-  /** Returns the state of the transaction, for which it asks the server unless it is committed. */
+  /**
+   * Returns the state of the transaction, for which it asks the server unless it is committed. The
+   * id is empty if the transaction was rolled back before it had a snapshot.
+   */
   public ClientTransactionStatus status() {
+    if (isRolledBack && !server.hasBegun()) {
+      return new ClientTransactionStatus("", ClientTransactionState.ROLLED_BACK, null);
+    }
     if (outcome instanceof CommitOutcome.Committed committed) {
       return new ClientTransactionStatus(
           id(), ClientTransactionState.COMMITTED, committed.revision());
@@ -339,10 +353,15 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     if (commitInDoubt != null) {
       return;
     }
+    boolean wasInterrupted = Thread.interrupted(); // which would keep the request from being sent
     try {
       rollback(Call.Kind.ONCE);
     } catch (VarveException e) {
       isRolledBack = true; // the server rolls it back when it expires
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -134,12 +135,12 @@ final class ConnectionPool {
       // First, so that a deadline that is set behind the loop wakes this thread.
       wakeNanos = nowNanos + LONGEST_SLEEP_NANOS;
       long sleepNanos = LONGEST_SLEEP_NANOS;
-      for (HttpConnection connection : open) {
-        long leftNanos = connection.closeIfOverdue(nowNanos);
+      for (Iterator<HttpConnection> each = open.iterator(); each.hasNext(); ) {
+        long leftNanos = each.next().closeIfOverdue(nowNanos);
         if (leftNanos > 0) {
           sleepNanos = Math.min(sleepNanos, leftNanos);
         } else {
-          open.remove(connection);
+          each.remove();
         }
       }
       nodes.values().forEach(node -> node.idle.removeIf(HttpConnection::isExpired));

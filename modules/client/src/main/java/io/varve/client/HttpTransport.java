@@ -43,7 +43,7 @@ final class HttpTransport {
     this.sender = new HttpSender(pool);
     this.sharing = new RequestSharing(sender, RequestSharing.PERMIT_TIME);
     this.attempts = new AttemptFactory(settings);
-    this.clientIds = new ClientIds(settings, runtime.nanoTime());
+    this.clientIds = new ClientIds(settings.retry(), settings.requestTimeout(), runtime.nanoTime());
     this.closeActions = ConcurrentHashMap.newKeySet();
     this.settings = settings;
     this.runtime = runtime;
@@ -286,6 +286,7 @@ final class HttpTransport {
     int renumberings = 0;
     while (true) {
       String node = nodes.choose(call);
+      long startNanos = runtime.nanoTime().getAsLong();
       try {
         T response = attempt.apply(node);
         if (write != null) {
@@ -294,7 +295,9 @@ final class HttpTransport {
         return response;
       } catch (VarveException e) {
         nodes.failed(node, e);
-        if (write != null && write.failed(e) && ++renumberings <= MAX_RENUMBERINGS) {
+        if (write != null
+            && write.failed(e, runtime.nanoTime().getAsLong() - startNanos)
+            && ++renumberings <= MAX_RENUMBERINGS) {
           continue;
         }
         if (isClosed() || !mayRepeat(call, e.failureKind()) || !backoff.pause(e.retryAfter())) {

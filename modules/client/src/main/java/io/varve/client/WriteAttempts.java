@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,10 @@ final class WriteAttempts {
   /**
    * Notes a failed attempt, and returns whether the write must be sent again under a new number.
    * That is so only if the old number has certainly written nothing, and never will.
+   *
+   * @param tookNanos how long ago the attempt began
    */
-  boolean failed(VarveException failure) {
+  boolean failed(VarveException failure, long tookNanos) {
     if (isNumbered && slot == null) {
       return false; // there was no client id, so nothing was sent
     }
@@ -40,7 +43,10 @@ final class WriteAttempts {
     if (slot != null && failure.code().equals(Problem.CLIENT_EXPIRED)) {
       slot.expire();
       // A write that was sent before may have been meant for the store that a restore has replaced.
-      mayBeDone = hasBeenSent || failure.problem().member("outcome") != null;
+      boolean isOlderThanTheStore =
+          failure.problem().member("storeAgeMs") instanceof Number age
+              && TimeUnit.MILLISECONDS.toNanos(age.longValue()) <= tookNanos;
+      mayBeDone = hasBeenSent || isOlderThanTheStore || failure.problem().member("outcome") != null;
       slot = mayBeDone ? slot : null;
       return !mayBeDone;
     }

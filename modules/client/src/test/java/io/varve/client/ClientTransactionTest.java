@@ -82,6 +82,7 @@ final class ClientTransactionTest {
 
     assertThatThrownBy(() -> committed.put("k", "v")).hasMessageContaining("TRANSACTION_FINISHED");
     assertThatThrownBy(() -> rolledBack.put("k", "v")).hasMessageContaining("TRANSACTION_FINISHED");
+    assertThat(rolledBack.status().state()).isEqualTo(ClientTransactionState.ROLLED_BACK);
     assertThat(rolledBack.commit()).isInstanceOf(CommitOutcome.RolledBack.class);
   }
 
@@ -143,6 +144,18 @@ final class ClientTransactionTest {
       server.json(200, "{'id':'t1','state':'ROLLED_BACK'}");
     }
     assertThat(server.asked()).containsExactly("POST /v1/transactions", ROLLBACK);
+  }
+
+  @Test
+  void close_rollsBack_alsoInAnInterruptedThread() {
+    ClientTransaction transaction = begun();
+    server.json(200, "{'id':'t1','state':'ROLLED_BACK'}");
+    Thread.currentThread().interrupt();
+
+    transaction.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(server.asked()).endsWith(ROLLBACK);
   }
 
   @Test

@@ -10,9 +10,8 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -28,7 +27,7 @@ final class RequestSharingTest {
 
   private final RawServer server = new RawServer();
   private final ConnectionPool pool = new ConnectionPool(Duration.ofSeconds(30), null);
-  private final Map<Future<String>, Thread> callers = new HashMap<>();
+  private final IdentityHashMap<Future<String>, Thread> callers = new IdentityHashMap<>();
   private RequestSharing sharing = new RequestSharing(new HttpSender(pool), Duration.ofDays(1));
 
   RequestSharingTest() throws IOException {}

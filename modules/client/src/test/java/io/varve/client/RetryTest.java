@@ -249,12 +249,19 @@ final class RetryTest {
 
   @Test
   void newWrite_withAnIdThatIsNoLongerValid_getsANewIdAtOnce() {
-    server.problem(410, "CLIENT_EXPIRED", "").json(200, WRITTEN);
+    server.problem(410, "CLIENT_EXPIRED", ",'storeAgeMs':1").json(200, WRITTEN);
 
     assertThat(client.put("k", "v").revision()).isEqualTo(7);
 
     assertThat(server.callIds()).containsExactly("c1.0.1", "c2.0.1");
     assertThat(time.pausesMs()).isEmpty();
+  }
+
+  @Test
+  void firstAttempt_thatIsAsOldAsTheRestoredStore_neverGetsANewId() {
+    server.problem(410, "CLIENT_EXPIRED", ",'storeAgeMs':0");
+
+    assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
   }
 
   @Test

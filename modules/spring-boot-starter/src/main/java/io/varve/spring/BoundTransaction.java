@@ -15,6 +15,7 @@ final class BoundTransaction extends ResourceHolderSupport {
   private final ClientTransaction transaction;
   private @Nullable DataAccessException failure;
   private boolean hasEnded;
+  private int savepoints;
 
   BoundTransaction(ClientTransaction transaction) {
     this.transaction = transaction;
@@ -50,6 +51,19 @@ final class BoundTransaction extends ResourceHolderSupport {
         ? new CannotCreateTransactionException(
             "Cannot begin a Varve transaction. " + translated.getMessage(), translated)
         : translated;
+  }
+
+  void countSavepoints(int more) {
+    savepoints += more;
+  }
+
+  /**
+   * In a nested transaction, sends the writes at once, so that their errors are thrown within it.
+   */
+  void afterWrite() {
+    if (savepoints > 0) {
+      transaction.flush();
+    }
   }
 
   void end() {

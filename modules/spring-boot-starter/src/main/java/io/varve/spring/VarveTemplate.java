@@ -119,7 +119,12 @@ public final class VarveTemplate implements EntryReader {
       throws E {
     BoundTransaction bound = transactionForWrite();
     try {
-      return bound == null ? client.transact(work) : work.run(bound.transaction());
+      if (bound == null) {
+        return client.transact(work);
+      }
+      T result = work.run(bound.transaction());
+      bound.afterWrite();
+      return result;
     } catch (VarveException e) {
       throw translate(e);
     }
@@ -137,6 +142,7 @@ public final class VarveTemplate implements EntryReader {
         alone.run();
       } else {
         inTransaction.accept(bound.transaction());
+        bound.afterWrite();
       }
     } catch (VarveException e) {
       throw translate(e);

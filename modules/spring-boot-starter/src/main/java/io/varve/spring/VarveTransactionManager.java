@@ -155,9 +155,20 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     }
 
     @Override
+    public void flush() {
+      try {
+        bound().transaction().flush();
+      } catch (VarveException e) {
+        throw bound().failed(e);
+      }
+    }
+
+    @Override
     public Object createSavepoint() {
       try {
-        return new Savepoint(bound().transaction().savepoint(), isRollbackOnly());
+        var savepoint = new Savepoint(bound().transaction().savepoint(), isRollbackOnly());
+        bound().countSavepoints(1);
+        return savepoint;
       } catch (VarveException e) {
         throw bound().failed(e);
       }
@@ -179,7 +190,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
 
     @Override
     public void releaseSavepoint(Object savepoint) {
-      // The server releases savepoints with their transaction.
+      bound().countSavepoints(-1); // the server releases savepoints with their transaction
     }
   }
 }

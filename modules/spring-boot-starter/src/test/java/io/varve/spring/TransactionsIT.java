@@ -282,6 +282,18 @@ final class TransactionsIT {
     assertThat(committed()).containsExactly("a", "c");
   }
 
+  @Test
+  void nested_containsTheErrorOfItsWrite() {
+    in.required(
+        () -> {
+          put("a");
+          assertThatThrownBy(() -> in.nested(() -> put("k".repeat(5_000))))
+              .hasMessageContaining("KEY_TOO_LARGE");
+          put("c");
+        });
+    assertThat(committed()).containsExactly("a", "c");
+  }
+
   private void writeSkew() {
     varve.get("tx/a");
     other.put("tx/a", "a");

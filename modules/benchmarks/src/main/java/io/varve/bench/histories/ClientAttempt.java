@@ -54,7 +54,9 @@ final class ClientAttempt {
         case READ_ONLY -> interact(ClientTransactionOptions.reading(), via);
       };
     } catch (VarveException e) {
-      boolean isUnknown = e instanceof UnknownOutcomeException && Step.writes(steps);
+      // The server cannot record a 429 or a 503, so a late copy of the proxy may still run.
+      boolean isBusy = e.status() == 429 || e.status() == 503;
+      boolean isUnknown = (e instanceof UnknownOutcomeException || isBusy) && Step.writes(steps);
       return failed(isUnknown ? Outcome.INFO : Outcome.FAIL, e.code());
     }
   }
