@@ -442,7 +442,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /** Lets its commit write and sync the log on its own thread, unless {@code reporter} is null. */
-  void useStandIn(@Nullable Runnable reporter) {
+  public void useStandIn(@Nullable Runnable reporter) {
     standIn = reporter;
   }
 

@@ -158,12 +158,15 @@ public final class WriteExecutor {
                     () -> session.transactions().execute(attributed, withRevisionHeader, recorded))
                 : session
                     .transactions()
-                    .execute(
-                        attributed,
-                        withRevisionHeader,
-                        recorded,
-                        () -> problems.sendUnknownOutcome(request, response)),
+                    .execute(attributed, withRevisionHeader, recorded, standIn(request, response)),
         responseFactory);
+  }
+
+  /**
+   * Returns what responds in place of the request's thread while that is stuck in a sync (ADR 25).
+   */
+  public Runnable standIn(ApiRequest request, HttpServletResponse response) {
+    return () -> problems.sendUnknownOutcome(request, response);
   }
 
   /**

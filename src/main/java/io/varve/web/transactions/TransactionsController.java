@@ -185,6 +185,8 @@ final class TransactionsController {
         operations.authorize(request, body == null ? null : body.operations());
     long step = TransactionOperations.step(request);
     Attribution attribution = request.attribution();
+    boolean isInSlot = request.getHeader(CallId.HEADER) != null;
+    Runnable standIn = isInSlot && !last.isLarge() ? writes.standIn(request, response) : null;
     WriteExecutor.Execution<CommittedTransaction> execution =
         (session, records) -> {
           var commit =
@@ -194,7 +196,8 @@ final class TransactionsController {
                   attribution,
                   keys -> caller.require(Action.WRITE, keys),
                   pending -> records.apply(executed(pending)),
-                  request.getHeader(CallId.HEADER) != null);
+                  isInSlot,
+                  standIn);
           return executed(
               last.isLarge()
                   ? pools.write(() -> session.registry().commit(transaction, commit))
