@@ -103,6 +103,9 @@ final class Contract {
     if (path.startsWith("/v1/admin/sync")) {
       return; // the deprecated path of the mirrors, which the document does not list
     }
+    if (path.equals("/v1/clients")) {
+      return; // for client libraries; see docs/reference/client-protocol.md
+    }
     boolean isRawValue = isRawValue(method, path, requestHeaders, response);
     boolean isStream = !isRawValue && isStream(response);
     if (isStream) {

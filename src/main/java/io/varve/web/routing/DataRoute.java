@@ -1,5 +1,7 @@
 package io.varve.web.routing;
 
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.input.JsonBodyReader;
 import io.varve.web.request.ApiRequest;
@@ -99,10 +101,21 @@ final class DataRoute {
         || (producesJson && accept.equals(JSON));
   }
 
+  private static boolean isWildcard(@Nullable String contentType) {
+    return contentType != null && contentType.split(";", -1)[0].contains("*");
+  }
+
   /** Checks the request and calls the method. Throws what either throws. */
   void call(ApiRequest request, HttpServletResponse response) throws Exception {
     request.setAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE, pattern);
     endpoint.checkBefore(request);
+    // Without a body, any type matches. Spring MVC refuses a wildcard all the same.
+    if (consumesJson
+        && request.getContentLengthLong() <= 0
+        && isWildcard(request.getContentType())) {
+      throw StoreErrors.of(
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type must name exactly one type.");
+    }
     @Nullable Object[] values = new Object[arguments.size()];
     for (int i = 0; i < values.length; i++) {
       values[i] = arguments.get(i).resolve(request, response);

@@ -244,6 +244,7 @@ final class AccessMatrixIT {
     return List.of(
         Endpoint.of("GET", "/v1/limits", "", ALL),
         Endpoint.of("GET", "/v1/caller", "", ALL),
+        Endpoint.of("POST", "/v1/clients", "{\"ttl\":\"PT10M\"}", ALL),
         Endpoint.of("GET", "/v1/admin/audit", "", ADMIN),
         Endpoint.of("GET", "/v1/status", "", WATCH),
         Endpoint.of("POST", "/v1/admin/flush", "", OPERATE),
