@@ -37,6 +37,7 @@ final class CommandTraining {
   private static final String BODY =
       """
       {"revision":1,"durableRevision":1,"created":true,"succeeded":true,"members":[],
+       "id":"0","ttlMs":600000,
        "results":[{"delete":{"deleted":true}}],"more":false,"key":"key",
        "entries":[{"key":"key","value":"value","revision":1}],
        "versions":[{"revision":1,"value":"value","time":"2026-01-01T00:00:00Z"}]}
@@ -88,6 +89,7 @@ final class CommandTraining {
         HTTP/1.1 200 OK\r
         Content-Type: application/json\r
         Content-Length: %s\r
+        Varve-Store-Id: 0000000000000000\r
         ETag: "0000000000000000-1"\r
         Connection: close\r
         \r

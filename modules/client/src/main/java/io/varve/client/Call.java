@@ -108,7 +108,9 @@ record Call(
 
   /** Whether the call may commit, and so wait for the log. */
   boolean commits() {
-    return write != null || target.equals("/v1/txn") || target.equals("/v1/bulk");
+    return write != null
+        || (kind != Kind.SAFE && target.equals("/v1/txn"))
+        || target.equals("/v1/bulk");
   }
 
   /** Whether the server takes this call in a shared request, and the leader is the node for it. */
