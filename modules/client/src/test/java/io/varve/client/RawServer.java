@@ -12,10 +12,15 @@ import java.util.List;
 
 /** A listening socket, whose connections a test accepts and serves byte by byte. */
 final class RawServer implements AutoCloseable {
+  /** The timeout of a test cannot interrupt a socket. */
+  private static final int TIMEOUT_MS = 30_000;
+
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> accepted = new ArrayList<>();
 
-  RawServer() throws IOException {}
+  RawServer() throws IOException {
+    listener.setSoTimeout(TIMEOUT_MS);
+  }
 
   URI uri() {
     return URI.create("http://127.0.0.1:" + listener.getLocalPort());
@@ -23,6 +28,7 @@ final class RawServer implements AutoCloseable {
 
   Socket accept() throws IOException {
     Socket connection = listener.accept();
+    connection.setSoTimeout(TIMEOUT_MS);
     accepted.add(connection);
     return connection;
   }
