@@ -207,6 +207,7 @@ final class ShellDocument {
         // A continuous backup goes on beside the examples.
         .replaceAll("(fromRevision\":|fromRevision: |toRevision: )\\d+", "$1<n>")
         .replaceAll("(<time>\",\"toRevision\":)\\d+", "$1<n>")
+        .replaceAll("\"used\":\\d+,\"limit\":\\d+", "<used and limit>")
         .replaceAll("(\"nextPageToken\":\")[^\"]+", "$1<token>")
         .replaceAll(
             "(\"(?:opsPerSecond|averageOpsPerSecond|bestOpsPerSecond|rsd|lastDurationMs"

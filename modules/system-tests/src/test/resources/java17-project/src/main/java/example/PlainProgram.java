@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -92,11 +93,16 @@ public final class PlainProgram {
   private static void readUntil(WatchStream events, Runnable close) {
     Thread reader = new Thread(() -> events.forEachRemaining(event -> {}));
     reader.start();
-    while (reader.getState() != Thread.State.TIMED_WAITING) {
+    while (Stream.of(reader.getStackTrace()).noneMatch(PlainProgram::readsASocket)) {
       Thread.yield();
     }
     close.run();
     join(reader);
+  }
+
+  private static boolean readsASocket(StackTraceElement frame) {
+    return frame.getClassName().endsWith(".SocketChannelImpl")
+        && frame.getMethodName().toLowerCase(Locale.ROOT).contains("read");
   }
 
   /** Closes a client whose server never responds. That server must see its connection end. */
@@ -119,10 +125,9 @@ public final class PlainProgram {
     }
   }
 
-  /** A selector thread closes the idle connections of its client when it ends. */
   private static void awaitEndOfThreads() {
     Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().matches("varve-.*|HttpClient-.*-SelectorManager"))
+        .filter(thread -> thread.getName().startsWith("varve-"))
         .forEach(PlainProgram::join);
     print("threads of closed clients", "ended");
   }
