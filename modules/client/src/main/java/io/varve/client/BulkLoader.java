@@ -18,17 +18,17 @@ import tools.jackson.databind.JsonNode;
 /** Runs one bulk load, in the thread that reads the source. */
 final class BulkLoader {
   /*
-   * The server reports every chunk while it is still reading. This client reads
-   * nothing of a response before the whole request is sent. If the reports filled the buffers
-   * between the two, the server would wait for the client and the client for the server. So a load
-   * is sent as several requests, each with a response of a few hundred lines at most.
+   * The server reports every chunk while it is still reading. The client reads nothing of a
+   * response before the whole request is sent. If the reports filled the buffers between the two,
+   * the server would wait for the client and the client for the server. So a load is sent as
+   * several requests, each with a response of a few hundred lines at most.
    *
    * For the same reason, the size of a request is limited. A server that ends a load early must
-   * read the request to its end: if it closes the connection before, its response is lost. A refusal
-   * at the start arrives at once, since the body is sent only when the server asks for it.
+   * read the request to its end: if it closes the connection before, its response is lost. A
+   * refusal at the start arrives at once, since the body is sent only when the server asks for it.
    *
-   * Within a request, the operations are sent in blocks. The source waits while the
-   * server is busy, and is never held in memory as a whole.
+   * Within a request, the operations are sent in blocks. The source waits while the server is busy,
+   * and is never held in memory as a whole.
    */
   private static final int BLOCK_BYTES = 64 << 10;
 

@@ -52,14 +52,16 @@ final class ClientIds {
   /** An id, and the slots that no call uses. */
   private static final class ClientId {
     private final String text;
+    private final String storeId;
     private final long askedNanos;
     private final long ttlNanos;
     private final Deque<Slot> free = new ConcurrentLinkedDeque<>();
     private final AtomicInteger slots = new AtomicInteger();
     private volatile boolean isRefused;
 
-    ClientId(String text, long askedNanos, long ttlNanos) {
+    ClientId(String text, String storeId, long askedNanos, long ttlNanos) {
       this.text = text;
+      this.storeId = storeId;
       this.askedNanos = askedNanos;
       this.ttlNanos = ttlNanos;
     }
@@ -93,6 +95,25 @@ final class ClientIds {
 
     /** Notes that the server no longer takes the id of this slot. */
     void expire() {
+      client.isRefused = true;
+    }
+  }
+
+  /**
+   * Gives up the id if a response has come from another store than the one that issued it. A write
+   * with the old id would be refused, and so soon after a restore its outcome might be unknown.
+   */
+  void noteStore(String storeId) {
+    ClientId client = latest;
+    if (client != null && !storeId.isEmpty() && !storeId.equals(client.storeId)) {
+      client.isRefused = true;
+    }
+  }
+
+  /** Gives up the id, because this client may have replaced the store. */
+  void forget() {
+    ClientId client = latest;
+    if (client != null) {
       client.isRefused = true;
     }
   }
@@ -132,14 +153,15 @@ final class ClientIds {
   private ClientId fetch(Function<Call, Response> send, CompletableFuture<ClientId> result) {
     try {
       long askedNanos = nanoTime.getAsLong();
+      Response response = send.apply(request);
       ClientId client =
-          send.apply(request)
-              .read(
-                  json ->
-                      new ClientId(
-                          ResponseJson.text(json, "id"),
-                          askedNanos,
-                          TimeUnit.MILLISECONDS.toNanos(ResponseJson.number(json, "ttlMs"))));
+          response.read(
+              json ->
+                  new ClientId(
+                      ResponseJson.text(json, "id"),
+                      response.storeId(),
+                      askedNanos,
+                      TimeUnit.MILLISECONDS.toNanos(ResponseJson.number(json, "ttlMs"))));
       latest = client;
       result.complete(client);
       return client;

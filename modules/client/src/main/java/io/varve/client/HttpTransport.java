@@ -91,6 +91,14 @@ final class HttpTransport {
       throw e.failureKind() == FailureKind.UNKNOWN
           ? new UnknownOutcomeException(call.name(), e)
           : e;
+    } finally {
+      noteRestore(call);
+    }
+  }
+
+  private void noteRestore(Call call) {
+    if (call.target().endsWith("/restore")) {
+      clientIds.forget();
     }
   }
 
@@ -113,6 +121,7 @@ final class HttpTransport {
   private Response exchange(Attempt attempt, long deadlineNanos) {
     Response response =
         attempts.observe(attempt, sent -> sharing.send(sent, deadlineNanos), Response::status);
+    clientIds.noteStore(response.storeId());
     if (!response.isSuccess() && !attempt.call().expected().contains(response.problem().code())) {
       throw VarveException.of(response);
     }
@@ -189,6 +198,8 @@ final class HttpTransport {
     } catch (VarveException e) {
       nodes.failed(node, e);
       throw e;
+    } finally {
+      noteRestore(call);
     }
   }
 

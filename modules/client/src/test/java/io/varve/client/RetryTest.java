@@ -265,6 +265,21 @@ final class RetryTest {
   }
 
   @Test
+  void clientThatKnowsOfARestore_getsANewIdBeforeItWrites() {
+    server.json(200, WRITTEN).raw("text/plain", "v", "Varve-Store-Id", "00000000000000bb");
+    server.json(200, WRITTEN).lose().json(200, WRITTEN);
+
+    client.put("k", "v");
+    assertThat(client.get("k")).isPresent();
+    client.put("k", "v");
+    assertThatThrownBy(() -> client.admin().restoreCheckpoint("c", "0"))
+        .isInstanceOf(UnknownOutcomeException.class);
+    client.put("k", "v");
+
+    assertThat(server.callIds()).containsExactly("c1.0.1", "", "c2.0.1", "", "c3.0.1");
+  }
+
+  @Test
   void writeThatWasSentBefore_neverGetsANewId() {
     server.lose().problem(410, "CLIENT_EXPIRED", "");
     server.problem(503, "STORE_UNAVAILABLE", "").problem(410, "CLIENT_EXPIRED", "");
