@@ -333,6 +333,7 @@ final class ArchitectureTest {
           Map.entry(
               "evm.methods",
               Set.of(
+                  "model",
                   "evm",
                   "evm.rpc",
                   "evm.crypto",
