@@ -31,7 +31,7 @@ ENV LANG=C.UTF-8 \
 COPY --from=build /opt/java /opt/java
 COPY --from=build /out/native /opt/varve/native
 COPY --from=build /out/dependencies /opt/varve
-COPY docker/bin /opt/varve/bin
+COPY docker/bin packaging/memory.sh /opt/varve/bin/
 COPY docker/jvm.options /opt/varve/
 COPY --from=build /out/application /opt/varve
 # Fewer rounds make the build quicker, and a server slower in its first seconds.

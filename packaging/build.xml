@@ -106,6 +106,7 @@
 
   <target name="archive" depends="native, lib">
     <copy file="${packaging}/varve" todir="${home}/bin"/>
+    <copy file="${packaging}/memory.sh" todir="${home}/bin"/>
     <copy file="${packaging}/conf/application.yml" todir="${home}/conf"/>
     <copy file="${packaging}/systemd/varve.service" todir="${home}/systemd"/>
     <copy file="${packaging}/../LICENSE" todir="${home}"/>

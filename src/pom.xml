@@ -16,6 +16,7 @@
   <properties>
     <start-class>io.varve.VarveApplication</start-class>
     <spring-boot.run.skip>false</spring-boot.run.skip>
+    <varve.run.memory/>
     <aws-sdk.version>2.61.4</aws-sdk.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -344,7 +345,10 @@
         <configuration>
           <attach>false</attach>
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-          <jvmArguments>${varve.jvm-args}</jvmArguments>
+          <jvmArguments>${varve.jvm-args} -Xms48m ${varve.run.memory}</jvmArguments>
+          <environmentVariables>
+            <MALLOC_ARENA_MAX>2</MALLOC_ARENA_MAX>
+          </environmentVariables>
           <!-- Run with the whole JIT compiler, as in production; the default gives it up for a faster start. -->
           <optimizedLaunch>false</optimizedLaunch>
         </configuration>
@@ -381,4 +385,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Sizes the heap of spring-boot:run as packaging/memory.sh does for little memory. -->
+    <profile>
+      <id>memory</id>
+      <activation><property><name>env.VARVE_MEMORY</name></property></activation>
+      <properties>
+        <varve.run.memory>-XX:MaxRAM=${env.VARVE_MEMORY} -XX:MinRAMPercentage=33 -XX:MaxRAMPercentage=33</varve.run.memory>
+      </properties>
+    </profile>
+  </profiles>
 </project>

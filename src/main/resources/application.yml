@@ -38,9 +38,7 @@ server:
     # Smaller responses take about as many packets either way.
     min-response-size: 1KB
   tomcat:
-    # Open connections. Each can hold 32 KB of headers, so 256 MB in the worst case.
-    max-connections: 8192
-    # Further connections that wait in the queue of the operating system.
+    # Connections beyond max-connections, whose default follows the heap, that wait in the queue of the operating system.
     accept-count: 100
     # Tomcat's default. The longest response headers are an ETag and a location.
     max-http-response-header-size: 8KB

@@ -5,6 +5,7 @@ import io.varve.check.CheckCommand;
 import io.varve.check.OfflineBackups;
 import io.varve.cli.Cli;
 import io.varve.process.DnsCacheTuning;
+import io.varve.process.MemoryTuning;
 import io.varve.process.SigtermHandler;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,7 @@ public final class VarveApplication {
       System.setProperty("slf4j.internal.verbosity", "WARN");
       System.exit(Cli.run(args, new CheckCommand(), new OfflineBackups()));
     }
+    MemoryTuning.setUp();
     CarrierScaler.start(Runtime.getRuntime().availableProcessors());
     DnsCacheTuning.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);

@@ -5,7 +5,9 @@ import io.varve.bootstrap.DataDirectory;
 import io.varve.bootstrap.StoreOpener;
 import io.varve.bootstrap.StorePreparation;
 import io.varve.clock.StoreClock;
+import io.varve.cluster.raft.RaftOptions;
 import io.varve.config.properties.BatchProperties;
+import io.varve.config.properties.ClusterProperties;
 import io.varve.config.properties.LimitsProperties;
 import io.varve.config.properties.LogProperties;
 import io.varve.config.properties.StoreProperties;
@@ -23,6 +25,7 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.process.MemoryBudget;
+import io.varve.process.MemoryLimit;
 import io.varve.security.AccessRules;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
@@ -40,6 +43,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -140,8 +144,10 @@ final class StoreConfiguration {
   }
 
   @Bean
-  MemoryBudget memoryBudget(RocksDbSettings engine) {
-    return MemoryBudget.of(engine);
+  MemoryBudget memoryBudget(
+      RocksDbSettings engine, @Value("${" + ClusterProperties.ENABLED + ":false}") boolean isNode) {
+    long raftBufferBytes = isNode ? RaftOptions.BUFFER_BYTES.getSize() : 0;
+    return MemoryBudget.of(engine, MemoryLimit.ofThisProcess(), raftBufferBytes);
   }
 
   @Bean
@@ -151,6 +157,7 @@ final class StoreConfiguration {
       StoreProperties properties,
       WriteAdmission admission,
       TransactionMeters listener,
+      MemoryBudget memory,
       InstantSource clock) {
     SecureRandom random = new SecureRandom();
     return store -> {
@@ -171,7 +178,7 @@ final class StoreConfiguration {
           new PageSnapshots(store, properties.page().lease(), MAX_PAGE_SNAPSHOTS, System::nanoTime),
           new ChangeFeed(
               store.commitReader(),
-              FeedLimits.ofHeap(Runtime.getRuntime().maxMemory()),
+              FeedLimits.ofHeap(memory.heapBytes()),
               new SplittableRandom(random.nextLong())),
           secret);
     };

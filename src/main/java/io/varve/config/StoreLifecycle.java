@@ -1,5 +1,6 @@
 package io.varve.config;
 
+import io.varve.config.properties.LimitsProperties;
 import io.varve.config.properties.StoreProperties;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
@@ -25,11 +26,17 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
   private final StoreManager storeManager;
   private final StoreProperties settings;
   private final MemoryBudget memory;
+  private final LimitsProperties limits;
   private final AtomicBoolean closing = new AtomicBoolean();
   private volatile boolean running;
   private volatile boolean closed;
 
-  StoreLifecycle(StoreManager storeManager, StoreProperties settings, MemoryBudget memory) {
+  StoreLifecycle(
+      StoreManager storeManager,
+      StoreProperties settings,
+      MemoryBudget memory,
+      LimitsProperties limits) {
+    this.limits = limits;
     this.storeManager = storeManager;
     this.settings = settings;
     this.memory = memory;
@@ -57,7 +64,7 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
         status.revisions().visible(),
         status.durability(),
         settings.dataDir().toAbsolutePath().normalize());
-    log.info("The process may need {}", memory);
+    logMemory();
     if (status.state() == StoreState.READ_ONLY) {
       log.error("The store is read-only. {}", status.stateReason());
     }
@@ -67,6 +74,20 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
               + " missing. Remove the setting now, or a later loss will go unnoticed. Revisions"
               + " lost so far: {}",
           status.revisions().lost());
+    }
+  }
+
+  private void logMemory() {
+    log.info(
+        "The process may need {}. A value may have {} KB",
+        memory,
+        limits.valueBytes().toKilobytes());
+    if (Runtime.getRuntime().maxMemory() > memory.heapBytes()) {
+      log.warn(
+          "VARVE_MEMORY sizes the caches and limits, but Java may take a heap of {} MB. Start with"
+              + " bin/varve, or add -Xmx{}m",
+          Runtime.getRuntime().maxMemory() >> 20,
+          memory.heapBytes() >> 20);
     }
   }
 

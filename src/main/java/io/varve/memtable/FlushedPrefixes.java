@@ -3,6 +3,7 @@ package io.varve.memtable;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.model.KeyRange;
+import io.varve.model.capacity.HeapShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,8 +22,8 @@ public final class FlushedPrefixes {
   private static final int PREFIX_BYTES = 24;
   private static final int BLOCK_WRITES = 256;
 
-  /** These take 4 MB of heap, and cover four million single puts. */
-  private static final int MAX_BLOCKS = 1 << 14;
+  /** Each takes 256 bytes of heap. 4 MB of them cover four million single puts. */
+  private static final int MAX_BLOCKS = HeapShare.of(128 * 256, 1 << 14);
 
   private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
   private static final int HASH_SHIFT = Long.SIZE - 6;

@@ -50,7 +50,7 @@ public final class ProcessMeters implements MeterBinder {
                 .register(registry));
     Gauge.builder("varve.memory.limit", () -> limitBytes)
         .baseUnit(BYTES)
-        .description("Memory limit of the container, or else the memory of the machine")
+        .description("VARVE_MEMORY, or else the memory of the container or the machine")
         .register(registry);
     Gauge.builder("varve.process.rss", ProcessMeters::residentBytes)
         .baseUnit(BYTES)

@@ -4,6 +4,7 @@ import io.varve.log.WriteSet;
 import io.varve.model.Entry;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
+import io.varve.model.capacity.HeapShare;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Supplier;
@@ -16,7 +17,7 @@ final class PendingCommits {
   static final int MAX_COMMITS = 1_000;
 
   /** Fits a full commit of a {@link RangeCopy}, which is then synced while the next is read. */
-  static final long MAX_HEAP_BYTES = 32 << 20;
+  static final long MAX_HEAP_BYTES = HeapShare.of(8, 32 << 20);
 
   private record Pending(Supplier<Revision> outcome, long heapBytes) {}
 

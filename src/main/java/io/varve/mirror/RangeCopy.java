@@ -7,6 +7,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.capacity.HeapShare;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
 import java.util.ArrayDeque;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * of them. Used by one thread, which is the only one that writes to the range.
  */
 final class RangeCopy {
-  private static final int MAX_WRITES = 50_000;
-  private static final long MAX_BYTES = 8 << 20;
+  private static final int MAX_WRITES = HeapShare.of(32 * 128, 50_000);
+  private static final long MAX_BYTES = HeapShare.of(24, 8 << 20);
   private static final int PAGE_ENTRIES = 1_000;
 
   private final StoreTransactionManager store;

@@ -1,21 +1,19 @@
 package io.varve.process;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.varve.storage.rocksdb.RocksDbSettings;
-import java.lang.management.ManagementFactory;
 import java.util.Map;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The memory that the process may need, and its limit: that of the container, or else of the
- * machine.
+ * The memory that the process may need, and its limit.
  *
  * @param heapBytes the largest Java heap, which includes unflushed data and the read cache
  * @param blockCacheBytes the block cache of the engine
- * @param writeBufferBytes all memtables that RocksDB may hold at a time
+ * @param writeBufferBytes all memtables that RocksDB may hold at a time, and the buffer of the Raft
+ *     log
  * @param slackBytes threads, code, network buffers, and the overhead of the allocator
- * @param limitBytes the memory of the container or machine
+ * @param limitBytes the memory that the process may take, see {@link MemoryLimit}
  */
 public record MemoryBudget(
     long heapBytes, long blockCacheBytes, long writeBufferBytes, long slackBytes, long limitBytes) {
@@ -25,34 +23,34 @@ public record MemoryBudget(
   /** The slack as a share of everything else, typical of a JVM and its allocator. */
   private static final double SLACK = 0.15;
 
-  /** The least that a JVM with this service takes outside its heap. */
-  private static final long MIN_SLACK_BYTES = 200L << 20;
+  /** What a JVM with this service takes outside its heap. */
+  private static final long USUAL_SLACK_BYTES = 200L << 20;
 
-  /** Returns the budget of this process. */
-  public static MemoryBudget of(RocksDbSettings engine) {
-    return of(engine, Runtime.getRuntime().maxMemory(), limitOfThisProcess());
-  }
-
-  /** Returns the memory of the container, or else of the machine, in bytes. */
-  public static long limitOfThisProcess() {
-    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-  }
-
-  /** Returns the budget of a process with this heap and memory limit. */
-  public static MemoryBudget of(RocksDbSettings engine, long heapBytes, long limitBytes) {
-    long buffers = META_MEMTABLES * engine.metaWriteBufferBytes();
-    long sum = heapBytes + engine.blockCacheBytes() + buffers;
-    long slack = Math.max(MIN_SLACK_BYTES, Math.round(sum * SLACK));
-    return new MemoryBudget(heapBytes, engine.blockCacheBytes(), buffers, slack, limitBytes);
-  }
+  /** The same with the serial collector, without the optimizing compiler, and with few requests. */
+  private static final long LEAST_SLACK_BYTES = 160L << 20;
 
   /**
-   * Returns the bytes left for block cache and write buffers beside such a heap; 0 if there are
-   * none.
+   * Returns the budget of a process.
+   *
+   * @param raftBufferBytes the buffer of the Raft log; 0 outside a cluster
    */
-  public static long engineBytes(long heapBytes, long limitBytes) {
-    long withShare = Math.round(limitBytes / (1 + SLACK));
-    return Math.max(0, Math.min(withShare, limitBytes - MIN_SLACK_BYTES) - heapBytes);
+  public static MemoryBudget of(RocksDbSettings engine, MemoryLimit memory, long raftBufferBytes) {
+    long buffers = META_MEMTABLES * engine.metaWriteBufferBytes() + raftBufferBytes;
+    long sum = memory.heapBytes() + engine.blockCacheBytes() + buffers;
+    long slack = Math.max(minSlackBytes(memory), Math.round(sum * SLACK));
+    return new MemoryBudget(
+        memory.heapBytes(), engine.blockCacheBytes(), buffers, slack, memory.limitBytes());
+  }
+
+  /** Returns the bytes left for block cache and write buffers; 0 if there are none. */
+  public static long engineBytes(MemoryLimit memory) {
+    long withShare = Math.round(memory.limitBytes() / (1 + SLACK));
+    long withLeast = memory.limitBytes() - minSlackBytes(memory);
+    return Math.max(0, Math.min(withShare, withLeast) - memory.heapBytes());
+  }
+
+  private static long minSlackBytes(MemoryLimit memory) {
+    return Math.clamp(memory.limitBytes() / 2, LEAST_SLACK_BYTES, USUAL_SLACK_BYTES);
   }
 
   /** The parts of the budget in bytes, by their names in the metric. */
@@ -75,8 +73,9 @@ public record MemoryBudget(
       throw new InvalidConfigurationPropertyValueException(
           "varve.rocksdb.block-cache",
           DataSize.ofBytes(blockCacheBytes),
-          ("The process may need %s. Give it more memory, or lower -Xmx (or -XX:MaxRAMPercentage)"
-                  + " or varve.rocksdb.block-cache.")
+          ("The process may need %s. Raise VARVE_MEMORY or the limit of the container: a server"
+                  + " needs 256M, and a node of a cluster 384M. Or lower -Xmx or"
+                  + " varve.rocksdb.block-cache.")
               .formatted(this));
     }
     return this;

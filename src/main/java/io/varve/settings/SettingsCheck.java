@@ -22,6 +22,7 @@ public final class SettingsCheck {
           "VARVE_FENCING_TOKEN",
           "VARVE_KEY",
           "VARVE_LOCK_KEY",
+          "VARVE_MEMORY",
           "VARVE_MIRROR_URL",
           "VARVE_JAR",
           "VARVE_JAVA_OPTIONS",

@@ -17,7 +17,7 @@ final class MemoryBudgetTest {
 
   @Test
   void sum_isOfAllParts() {
-    MemoryBudget budget = MemoryBudget.of(ENGINE, 1000 * MIB, 2000 * MIB);
+    MemoryBudget budget = MemoryBudget.of(ENGINE, memory(1000, 2000), 0);
     assertThat(budget.writeBufferBytes()).isEqualTo(2 * 4 * MIB);
     assertThat(budget.sum()).isEqualTo((1000 + 128 + 8 + 200) * MIB);
     assertThat(budget.check()).isSameAs(budget);
@@ -29,29 +29,29 @@ final class MemoryBudgetTest {
 
   @Test
   void slack_isAShareWhereThereIsMuch() {
-    MemoryBudget budget = MemoryBudget.of(ENGINE, 4000 * MIB, 8000 * MIB);
+    MemoryBudget budget = MemoryBudget.of(ENGINE, memory(4000, 8000), 0);
     assertThat(budget.slackBytes()).isEqualTo(Math.round((4000 + 128 + 8) * MIB * 0.15));
   }
 
   @ParameterizedTest
-  @CsvSource({"205, 512", "1000, 2000", "4000, 8000", "300, 512", "1000, 1300"})
+  @CsvSource({"85, 256", "205, 512", "1000, 2000", "4000, 8000", "300, 512", "1000, 1300"})
   void engineThatFits_fillsTheLimit(long heapMib, long limitMib) {
-    long engine = MemoryBudget.engineBytes(heapMib * MIB, limitMib * MIB);
+    long engine = MemoryBudget.engineBytes(memory(heapMib, limitMib));
     long buffer = MIB;
     RocksDbSettings fitting =
         ENGINE.withMetaWriteBufferBytes(buffer).withBlockCacheBytes(engine - 2 * buffer);
-    MemoryBudget budget = MemoryBudget.of(fitting, heapMib * MIB, limitMib * MIB);
+    MemoryBudget budget = MemoryBudget.of(fitting, memory(heapMib, limitMib), 0);
     assertThat(budget.sum()).isCloseTo(limitMib * MIB, within(1L));
   }
 
   @Test
   void heapThatTakesAll_leavesNothingToTheEngine() {
-    assertThat(MemoryBudget.engineBytes(512 * MIB, 512 * MIB)).isZero();
+    assertThat(MemoryBudget.engineBytes(memory(512, 512))).isZero();
   }
 
   @Test
   void sumAboveTheLimit_isRefused() {
-    MemoryBudget budget = MemoryBudget.of(ENGINE, 1000 * MIB, 1335 * MIB);
+    MemoryBudget budget = MemoryBudget.of(ENGINE, memory(1000, 1335), 0);
     assertThatThrownBy(budget::check)
         .hasMessageContaining("varve.rocksdb.block-cache")
         .hasMessageContaining("-Xmx");
@@ -59,8 +59,12 @@ final class MemoryBudgetTest {
 
   @Test
   void ofThisProcess_knowsItsHeap() {
-    MemoryBudget budget = MemoryBudget.of(ENGINE);
+    MemoryBudget budget = MemoryBudget.of(ENGINE, MemoryLimit.ofThisProcess(), 0);
     assertThat(budget.heapBytes()).isEqualTo(Runtime.getRuntime().maxMemory());
     assertThat(budget.limitBytes()).isGreaterThan(256 * MIB);
+  }
+
+  private static MemoryLimit memory(long heapMib, long limitMib) {
+    return new MemoryLimit(limitMib * MIB, heapMib * MIB);
   }
 }

@@ -7,6 +7,7 @@ import java.io.FilenameFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the script {@code packaging/varve} in this checkout, and as {@code bin/varve} in the
@@ -270,26 +272,42 @@ final class LauncherIT {
     return run(Stream.concat(command, Stream.of(arguments)).toArray(String[]::new));
   }
 
+  /** The machine has 8 GB. */
   @ParameterizedTest
-  @CsvSource({"2, '', true", "3, '', false", "2, -Xms1g, false", "2, -XX:+UseZGC, false"})
-  void smallMachine_getsItsOptionsUnlessTheUserHasOthers(
-      int processors, String usersOptions, boolean hasSmallHeap) throws Exception {
+  @CsvSource({
+    "'',    '',          -Xmx3276m -XX:+UseG1GC -XX:GCTimeRatio=3,            Tiered",
+    "64G,   '',          -Xmx3276m,                                           Tiered",
+    "1G,    '',          -Xmx409m -XX:+UseG1GC,                               Tiered",
+    "512Mi, '',          -Xmx204m -XX:+UseSerialGC,                           Tiered",
+    "256M,  '',          -Xmx85m -XX:+UseSerialGC -XX:TieredStopAtLevel=1,    UseG1GC",
+    "1G,    -Xms500m,    -XX:+UseG1GC,                                        -Xm",
+    "1G,    -XX:+UseZGC, -Xmx409m,                                            UseG1GC"
+  })
+  void memory_setsTheOptionsThatTheUserHasNot(
+      String memory, String usersOptions, String expected, String absent) throws Exception {
     Path script = copyOfScript();
     Path javaHome = fakeJava("prints its arguments", "99");
     Files.writeString(
-        javaHome.resolve("bin/java"), "#!/bin/sh\necho MaxHeapSize=2147483648 \"$@\"\n");
+        javaHome.resolve("bin/java"), "#!/bin/sh\necho MaxHeapSize=4294967296 \"$@\"\n");
 
     Result result =
         run(
             "JAVA_HOME=" + javaHome,
-            pathWith("nproc", "echo " + processors),
+            "VARVE_MEMORY=" + memory,
             "JAVA_TOOL_OPTIONS=" + usersOptions,
             "VARVE_JAR=" + script,
             script.toString(),
             "serve");
 
     assertThat(result.status()).isZero();
-    assertThat(result.output().contains("-Xms64m -XX:GCTimeRatio=3")).isEqualTo(hasSmallHeap);
+    assertThat(result.output()).contains(expected.split(" ", -1)).doesNotContain(absent);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"256", "1.5G", "128M"})
+  void memoryThatIsNoSizeOrTooSmall_isRefusedInOneLine(String memory) throws Exception {
+    assertFailsInOneLine(
+        run(THIS_JAVA, "VARVE_MEMORY=" + memory, SCRIPT.toString(), "serve"), "256M");
   }
 
   @Test
@@ -382,6 +400,10 @@ final class LauncherIT {
   private Path copyOfScript() throws IOException {
     Path copy = Files.createDirectories(directory.resolve("packaging")).resolve("varve");
     Files.deleteIfExists(copy);
+    Files.copy(
+        SCRIPT.resolveSibling("memory.sh"),
+        copy.resolveSibling("memory.sh"),
+        StandardCopyOption.REPLACE_EXISTING);
     return Files.copy(SCRIPT, copy);
   }
 

@@ -2,6 +2,7 @@ package io.varve.cluster.raft;
 
 import io.varve.cluster.corrections.TornWriteRepair;
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.model.capacity.HeapShare;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,11 +19,19 @@ public final class RaftOptions {
    * 16 MB and its idempotency record. Each limit on the way must be above the one before it.
    */
   public static final SizeInBytes ENTRY_BYTES = TornWriteRepair.MAX_ENTRY_BYTES;
-  private static final SizeInBytes BUFFER_BYTES = SizeInBytes.valueOf("40MB");
+
+  /** The native buffer through which a node writes its log. */
+  public static final SizeInBytes BUFFER_BYTES = SizeInBytes.valueOf("40MB");
+
   private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
 
   /** Entries after which the log is trimmed below what the store has flushed. */
   private static final long TRIM_AFTER_ENTRIES = 1_000;
+
+  /** Ratis keeps all entries of the open segment in the heap, and reads others as a whole. */
+  private static final int SEGMENT_BYTES = HeapShare.of(64, 32 << 20);
+
+  private static final int SEGMENT_CACHE_BYTES = HeapShare.of(16, 200 << 20);
 
   private RaftOptions() {}
 
@@ -60,6 +69,9 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(options, "10ms,20, 200ms,100000");
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(options, BUFFER_BYTES);
+    RaftServerConfigKeys.Log.setSegmentSizeMax(options, SizeInBytes.valueOf(SEGMENT_BYTES));
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
+        options, SizeInBytes.valueOf(SEGMENT_CACHE_BYTES));
     // Otherwise each entry is followed by another one, with a sync of its own.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(options, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(

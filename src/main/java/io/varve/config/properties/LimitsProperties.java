@@ -1,5 +1,6 @@
 package io.varve.config.properties;
 
+import io.varve.model.capacity.HeapShare;
 import io.varve.settings.ValueCheck;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.ConcurrencySettings;
@@ -18,7 +19,8 @@ import org.springframework.util.unit.DataSize;
  *
  * @param keyBytes maximum size of a key
  * @param valueBytes maximum size of a value
- * @param requestBytes maximum JSON body or bulk line; by default 24MB, more for larger values
+ * @param requestBytes maximum JSON body or bulk line; by default 24MB, less in a small heap, and
+ *     more for larger values
  * @param resultBytes maximum keys and values in a transaction or history response, in bytes
  * @param pageBytes bytes of keys and values at which a page ends
  * @param pageEntries maximum entries of a page
@@ -97,7 +99,7 @@ public record LimitsProperties(
 
   private static final int DEFAULT_PAGE_ENTRIES = 1_000;
   private static final int HEAP_PART_IN_FLIGHT = 4;
-  private static final DataSize DEFAULT_REQUEST = DataSize.ofMegabytes(24);
+  private static final long DEFAULT_REQUEST_BYTES = HeapShare.of(8, 24 << 20);
   private static final DataSize MAX_KEY = DataSize.ofKilobytes(64);
   private static final DataSize MAX_VALUE = DataSize.ofMegabytes(512);
 
@@ -137,7 +139,7 @@ public record LimitsProperties(
   /** By default, a request fits the largest entry, so that an export can be imported. */
   private long requestBytesOrDefault() {
     return requestBytes == null
-        ? Math.max(DEFAULT_REQUEST.toBytes(), valueBytes.toBytes() * 3 / 2)
+        ? Math.max(DEFAULT_REQUEST_BYTES, valueBytes.toBytes() * 3 / 2)
         : requestBytes.toBytes();
   }
 

@@ -1,5 +1,6 @@
 package io.varve.config.properties;
 
+import io.varve.model.capacity.HeapShare;
 import io.varve.settings.ValueCheck;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
@@ -45,8 +46,8 @@ public record TransactionProperties(
     @DefaultValue("30s") Duration commitTimeout,
     @DefaultValue("1s") Duration slowThreshold) {
 
-  /** Ended transactions that are remembered, not counting committed ones. */
-  private static final int MAX_ENDED = 100_000;
+  /** Ended transactions that are remembered, not counting committed ones; 200 bytes each. */
+  private static final int MAX_ENDED = HeapShare.of(32 * 200, 100_000);
 
   public TransactionProperties {
     var check = new ValueCheck("varve.transaction");

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class DiskLogFile implements LogFile {
   private static final int MAX_REOPENINGS = 100;
 
+  private static final int MAX_COPIED_BYTES = 128 << 10;
+
   private final Path path;
 
   /** The file once more, for short writes; null if it is only read. */
@@ -88,7 +90,9 @@ final class DiskLogFile implements LogFile {
     }
     long at = position;
     while (source.hasRemaining()) {
-      at += channel.write(source, at);
+      int count = channel.write(nextPart(source), at);
+      source.position(source.position() + count);
+      at += count;
     }
   }
 
@@ -136,12 +140,19 @@ final class DiskLogFile implements LogFile {
       throws IOException {
     long at = position;
     while (target.hasRemaining()) {
-      int count = channel.read(target, at);
+      int count = channel.read(nextPart(target), at);
       if (count < 0) {
         return;
       }
+      target.position(target.position() + count);
       at += count;
     }
+  }
+
+  /** The JDK copies a buffer in the heap to a native one, which each thread then keeps. */
+  private static ByteBuffer nextPart(ByteBuffer buffer) {
+    int maxBytes = buffer.isDirect() ? Integer.MAX_VALUE : MAX_COPIED_BYTES;
+    return buffer.slice(buffer.position(), Math.min(buffer.remaining(), maxBytes));
   }
 
   private synchronized void reopen(FileChannel failed, ClosedChannelException cause)

@@ -218,7 +218,7 @@ final class ActiveSegmentOpener {
   private static final class RecordCopier {
     private final SegmentHeader header;
     private final LogFile file;
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(BATCH_BYTES);
+    private ByteBuffer buffer = ByteBuffer.allocate(BATCH_BYTES);
     private LogPosition end;
 
     RecordCopier(SegmentHeader header, LogFile file) {
@@ -251,7 +251,7 @@ final class ActiveSegmentOpener {
     /** Enlarges the buffer for a record that is larger than a batch. */
     private void ensureCapacity(int length) {
       if (buffer.remaining() < length + BatchCodec.ALIGNMENT) {
-        buffer = ByteBuffer.allocateDirect(BatchCodec.HEAD_BYTES + length + BatchCodec.ALIGNMENT);
+        buffer = ByteBuffer.allocate(BatchCodec.HEAD_BYTES + length + BatchCodec.ALIGNMENT);
         buffer.position(BatchCodec.HEAD_BYTES);
       }
     }

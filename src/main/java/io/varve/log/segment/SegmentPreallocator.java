@@ -125,7 +125,7 @@ final class SegmentPreallocator {
 
   /** Writes zeros and syncs them: blocks that are allocated, with the size that the file keeps. */
   static void fill(LogFile file, long bytes) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(CHUNK_BYTES, bytes));
+    ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, bytes));
     for (long at = 0; at < bytes; at += zeros.limit()) {
       zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
       file.write(zeros, at);

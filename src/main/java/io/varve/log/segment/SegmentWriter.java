@@ -6,6 +6,7 @@ import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
 import io.varve.model.Invariant;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * forced them, oldest first, so everything up to a durable revision is on stable storage.
  */
 final class SegmentWriter {
-  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int BUFFER_BYTES = 1 << 18;
 
   /** The most that the records of one batch take, unless it is a single one. */
   private static final int BATCH_BYTES = 1 << 20;
@@ -34,7 +35,7 @@ final class SegmentWriter {
   /** Files with writes that may not be on stable storage; the last one is that written to. */
   private final List<LogFile> unsynced = new ArrayList<>();
 
-  private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private Segment segment;
   private LogFile file;
 
@@ -133,13 +134,13 @@ final class SegmentWriter {
 
   private void writeBatch(List<? extends LogRecord> records, int kind) throws IOException {
     int bytes = Math.toIntExact(BatchCodec.batchBytes(bytes(records)));
-    if (buffer.capacity() < bytes) {
-      buffer = ByteBuffer.allocateDirect(bytes);
-    }
     long position = segment.end();
-    buffer.clear();
-    BatchCodec.write(buffer, segment.header().nonce(), position, durable, kind, records);
-    file.write(buffer.flip(), position);
+    // The memory of a large batch is freed at once, and not by some later garbage collection.
+    try (Arena arena = bytes > BUFFER_BYTES ? Arena.ofConfined() : null) {
+      ByteBuffer batch = arena == null ? buffer.clear() : arena.allocate(bytes).asByteBuffer();
+      BatchCodec.write(batch, segment.header().nonce(), position, durable, kind, records);
+      file.write(batch.flip(), position);
+    }
     if (!records.isEmpty()) {
       LogRecord last = records.getLast();
       segment.index().note(records.getFirst().previous(), position);

@@ -1,4 +1,6 @@
-/** The bounds of the tables that the server keeps for its callers, and how callers share them. */
+/**
+ * The bounds of what the server keeps in memory and for its callers, and how callers share them.
+ */
 @NullMarked
 package io.varve.model.capacity;
 

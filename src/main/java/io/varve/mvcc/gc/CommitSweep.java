@@ -1,6 +1,7 @@
 package io.varve.mvcc.gc;
 
 import io.varve.model.KeyRange;
+import io.varve.model.capacity.HeapShare;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
@@ -37,8 +38,8 @@ final class CommitSweep {
 
   private static final byte[] KEY = StoreMeta.ascii("commits-swept");
 
-  /** About 20 MB of marks. */
-  private static final int MAX_PAGES = 100_000;
+  /** Each page of marks takes about 200 bytes of heap. */
+  private static final int MAX_PAGES = HeapShare.of(32 * 200, 100_000);
 
   private static final int MARKS_PER_STEP = 50_000;
   private static final int ROWS_PER_STEP = 1_000;

@@ -3,6 +3,7 @@ package io.varve.mvcc.gc;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
+import io.varve.model.capacity.HeapShare;
 import io.varve.model.history.RangeMap;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -31,7 +32,7 @@ public final class FlushIndexer {
   private static final int SAMPLES_PER_CHUNK = 32;
 
   /** Bytes of chunks after which they are written: a deleted range may have any number of keys. */
-  private static final int MAX_UNWRITTEN_BYTES = 8 << 20;
+  private static final int MAX_UNWRITTEN_BYTES = HeapShare.of(64, 8 << 20);
 
   /**
    * The records of a flush.

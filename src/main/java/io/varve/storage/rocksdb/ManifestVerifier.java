@@ -41,8 +41,8 @@ final class ManifestVerifier {
 
   private final Path directory;
 
-  /** The oldest write-ahead log when the length was last noted; null if it was never noted. */
-  private volatile @Nullable Path oldestLog;
+  /** The MANIFEST and the oldest write-ahead log when the length was last noted; at first none. */
+  private volatile List<Path> noted = List.of();
 
   ManifestVerifier(Path directory) {
     this.directory = directory;
@@ -54,9 +54,9 @@ final class ManifestVerifier {
     if (name == null || !Files.exists(directory.resolve(name))) {
       throw notFound(name);
     }
-    byte[] content = Files.readAllBytes(directory.resolve(name));
-    int valid = WalVerifier.validBytes(content);
-    if (WalVerifier.isDamagedAt(content, valid) || valid < syncedBytes(name)) {
+    WalVerifier.Content content = WalVerifier.read(directory.resolve(name));
+    long valid = content.validBytes();
+    if (content.isDamaged() || valid < syncedBytes(name)) {
       throw StoreErrors.corrupted(
           "File %s is damaged or cut short at byte %s.".formatted(name, valid), null);
     }
@@ -94,10 +94,10 @@ final class ManifestVerifier {
   }
 
   private long syncedBytes(String name) throws IOException {
-    String noted = read(SYNCED);
-    Matcher fields = SYNCED_LINE.matcher(noted);
+    String text = read(SYNCED);
+    Matcher fields = SYNCED_LINE.matcher(text);
     long bytes = fields.matches() ? Long.parseLong(fields.group(2)) : 0;
-    return noted.equals(line(name, bytes)) ? bytes : 0;
+    return text.equals(line(name, bytes)) ? bytes : 0;
   }
 
   private static String line(String name, long bytes) {
@@ -108,11 +108,12 @@ final class ManifestVerifier {
   }
 
   /**
-   * Notes the length of the MANIFEST, unless no write-ahead log was deleted since the last time.
+   * Notes the length of the MANIFEST, if it was replaced or a write-ahead log was deleted since the
+   * last time.
    */
   void noteLength() {
-    Path known = oldestLog;
-    if (known == null || !Files.exists(known)) {
+    List<Path> known = noted;
+    if (known.isEmpty() || !known.stream().allMatch(Files::exists)) {
       try {
         writeLength();
       } catch (IOException _) {
@@ -128,11 +129,11 @@ final class ManifestVerifier {
       return;
     }
     Path manifest = directory.resolve(name);
-    int valid = WalVerifier.validBytes(Files.readAllBytes(manifest));
+    long valid = WalVerifier.read(manifest).validBytes();
     try (FileChannel channel = FileChannel.open(manifest, StandardOpenOption.READ)) {
       channel.force(false); // RocksDB may be between a write and its sync
     }
     Files.writeString(directory.resolve(SYNCED), line(name, valid), ISO_8859_1);
-    oldestLog = logs.getFirst();
+    noted = List.of(manifest, logs.getFirst());
   }
 }

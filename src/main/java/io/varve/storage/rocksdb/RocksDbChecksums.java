@@ -4,7 +4,6 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.storage.StorageFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -143,8 +142,8 @@ final class RocksDbChecksums {
     } catch (IOException e) {
       throw failed(current, e);
     }
-    try (InputStream content = Files.newInputStream(file)) {
-      long end = WalVerifier.validBytes(content.readNBytes(Math.toIntExact(bytes)));
+    try {
+      long end = WalVerifier.read(file, bytes).validBytes();
       if (end < bytes) {
         throw damaged(file, "the record at byte " + end + " is invalid.");
       }

@@ -1,7 +1,9 @@
 package io.varve.storage.rocksdb;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.varve.model.Invariant;
 import io.varve.storage.ColumnFamily;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -57,6 +59,13 @@ final class RocksDbOptionsFactory {
   /** About 1 % of the lookups of a missing row pass the filter. */
   private static final int META_FILTER_BITS_PER_KEY = 10;
 
+  /** The default block cache thus allows 4,096 open files, which hold up to 256 GB. */
+  private static final long CACHE_BYTES_PER_OPEN_FILE = 32 * KIB;
+
+  private static final int MIN_OPEN_FILES = 256;
+
+  private static final long LITTLE_CACHE_BYTES = 32 * MIB;
+
   private final RocksDbSettings settings;
   private final RocksDbHandles handles;
   private final RocksDbStatistics statistics;
@@ -80,6 +89,15 @@ final class RocksDbOptionsFactory {
 
   long blockCacheBytes() {
     return settings.blockCacheBytes();
+  }
+
+  /**
+   * Whether the blocks in use could outgrow the block cache. A seek holds one block of each file at
+   * level 0, and so does a compaction; a block is as large as its largest value. With little memory
+   * there are therefore few seeks at a time, and few such files.
+   */
+  boolean hasLittleMemory() {
+    return settings.blockCacheBytes() < LITTLE_CACHE_BYTES;
   }
 
   long sstTargetBytes() {
@@ -168,8 +186,7 @@ final class RocksDbOptionsFactory {
     options
         .setMaxBackgroundJobs(settings.maxBackgroundJobs())
         .setMaxSubcompactions(1)
-        // Every file stays open: its index is in the block cache, and no read opens a file.
-        .setMaxOpenFiles(-1)
+        .setMaxOpenFiles(maxOpenFiles())
         // Spreads the writing of a large file, so that a sync of the commit log need not wait for
         // it.
         .setBytesPerSync(MIB)
@@ -181,10 +198,23 @@ final class RocksDbOptionsFactory {
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(4 * MIB)
         .setKeepLogFileNum(5)
-        .setMaxManifestFileSize(64 * MIB)
+        // Each flush adds to the file, each start reads it, and each checkpoint copies it. RocksDB
+        // still lets it grow to six times the size that it had when it was begun.
+        .setMaxManifestFileSize(MIB)
         // No background thread for statistics, since they are read on demand.
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
+  }
+
+  /** An open SST file takes a descriptor, and 5.5 KB of native memory beside the block cache. */
+  private int maxOpenFiles() {
+    long descriptors =
+        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            ? unix.getMaxFileDescriptorCount()
+            : Long.MAX_VALUE;
+    long fitting =
+        Math.min(settings.blockCacheBytes() / CACHE_BYTES_PER_OPEN_FILE, descriptors / 2);
+    return Math.clamp(fitting, MIN_OPEN_FILES, Integer.MAX_VALUE);
   }
 
   /** Options of RocksDB's own column family, which must exist and stays empty. */
@@ -213,9 +243,10 @@ final class RocksDbOptionsFactory {
   }
 
   /** The option of the versions that changes while the database is open. */
-  static MutableColumnFamilyOptions level0Trigger(boolean isPostponed) {
+  MutableColumnFamilyOptions level0Trigger(boolean isPostponed) {
     return MutableColumnFamilyOptions.builder()
-        .setLevel0FileNumCompactionTrigger(isPostponed ? POSTPONED_LEVEL_0_FILES : LEVEL_0_FILES)
+        .setLevel0FileNumCompactionTrigger(
+            isPostponed && !hasLittleMemory() ? POSTPONED_LEVEL_0_FILES : LEVEL_0_FILES)
         .build();
   }
 

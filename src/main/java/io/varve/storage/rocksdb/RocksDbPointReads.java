@@ -3,6 +3,7 @@ package io.varve.storage.rocksdb;
 import io.varve.storage.StorageRow;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -13,7 +14,7 @@ import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
 /** Reads single keys and rows. Thread-safe; every call runs inside the barrier of its caller. */
-record RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions shared) {
+final class RocksDbPointReads {
   /*
    * A seek uses options that all threads share, which saves two native objects a call. They limit
    * how many removed entries a seek skips, so that reading a missing key does not walk over
@@ -21,11 +22,40 @@ record RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions 
    * with an upper bound on the key.
    */
 
+  private static final int SEEKS_IN_SMALL_MEMORY = 2;
+
+  private final RocksDB db;
+  private final RocksDbOptionsFactory options;
+  private final ReadOptions shared;
+
+  /** Permits for seeks; null if their number needs no limit. */
+  private final @Nullable Semaphore seeks;
+
+  RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions shared) {
+    this.db = db;
+    this.options = options;
+    this.shared = shared;
+    this.seeks = options.hasLittleMemory() ? new Semaphore(SEEKS_IN_SMALL_MEMORY) : null;
+  }
+
   byte @Nullable [] get(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
     return db.get(family, shared, key);
   }
 
   @Nullable StorageRow first(ColumnFamilyHandle family, byte[] from, byte[] to, int maxBytes)
+      throws RocksDBException {
+    if (seeks == null) {
+      return seek(family, from, to, maxBytes);
+    }
+    seeks.acquireUninterruptibly();
+    try {
+      return seek(family, from, to, maxBytes);
+    } finally {
+      seeks.release();
+    }
+  }
+
+  private @Nullable StorageRow seek(ColumnFamilyHandle family, byte[] from, byte[] to, int maxBytes)
       throws RocksDBException {
     try (RocksIterator cursor = db.newIterator(family, shared)) {
       return first(cursor, from, to, maxBytes);

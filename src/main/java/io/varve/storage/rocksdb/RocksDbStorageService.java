@@ -307,9 +307,7 @@ public final class RocksDbStorageService implements StorageService {
         "change its options",
         () -> {
           try {
-            db.setOptions(
-                database.family(ColumnFamily.VERSIONS),
-                RocksDbOptionsFactory.level0Trigger(postpone));
+            db.setOptions(database.family(ColumnFamily.VERSIONS), options.level0Trigger(postpone));
           } catch (RocksDBException e) {
             // As on a full disk. The option is in force by then, and Varve never reads that file.
             log.warn(

@@ -2,6 +2,7 @@ package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -18,7 +19,8 @@ import java.util.zip.CRC32C;
 /**
  * Detects damage in the write-ahead logs of a store, as opposed to a last record that a crash cut
  * off. RocksDB treats the first unreadable record as the end of the log and discards all that
- * follows, although every write was synced. Used by one thread.
+ * follows, although every write was synced. Reads one block at a time, since a MANIFEST, which has
+ * the same format, may have any size. Thread-safe.
  *
  * <p>Of the <a
  * href="https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format">format</a> this knows
@@ -49,37 +51,37 @@ final class WalVerifier {
   private WalVerifier() {}
 
   /**
+   * What a log or a MANIFEST holds.
+   *
+   * @param validBytes the position of the first invalid record, or else the length of the file
+   * @param isWhole whether all records are valid
+   * @param hasForeignType whether the first invalid record is of a type that is not written here
+   * @param hasLaterRecord whether a valid write follows the first invalid record
+   */
+  record Content(long validBytes, boolean isWhole, boolean hasForeignType, boolean hasLaterRecord) {
+    /** Whether an invalid record is not due to a crash. */
+    boolean isDamaged() {
+      return hasForeignType || hasLaterRecord;
+    }
+  }
+
+  /**
    * Throws STORAGE_CORRUPTED if an invalid record is damage that no crash explains. Other damage at
    * the very end looks like the effect of a crash and is not detected.
    */
   static void requireIntact(Path directory) throws IOException {
     Path broken = null;
     for (Path file : files(directory)) {
-      ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
-      int end = broken == null ? end(log) : 0;
-      if (isDamagedAt(log, end)) {
+      Content content = read(file, Long.MAX_VALUE, broken != null);
+      if (content.isDamaged()) {
         throw StoreErrors.corrupted(
             "File "
                 + (broken == null ? file : broken).getFileName()
                 + " cannot be read to its end.",
             null);
       }
-      broken = broken == null && end < log.capacity() ? file : broken;
+      broken = broken == null && !content.isWhole() ? file : broken;
     }
-  }
-
-  /** Whether what follows the {@link #validBytes} of a log or a manifest is not due to a crash. */
-  static boolean isDamagedAt(byte[] content, int validBytes) {
-    return isDamagedAt(ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN), validBytes);
-  }
-
-  private static boolean isDamagedAt(ByteBuffer log, int at) {
-    return hasForeignType(log, at) || holdsRecord(log, at);
-  }
-
-  private static boolean hasForeignType(ByteBuffer log, int at) {
-    return at + HEAD_BYTES <= log.capacity()
-        && RECYCLABLE.contains(Byte.toUnsignedInt(log.get(at + TYPE_AT)));
   }
 
   /**
@@ -88,11 +90,9 @@ final class WalVerifier {
    */
   static void acceptDamage(Path directory) throws IOException {
     for (Path file : files(directory)) {
-      ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
-      for (int end = end(log); hasForeignType(log, end); end = end(log)) {
-        log.put(end + TYPE_AT, FULL);
+      for (Content found = read(file); found.hasForeignType(); found = read(file)) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-          channel.write(log.slice(end + TYPE_AT, 1), end + TYPE_AT);
+          channel.write(ByteBuffer.wrap(new byte[] {FULL}), found.validBytes() + TYPE_AT);
         }
       }
     }
@@ -112,52 +112,91 @@ final class WalVerifier {
     return Long.parseLong(name.substring(0, name.indexOf('.')));
   }
 
-  /** Returns how many bytes at the start of a log or a manifest are valid records. */
-  static int validBytes(byte[] content) {
-    return end(ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN));
+  /** Reads a log or a MANIFEST, up to the length that it has now. */
+  static Content read(Path file) throws IOException {
+    return read(file, Long.MAX_VALUE);
   }
 
-  /** Returns the position of the first invalid record, or the length of the log. */
-  private static int end(ByteBuffer log) {
+  /** Reads at most {@code maxBytes} at the start of a log or a MANIFEST. */
+  static Content read(Path file, long maxBytes) throws IOException {
+    return read(file, maxBytes, false);
+  }
+
+  /** After a log that is not whole, no record of a later log counts as valid. */
+  private static Content read(Path file, long maxBytes, boolean followsBrokenLog)
+      throws IOException {
+    // What RocksDB appends meanwhile is left out: it would follow a record that was read in part.
+    long bytes = Math.min(maxBytes, Files.size(file));
+    try (InputStream content = Files.newInputStream(file)) {
+      ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+      long start = 0;
+      while (fill(block, content, bytes - start)) {
+        int end = followsBrokenLog ? 0 : end(block);
+        if (end < block.limit()) {
+          boolean hasForeignType = hasForeignType(block, end);
+          boolean hasLaterRecord = holdsRecord(block, end);
+          long left = bytes - start - BLOCK_BYTES;
+          for (; !hasLaterRecord && fill(block, content, left); left -= BLOCK_BYTES) {
+            hasLaterRecord = holdsRecord(block, 0);
+          }
+          return new Content(start + end, false, hasForeignType, hasLaterRecord);
+        }
+        start += block.limit();
+      }
+      return new Content(start, true, false, false);
+    }
+  }
+
+  /** Reads the next block, or what is left. Returns false at the end. */
+  private static boolean fill(ByteBuffer block, InputStream content, long leftBytes)
+      throws IOException {
+    block.limit(content.readNBytes(block.array(), 0, Math.clamp(leftBytes, 0, BLOCK_BYTES)));
+    return block.hasRemaining();
+  }
+
+  /** Returns the position of the first invalid record, or the length of the block. */
+  private static int end(ByteBuffer block) {
     int at = 0;
-    while (at < log.capacity()) {
-      int left = BLOCK_BYTES - at % BLOCK_BYTES;
-      if (left < HEAD_BYTES) {
-        at += left; // filled with zeros
-      } else if (isRecord(log, at)) {
-        at += HEAD_BYTES + contentBytes(log, at);
-      } else {
+    // A rest that is too short for a head is filled with zeros.
+    while (at < block.limit() && at + HEAD_BYTES <= BLOCK_BYTES) {
+      if (!isRecord(block, at)) {
         return at;
       }
+      at += HEAD_BYTES + contentBytes(block, at);
     }
-    return log.capacity();
+    return block.limit();
   }
 
-  private static boolean holdsRecord(ByteBuffer log, int from) {
-    for (int at = from; at + HEAD_BYTES < log.capacity(); at++) {
+  private static boolean hasForeignType(ByteBuffer block, int at) {
+    return at + HEAD_BYTES <= block.limit()
+        && RECYCLABLE.contains(Byte.toUnsignedInt(block.get(at + TYPE_AT)));
+  }
+
+  private static boolean holdsRecord(ByteBuffer block, int from) {
+    for (int at = from; at + HEAD_BYTES <= block.limit(); at++) {
       // The rest of a write whose beginning is missing was never confirmed.
-      if (log.get(at + TYPE_AT) <= FIRST && isRecord(log, at)) {
+      if (block.get(at + TYPE_AT) <= FIRST && isRecord(block, at)) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean isRecord(ByteBuffer log, int at) {
-    if (at + HEAD_BYTES > log.capacity() || log.get(at + TYPE_AT) == 0) {
+  private static boolean isRecord(ByteBuffer block, int at) {
+    if (at + HEAD_BYTES > block.limit() || block.get(at + TYPE_AT) == 0) {
       return false;
     }
-    int bytes = 1 + contentBytes(log, at);
+    int bytes = 1 + contentBytes(block, at);
     int end = at + TYPE_AT + bytes;
-    if (end > log.capacity() || end > at - at % BLOCK_BYTES + BLOCK_BYTES) {
+    if (end > block.limit()) {
       return false;
     }
     CRC32C crc = new CRC32C();
-    crc.update(log.slice(at + TYPE_AT, bytes));
-    return Integer.rotateRight((int) crc.getValue(), CRC_ROTATION) + CRC_OFFSET == log.getInt(at);
+    crc.update(block.slice(at + TYPE_AT, bytes));
+    return Integer.rotateRight((int) crc.getValue(), CRC_ROTATION) + CRC_OFFSET == block.getInt(at);
   }
 
-  private static int contentBytes(ByteBuffer log, int at) {
-    return Short.toUnsignedInt(log.getShort(at + LENGTH_AT));
+  private static int contentBytes(ByteBuffer block, int at) {
+    return Short.toUnsignedInt(block.getShort(at + LENGTH_AT));
   }
 }

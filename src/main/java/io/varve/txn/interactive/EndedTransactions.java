@@ -2,6 +2,7 @@ package io.varve.txn.interactive;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Key;
+import io.varve.model.capacity.HeapShare;
 import io.varve.txn.conflict.Conflict;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Remembers for a while how the latest transactions ended. Thread-safe. */
 final class EndedTransactions {
   /** Heap for the conflicts of all transactions: each may name 16 keys of the maximum size. */
-  static final long MAX_CONFLICT_BYTES = 32 << 20;
+  static final long MAX_CONFLICT_BYTES = HeapShare.of(28, 32 << 20);
 
   /** Heap that a conflict takes beside the bytes of its key. */
   private static final int CONFLICT_OVERHEAD_BYTES = 128;

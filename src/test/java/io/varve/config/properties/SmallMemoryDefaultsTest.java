@@ -1,9 +1,12 @@
 package io.varve.config.properties;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.cluster.raft.RaftOptions;
 import io.varve.evm.EvmMemoryBudget;
 import io.varve.process.MemoryBudget;
+import io.varve.process.MemoryLimit;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +21,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.tomcat.autoconfigure.TomcatServerProperties;
 import org.springframework.core.env.StandardEnvironment;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -29,30 +33,30 @@ final class SmallMemoryDefaultsTest {
   @ParameterizedTest
   @CsvSource({"1750, 4096", "2048, 4096", "16384, 65536"})
   void muchMemory_leavesEveryDefault(long heapMib, long limitMib) {
-    assertThat(SmallMemoryDefaults.fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB)).isEmpty();
+    assertThat(fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB)).isEmpty();
   }
 
   /** A watcher costs as much as any request in progress, and there may be thousands. */
   @Test
   void heapOfAGibibyte_hasFewerWatchers() {
-    Map<String, Object> values = SmallMemoryDefaults.fitting(1024 * MIB, 4096 * MIB, 16_384 * MIB);
+    Map<String, Object> values = fitting(1024 * MIB, 4096 * MIB, 16_384 * MIB);
     assertThat(values).containsOnlyKeys("varve.watch.max-watchers");
     assertThat(bind(WatchProperties.class, "varve.watch", values).maxWatchers()).isEqualTo(2496);
   }
 
   @ParameterizedTest
-  @CsvSource({"180, 448", "205, 512", "307, 768", "410, 1024", "614, 1536"})
-  void container_getsASumThatFits(long heapMib, long limitMib) {
-    Map<String, Object> values =
-        SmallMemoryDefaults.fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB);
+  @CsvSource({"128, 384", "149, 448", "180, 448", "205, 512", "307, 768", "410, 1024", "614, 1536"})
+  void container_getsASumThatFitsANodeOfACluster(long heapMib, long limitMib) {
+    Map<String, Object> values = fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB);
     RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
-    MemoryBudget budget = MemoryBudget.of(engine, heapMib * MIB, limitMib * MIB);
+    var memory = new MemoryLimit(limitMib * MIB, heapMib * MIB);
+    MemoryBudget budget = MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES.getSize());
     assertThat(budget.check().sum()).isLessThanOrEqualTo(limitMib * MIB);
-    assertThat(engine.blockCacheBytes()).isBetween(16 * MIB, 128 * MIB);
+    assertThat(engine.blockCacheBytes()).isBetween(8 * MIB, 128 * MIB);
     assertThat(engine.metaWriteBufferBytes()).isBetween(MIB, 4 * MIB);
     assertThat(engine.blockCacheBytes())
         .as("pages of the log have space beside the cache")
-        .isLessThanOrEqualTo(MemoryBudget.engineBytes(heapMib * MIB, limitMib * MIB) * 3 / 4);
+        .isLessThanOrEqualTo(MemoryBudget.engineBytes(memory) * 3 / 4);
   }
 
   @ParameterizedTest
@@ -63,8 +67,7 @@ final class SmallMemoryDefaultsTest {
     "16384, 50000000, 16, 16"
   })
   void contracts_getGasAndThreadsByTheHeap(long heapMib, long gas, int calls, int ofBlock) {
-    Map<String, Object> values =
-        SmallMemoryDefaults.fitting(heapMib * MIB, 65_536 * MIB, 16_384 * MIB);
+    Map<String, Object> values = fitting(heapMib * MIB, 65_536 * MIB, 16_384 * MIB);
     EvmProperties evm = bind(EvmProperties.class, "varve.evm", values);
     EvmMemoryBudget memory = evm.toMemoryBudget(heapMib * MIB);
 
@@ -74,8 +77,31 @@ final class SmallMemoryDefaultsTest {
   }
 
   @Test
+  void smallestServer_fitsAndHasSmallerLimits() {
+    var memory = new MemoryLimit(256 * MIB, 85 * MIB);
+    Map<String, Object> values = SmallMemoryDefaults.fitting(memory, 16_384 * MIB);
+    RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
+    LimitsProperties limits = bind(LimitsProperties.class, "varve.limits", values);
+
+    assertThat(MemoryBudget.of(engine, memory, 0).check().sum()).isEqualTo(255 * MIB);
+    assertThat(limits.valueBytes().toBytes()).isEqualTo(MIB);
+    assertThat(limits.concurrency().writes()).isEqualTo(155);
+    assertThat(bind(TransactionProperties.class, "varve.transaction", values).maxBytes().toBytes())
+        .isEqualTo(4 * MIB);
+    assertThatThrownBy(MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES.getSize())::check)
+        .hasMessageContaining("a node of a cluster 384M");
+  }
+
+  /** The heap is that of 512 MiB, in which 0.3.0 accepted values of 8 MB. */
+  @Test
+  void heapOf192Megabytes_keepsTheLimitsOfClients() {
+    assertThat(fitting(192 * MIB, 512 * MIB, 16_384 * MIB))
+        .doesNotContainKeys("varve.limits.value-bytes", "varve.transaction.max-bytes");
+  }
+
+  @Test
   void heapOf205Megabytes_isSharedOut() {
-    Map<String, Object> values = SmallMemoryDefaults.fitting(205 * MIB, 512 * MIB, 16_384 * MIB);
+    Map<String, Object> values = fitting(205 * MIB, 512 * MIB, 16_384 * MIB);
     StoreProperties store = bind(StoreProperties.class, "varve", values);
     StoreProperties.Flush flush = store.flush();
     assertThat(store.memtable().maxBytes().toBytes()).isEqualTo(205 * MIB / 10);
@@ -95,8 +121,7 @@ final class SmallMemoryDefaultsTest {
   @ParameterizedTest
   @CsvSource({"700", "1024", "4096", "8191", "16384"})
   void smallDisk_hasSpaceForMaintenanceInItsReserve(long diskMib) {
-    Map<String, Object> values =
-        SmallMemoryDefaults.fitting(16_384 * MIB, 65_536 * MIB, diskMib * MIB);
+    Map<String, Object> values = fitting(16_384 * MIB, 65_536 * MIB, diskMib * MIB);
     long flush = bind(StoreProperties.class, "varve", values).flush().maxBytes().toBytes();
     RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
     assertThat(2 * flush + 8 * engine.sstTargetBytes()).isLessThanOrEqualTo(diskMib * MIB / 16);
@@ -115,9 +140,13 @@ final class SmallMemoryDefaultsTest {
         defaults.put(property.get("name").asString(), property.path("defaultValue").asString());
       }
     }
-    assertThat(defaults.get("varve.watch.max-watchers")).isEqualTo("4096");
-    SmallMemoryDefaults.GAS_DEFAULTS.forEach(
-        (name, gas) -> assertThat(defaults).containsEntry(name, gas.toString()));
+    int connections = new TomcatServerProperties().getMaxConnections();
+    defaults.put("server.tomcat.max-connections", Integer.toString(connections));
+    assertThat(SmallMemoryDefaults.COUNTS)
+        .allSatisfy(
+            count ->
+                assertThat(defaults)
+                    .containsEntry(count.name(), Long.toString(count.defaultCount())));
     assertThat(SmallMemoryDefaults.SETTINGS)
         .allSatisfy(
             setting ->
@@ -136,6 +165,10 @@ final class SmallMemoryDefaultsTest {
     } finally {
       environment.getSystemProperties().remove("varve.memtable.max-bytes");
     }
+  }
+
+  private static Map<String, Object> fitting(long heapBytes, long limitBytes, long diskBytes) {
+    return SmallMemoryDefaults.fitting(new MemoryLimit(limitBytes, heapBytes), diskBytes);
   }
 
   private static <T> T bind(Class<T> type, String prefix, Map<String, Object> values) {

@@ -91,7 +91,7 @@ final class RocksDbOptionsFactoryTest {
   void database_boundsItsResources() {
     assertThat(effective.get("[DBOptions]"))
         .containsEntry("max_background_jobs", "3")
-        .containsEntry("max_open_files", "-1")
+        .hasEntrySatisfying("max_open_files", max -> assertThat(max).asInt().isBetween(256, 4096))
         .containsEntry("info_log_level", "WARN_LEVEL")
         .containsEntry("max_log_file_size", Long.toString(4 * MIB))
         .containsEntry("keep_log_file_num", "5")

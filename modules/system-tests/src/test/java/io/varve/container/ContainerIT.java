@@ -94,7 +94,8 @@ final class ContainerIT {
 
   @Test
   void hardenedContainer_serves() throws Exception {
-    try (HardenedContainer varve = HardenedContainer.startAsShipped(volume)) {
+    try (HardenedContainer varve =
+        HardenedContainer.startAsShipped(volume, HardenedContainer.MEMORY_BYTES)) {
       Duration start = Duration.between(varve.startedAt(), Instant.now());
       log.info("Ready {} ms after the container began.", start.toMillis());
       assertThat(varve.run("sh", "-c", SMOKE_TEST)).endsWith("All is right.\n");

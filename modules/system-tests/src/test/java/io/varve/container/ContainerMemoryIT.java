@@ -20,11 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** 512 MiB are enough for any load: more than fits waits or is refused, and nothing is killed. */
+/** 256 MiB are enough for any load: more than fits waits or is refused, and nothing is killed. */
 @ContainerTest
 final class ContainerMemoryIT {
   private static final Logger log = LoggerFactory.getLogger(ContainerMemoryIT.class);
@@ -43,9 +44,11 @@ final class ContainerMemoryIT {
     volume.close();
   }
 
-  @Test
-  void limit_holdsUnderLoad() throws Exception {
-    try (HardenedContainer varve = HardenedContainer.startAsShipped(volume);
+  /** From 512 MiB on, the JVM also has its optimizing compiler. */
+  @ParameterizedTest
+  @ValueSource(longs = {256, 512})
+  void limit_holdsUnderLoad(long limitMib) throws Exception {
+    try (HardenedContainer varve = HardenedContainer.startAsShipped(volume, limitMib << 20);
         VarveClient client = connect(varve)) {
       // Virtual threads are not preempted. A loader that waited for a carrier would send nothing,
       // and the server closes the connection of a silent client.

@@ -83,9 +83,19 @@ final class HardenedContainer implements AutoCloseable {
   }
 
   /** Like {@link #start}, with both JIT compilers: for tests of memory and of the start itself. */
-  static HardenedContainer startAsShipped(DataVolume volume) {
+  static HardenedContainer startAsShipped(DataVolume volume, long memoryBytes) {
     return ready(
-        launch(VarveImage.name(), volume, container -> container.withEnv(JAVA_OPTIONS, "")));
+        launch(
+            VarveImage.name(),
+            volume,
+            container ->
+                container
+                    .withEnv(JAVA_OPTIONS, "")
+                    .withCreateContainerCmdModifier(
+                        command ->
+                            Objects.requireNonNull(command.getHostConfig())
+                                .withMemory(memoryBytes)
+                                .withMemorySwap(memoryBytes))));
   }
 
   private static HardenedContainer ready(HardenedContainer started) {
