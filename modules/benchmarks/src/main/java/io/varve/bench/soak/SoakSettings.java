@@ -1,26 +1,28 @@
 package io.varve.bench.soak;
 
-import io.varve.bench.soak.store.SoakPlan;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * What a run is to do.
+ * The options of a part; {@link SoakCommand} describes them.
  *
- * @param duration how long it works
- * @param plan how often what happens meanwhile
- * @param threads that work
- * @param pace operations a second of all threads together; infinity for full speed
- * @param keys that all of them overwrite; each has some of its own as well
- * @param seed of what they choose; which of them comes first is chance
- * @param prefix of every key, which no other run has used
- * @param limits that the verdict applies
+ * @param memory such as {@code 256M}, or empty
  */
 record SoakSettings(
+    Path launcher,
+    Path directory,
     Duration duration,
-    SoakPlan plan,
-    int threads,
-    double pace,
-    int keys,
-    long seed,
-    String prefix,
-    SoakLimits limits) {}
+    int rate,
+    int nodes,
+    String memory,
+    boolean isQuick,
+    String build) {
+
+  long budgetBytes() {
+    if (memory.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    long number = Long.parseLong(memory.substring(0, memory.length() - 1));
+    return number << (memory.endsWith("G") ? 30 : 20);
+  }
+}

@@ -1,7 +1,6 @@
 /**
- * The soak test: hours of mixed work on one store, by workers that know every right response. It is
- * compiled with the tests, since a minute of it runs in every build; {@code benchmarks.jar} holds
- * it as well.
+ * The soak test: it runs in parts, each of them a row of equal laps on the store of the part
+ * before. See docs/internals/soak.md.
  */
 @NullMarked
 package io.varve.bench.soak;

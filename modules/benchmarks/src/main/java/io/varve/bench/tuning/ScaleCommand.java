@@ -2,7 +2,6 @@ package io.varve.bench.tuning;
 
 import io.varve.bench.measure.ProcessResources;
 import io.varve.bench.measure.RunDirectory;
-import io.varve.bench.soak.store.EmbeddedCheckpoints;
 import io.varve.bench.stores.Dataset;
 import java.nio.file.Files;
 import java.nio.file.Path;
