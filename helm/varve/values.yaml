@@ -398,7 +398,7 @@ serviceAccount:
   # -- Its annotations, such as `eks.amazonaws.com/role-arn` for the bucket of `backup`.
   annotations: {}
 
-# -- Resources. The service sizes its heap and caches by the memory limit; 512Mi is the smallest that works.
+# -- Resources. The service sizes its heap and caches by the memory limit; 256Mi is the smallest that works, and 384Mi in a cluster.
 resources:
   requests:
     cpu: 500m

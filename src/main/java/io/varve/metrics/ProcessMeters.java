@@ -11,7 +11,7 @@ import java.util.Map;
 /** Meters of the versions of this process, and of its memory: budget, limit and use. */
 public final class ProcessMeters implements MeterBinder {
   private static final String BYTES = "bytes";
-  private static final String RESIDENT = "VmRSS:";
+  private static final String RESIDENT = "RssAnon:";
   private static final int BYTES_PER_KB = 1024;
 
   private final Versions versions;
@@ -54,7 +54,7 @@ public final class ProcessMeters implements MeterBinder {
         .register(registry);
     Gauge.builder("varve.process.rss", ProcessMeters::residentBytes)
         .baseUnit(BYTES)
-        .description("Resident memory of the process")
+        .description("Resident memory of the process, without mapped files, which the kernel can reclaim")
         .register(registry);
   }
 
