@@ -17,6 +17,7 @@ import io.varve.etcd.store.RowLayout;
 import io.varve.model.Key;
 import io.varve.model.OwnedRange;
 import io.varve.model.capacity.TableUsage;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccSettings;
 import io.varve.process.MemoryBudget;
 import io.varve.security.AuthenticationMode;
@@ -57,6 +58,12 @@ final class EtcdConfiguration {
           "Use the profile wal-on with varve.wal.sync=commit, or turn varve.etcd.enabled off.");
     }
     return OwnedRange.ofEtcd(Key.of(etcd.prefix()));
+  }
+
+  /** The rows that prune removes once their leases have ended and keep-age has passed. */
+  @Bean
+  TemporaryKeys etcdTemporaryKeys(EtcdProperties etcd) {
+    return RowLayout.temporaryRows(Key.of(etcd.prefix()));
   }
 
   /** Reserves the keys, before the web server or a mirror can write. */

@@ -20,6 +20,7 @@ import io.varve.log.LogReplication;
 import io.varve.metrics.CommitLogMeters;
 import io.varve.metrics.TransactionMeters;
 import io.varve.model.OwnedRange;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -81,7 +82,8 @@ final class StoreConfiguration {
       StoreProperties store,
       LogProperties log,
       @Nullable LogReplication cluster,
-      @Nullable BackupPin backup) {
+      @Nullable BackupPin backup,
+      @Nullable TemporaryKeys temporary) {
     long diskBytes = DataDirectory.diskBytes(log.directory(store.dataDir()));
     long maxStoreBytes = store.disk().maxStoreBytes().toBytes();
     CommitLogOptions logs = log.toLogs(store.dataDir(), diskBytes, maxStoreBytes);
@@ -89,6 +91,7 @@ final class StoreConfiguration {
     return store
         .toSettings(log.toSettings(diskBytes, maxStoreBytes))
         .with(store.idempotency().toLimits(DataDirectory.diskBytes(store.dataDir()), maxStoreBytes))
+        .with(temporary == null ? TemporaryKeys.NONE : temporary)
         .with(cluster == null ? logs : logs.with(cluster));
   }
 

@@ -33,6 +33,9 @@ public final class ChangeFeed {
   /** A watcher joins the index once it is within this distance of the newest routed revision. */
   private static final long NEAR_REVISIONS = 10_000;
 
+  /** The most heap that the commits may take which one watcher gets from the history. */
+  private static final long REPLAY_BYTES = 4 << 20;
+
   private final CommitReader commits;
   private final CommitReader.Reader reader;
   private final FeedLimits limits;
@@ -69,22 +72,28 @@ public final class ChangeFeed {
   }
 
   /**
-   * Watches the keys of {@code range} from a revision on, exclusive. Throws what {@link
-   * CommitReader#after} throws. The watcher must be closed.
+   * Watches the keys of {@code range} from a revision on, exclusive. The watcher must be closed.
+   * Below {@link #oldest}, this scans the range, and passes over the trimmed commits if none of
+   * them has changed it. Otherwise it throws what {@link CommitReader#after} throws.
    */
   public Watcher watch(KeyRange range, Revision after) {
-    return add(new Watcher(this, range, commits.after(after), null));
+    CommitReader.Reader start = commits.afterEvenIfTrimmed(after);
+    CommitReader.Batch unchanged = commits.fromHistory(range, start.position(), 0);
+    Revision from = unchanged == null ? after : new Revision(unchanged.upTo());
+    return add(new Watcher(this, range, commits.after(from), 0, null));
   }
 
   /**
    * Watches like {@link #watch(KeyRange, Revision)}, for a thread that serves many watchers. Only
-   * the end of the feed ends such a watcher.
+   * the end of the feed ends such a watcher. It needs only keys, values and revisions, so it gets
+   * the commits that have left the log {@linkplain CommitReader#fromHistory from the history}. If
+   * that fails, {@link Watcher#take} throws REVISION_PRUNED.
    *
    * @param listener called when there may be commits to take, or the feed has ended; it must not
    *     block
    */
   public Watcher watch(KeyRange range, Revision after, Runnable listener) {
-    return add(new Watcher(this, range, commits.after(after), listener));
+    return add(new Watcher(this, range, commits.afterEvenIfTrimmed(after), REPLAY_BYTES, listener));
   }
 
   private Watcher add(Watcher watcher) {
@@ -193,6 +202,10 @@ public final class ChangeFeed {
         index.without(watcher.range(), watcher).with(watcher.range(), watcher, random.nextInt());
     LockSupport.unpark(router);
     return routed;
+  }
+
+  CommitReader.@Nullable Batch fromHistory(KeyRange range, long after, long maxBytes) {
+    return commits.fromHistory(range, after, maxBytes);
   }
 
   LogPins.Pin pin(long revision) {

@@ -2,7 +2,9 @@ package io.varve.feed;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.Commit;
+import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
+import io.varve.model.StoreException;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.LogPins;
 import java.time.Duration;
@@ -31,6 +33,9 @@ public final class Watcher implements AutoCloseable {
   private final KeyRange range;
   private final CommitReader.Reader reader;
   private final @Nullable Runnable listener;
+
+  /** The heap of the commits that it accepts from the history in place of the log. */
+  private final long replayBytes;
 
   /** All commits up to this revision were taken. Written by the thread that takes. */
   private volatile long position;
@@ -65,7 +70,12 @@ public final class Watcher implements AutoCloseable {
   private volatile @Nullable FeedEndReason end;
 
   Watcher(
-      ChangeFeed feed, KeyRange range, CommitReader.Reader reader, @Nullable Runnable listener) {
+      ChangeFeed feed,
+      KeyRange range,
+      CommitReader.Reader reader,
+      long replayBytes,
+      @Nullable Runnable listener) {
+    this.replayBytes = replayBytes;
     this.listener = listener;
     this.feed = feed;
     this.range = range;
@@ -144,6 +154,11 @@ public final class Watcher implements AutoCloseable {
     return position < joinedAt || joinedAt == NOT_JOINED;
   }
 
+  /** Whether the log no longer has its position, so that {@link #take} may scan its range. */
+  public boolean isTrimmed() {
+    return position < feed.oldest().value() && needsCatchUp();
+  }
+
   /** The heap that it holds between two batches, if that is more than 64 KiB; otherwise 0. */
   public long bufferBytes() {
     return reader.bufferBytes();
@@ -156,7 +171,7 @@ public final class Watcher implements AutoCloseable {
 
   /**
    * Takes the available commits without waiting. Throws REVISION_PRUNED if the next commits were
-   * trimmed from the log.
+   * trimmed from the log, and the history cannot stand in for them.
    */
   public Batch take() {
     return take(_ -> true);
@@ -200,8 +215,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   private Batch readLog(LongPredicate hasCapacity, long maxRevision) {
-    reader.seek(position);
-    CommitReader.Batch next = reader.next(STEP_BYTES);
+    CommitReader.Batch next = readNext();
     long limit = joinedAt == NOT_JOINED ? maxRevision : Math.min(joinedAt, maxRevision);
     List<FeedEvent> events = new ArrayList<>();
     long bytes = 0;
@@ -220,6 +234,23 @@ public final class Watcher implements AutoCloseable {
     }
     position = Math.min(next.upTo(), limit);
     return new Batch(EventGroup.split(events), position, bytes);
+  }
+
+  private CommitReader.Batch readNext() {
+    reader.seek(position);
+    try {
+      return reader.next(STEP_BYTES);
+    } catch (StoreException e) {
+      reader.close();
+      CommitReader.Batch rebuilt =
+          e.code() == ErrorCode.REVISION_PRUNED
+              ? feed.fromHistory(range, position, replayBytes)
+              : null;
+      if (rebuilt == null) {
+        throw e;
+      }
+      return rebuilt;
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import io.varve.model.Durability;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.IdempotencyLimits;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.time.Duration;
  * @param holds how many revisions may be held, and for how long
  * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
  * @param logs the location and replication of the commit log
+ * @param temporaryKeys the keys that keep-versions does not retain once they are deleted
  */
 public record MvccSettings(
     Path directory,
@@ -37,7 +39,8 @@ public record MvccSettings(
     IdempotencyLimits idempotencyLimits,
     HoldLimits holds,
     long revisionBlock,
-    CommitLogOptions logs) {
+    CommitLogOptions logs,
+    TemporaryKeys temporaryKeys) {
   private static final long MEBIBYTE = 1L << 20;
 
   /**
@@ -64,7 +67,8 @@ public record MvccSettings(
         IdempotencyLimits.DEFAULTS,
         HoldLimits.DEFAULTS,
         revisionBlock,
-        CommitLogOptions.in(directory.resolve("log")));
+        CommitLogOptions.in(directory.resolve("log")),
+        TemporaryKeys.NONE);
   }
 
   /** The defaults of the service, for a store in {@code directory}. */
@@ -118,6 +122,10 @@ public record MvccSettings(
     return replacing(changed);
   }
 
+  public MvccSettings with(TemporaryKeys changed) {
+    return replacing(changed);
+  }
+
   /** These settings, which open a store although synced commits are missing. */
   public MvccSettings acceptingDataLoss() {
     return replacing(true);
@@ -136,6 +144,7 @@ public record MvccSettings(
         changed instanceof IdempotencyLimits other ? other : idempotencyLimits,
         changed instanceof HoldLimits other ? other : holds,
         revisionBlock,
-        changed instanceof CommitLogOptions other ? other : logs);
+        changed instanceof CommitLogOptions other ? other : logs,
+        changed instanceof TemporaryKeys other ? other : temporaryKeys);
   }
 }

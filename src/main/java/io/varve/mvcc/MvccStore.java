@@ -245,7 +245,8 @@ public final class MvccStore implements AutoCloseable {
                 storeId,
                 settings.logs().backup()),
             flusher::flushed,
-            settings.memTableLimits().flushBytes());
+            settings.memTableLimits().flushBytes(),
+            settings.temporaryKeys());
     maintenance =
         new MaintenanceCoordinator(
             flusher,

@@ -18,6 +18,7 @@ import io.varve.model.Key;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.IdempotencyLimits;
@@ -82,6 +83,7 @@ final class PropertiesTest {
     return beans.mvccSettings(
         bind(StoreProperties.class, "varve", set),
         bind(LogProperties.class, "varve.log", set),
+        null,
         null,
         null);
   }
@@ -193,7 +195,8 @@ final class PropertiesTest {
                 new IdempotencyLimits(11, 12),
                 new HoldLimits(13, Duration.ofSeconds(14)),
                 10,
-                new CommitLogOptions(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20)));
+                new CommitLogOptions(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20),
+                TemporaryKeys.NONE));
   }
 
   /** The log must not be what fills a small disk, or a small quota. */
@@ -454,7 +457,7 @@ final class PropertiesTest {
         new Binder(ConfigurationPropertySources.from(sources))
             .bindOrCreate("varve", Bindable.of(StoreProperties.class));
     return beans
-        .mvccSettings(store, bind(LogProperties.class, "varve.log"), null, null)
+        .mvccSettings(store, bind(LogProperties.class, "varve.log"), null, null, null)
         .retention();
   }
 

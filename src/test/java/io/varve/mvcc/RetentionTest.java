@@ -3,6 +3,7 @@ package io.varve.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.varve.log.Commit;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.log.file.MemoryLogs;
@@ -11,6 +12,7 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
@@ -20,8 +22,10 @@ import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionStatus;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.StoreMeta;
@@ -55,6 +59,11 @@ final class RetentionTest {
   private static final RetentionPolicy BY_PREFIX =
       new RetentionPolicy(
           null, null, null, List.of(rule("config/", 10, YEAR), rule("sessions/", 1, MINUTE)));
+  private static final TemporaryKeys LEASES =
+      new TemporaryKeys(KeyRanges.of(List.of(KeyRange.prefix(Key.of("l/")))));
+  private static final String[] ETCD_ROWS = {
+    "l/1", "k/leased", "k/detached", "k/plain", "k/foreign", "k/live"
+  };
   private static final String KILOBYTE = "x".repeat(1_000);
 
   @TempDir private Path directory;
@@ -327,6 +336,113 @@ final class RetentionTest {
     assertThat(store().retention().historyBytes()).isBetween(8_000L, 11_000L);
   }
 
+  @Test
+  void deletedKey_goesAfterKeepAge_onlyIfItsLastValueHadALease() {
+    open(RetentionPolicy.DEFAULTS, LEASES);
+    writeAndDeleteEtcdRows();
+
+    pruneAfter(Duration.ofDays(7).minus(MINUTE));
+    assertThat(versions(ETCD_ROWS)).containsExactly(2, 3, 3, 2, 2, 2);
+
+    pruneAfter(MINUTE);
+    assertThat(versions(ETCD_ROWS)).containsExactly(0, 0, 3, 2, 2, 2);
+  }
+
+  @Test
+  void endedLeases_thatEarlierPrunesHaveLeft_areFoundByOneScan() {
+    open(RetentionPolicy.DEFAULTS);
+    writeAndDeleteEtcdRows();
+    pruneAfter(Duration.ofDays(8));
+    assertThat(versions("l/1")).containsExactly(2);
+
+    open(RetentionPolicy.DEFAULTS, LEASES);
+    pruneAfter(MINUTE);
+    assertThat(versions(ETCD_ROWS)).containsExactly(0, 0, 3, 2, 2, 2);
+
+    open(RetentionPolicy.DEFAULTS, LEASES);
+    assertThat(pruneAfter(MINUTE).keys()).as("keys that are read after the next start").isZero();
+  }
+
+  private void writeAndDeleteEtcdRows() {
+    put("l/1", null);
+    put("k/leased", "application/x-etcd;v=1");
+    put("k/leased", "application/x-etcd;v=2;c=2;l=1");
+    put("k/detached", "application/x-etcd;v=1;l=1");
+    put("k/detached", "application/x-etcd;v=2;c=4");
+    put("k/plain", "application/x-etcd;v=1");
+    put("k/foreign", "text/plain;l=1");
+    put("k/live", "application/x-etcd;v=1;l=2");
+    put("k/live", "application/x-etcd;v=2;c=8;l=2");
+    for (String key : List.of("l/1", "k/leased", "k/detached", "k/plain", "k/foreign")) {
+      StoreCommits.commit(store(), new Write(Key.of(key), null));
+    }
+  }
+
+  private void put(String key, @Nullable String contentType) {
+    StoreCommits.commit(store(), new Write(Key.of(key), Value.wrap(new byte[500], contentType)));
+  }
+
+  @Test
+  void history_rebuildsTrimmedCommits_unlessTheyAreTooLarge() {
+    open(RetentionPolicy.DEFAULTS);
+    long start = write("config/a");
+    long both = write("config/b", "other", "config/a");
+    long deleted = StoreCommits.deleteRange(store(), KeyRange.single(Key.of("config/b")));
+    overwrite("config/c", 40);
+    long base = trimLog();
+
+    CommitReader.Batch found =
+        Objects.requireNonNull(store().commitReader().fromHistory(CONFIG, start, 100_000));
+
+    assertThat(found.upTo()).isEqualTo(base);
+    assertThat(found.commits())
+        .hasSize(42)
+        .extracting(Commit::revision)
+        .isSorted()
+        .startsWith(both, deleted);
+    assertThat(found.commits().get(0).writes())
+        .containsExactly(
+            new Write(Key.of("config/a"), Value.of(KILOBYTE)),
+            new Write(Key.of("config/b"), Value.of(KILOBYTE)));
+    assertThat(found.commits().get(1).writes())
+        .containsExactly(new Write(Key.of("config/b"), null));
+    assertThat(store().commitReader().fromHistory(CONFIG, start, 40_000)).isNull();
+    assertThat(isUnchanged(CONFIG, start)).isFalse();
+    assertThat(isUnchanged(SESSIONS, start)).isTrue();
+  }
+
+  /** The hold keeps the state at the start readable, but not the key that came and went. */
+  @Test
+  void history_belowTheSafePoint_vouchesOnlyForAKeyWithAnOlderVersion() {
+    open(RetentionPolicy.of(new Retention(1, MINUTE)));
+    long start = write("config/quiet", "config/changed");
+    var _ = store().holds().add("00000000000000aa", null, Duration.ofHours(1), null);
+    write("sessions/gone", "config/changed");
+    StoreCommits.commit(store(), new Write(Key.of("sessions/gone"), null));
+    pruneAfter(MINUTE);
+    var _ = trimLog();
+
+    assertThat(versions("sessions/gone")).containsExactly(0);
+    assertThat(isUnchanged(KeyRange.single(Key.of("config/quiet")), start)).isTrue();
+    assertThat(isUnchanged(KeyRange.single(Key.of("config/changed")), start)).isFalse();
+    assertThat(isUnchanged(KeyRange.single(Key.of("sessions/gone")), start)).isFalse();
+    assertThat(store().commitReader().fromHistory(SESSIONS, start, 100_000)).isNull();
+  }
+
+  private boolean isUnchanged(KeyRange range, long after) {
+    return store().commitReader().fromHistory(range, after, 0) != null;
+  }
+
+  /** Trims the log of all earlier commits, and returns its base. */
+  private long trimLog() {
+    long newest = store().visible().value();
+    while (store().commitReader().base() < newest) {
+      write("filler");
+      store().prune(PruneRequest.reclaimingSpace(MINUTE));
+    }
+    return store().commitReader().base();
+  }
+
   private long configAt(Instant time) {
     try (Snapshot past = store().snapshotAt(time)) {
       Entry entry = past.get(Key.of("config/a"));
@@ -345,9 +461,15 @@ final class RetentionTest {
   }
 
   private void open(RetentionPolicy policy) {
+    open(policy, TemporaryKeys.NONE);
+  }
+
+  private void open(RetentionPolicy policy, TemporaryKeys temporary) {
     close();
     MvccSettings settings =
-        MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs).with(policy);
+        MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs)
+            .with(policy)
+            .with(temporary);
     opened =
         MvccStore.open(
             InMemoryStorageService.over(engine), settings, clock, StoreId.of(1), MvccListener.NONE);

@@ -17,6 +17,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -136,7 +137,8 @@ public final class ControlledManager implements AutoCloseable {
               settings.idempotencyLimits(),
               settings.holds(),
               block,
-              settings.logs());
+              settings.logs(),
+              TemporaryKeys.NONE);
       return this;
     }
 

@@ -7,10 +7,13 @@ import io.varve.etcd.backend.KeyInterval;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Value;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccStore;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class RowLayout {
-  private static final String MEDIA_TYPE = "application/x-etcd";
+  private static final String MEDIA_TYPE = TemporaryKeys.ETCD_MEDIA_TYPE;
+  private static final ByteString LEASES = ByteString.copyFromUtf8("l/");
+  private static final ByteString ATTACHMENTS = ByteString.copyFromUtf8("a/");
   private static final int ID_DIGITS = 16;
 
   private final byte[] keys;
@@ -39,8 +44,8 @@ public final class RowLayout {
   /** {@code maxStoredKeyBytes} is the limit of the store, which the longest row must fit. */
   public RowLayout(Key prefix, int maxStoredKeyBytes) {
     this.keys = concat(prefix.array(), ByteString.copyFromUtf8("k/"));
-    this.leases = concat(prefix.array(), ByteString.copyFromUtf8("l/"));
-    this.attachments = concat(prefix.array(), ByteString.copyFromUtf8("a/"));
+    this.leases = concat(prefix.array(), LEASES);
+    this.attachments = concat(prefix.array(), ATTACHMENTS);
     this.state = Key.wrap(concat(prefix.array(), ByteString.copyFromUtf8("state")));
     this.all = KeyRange.prefix(prefix);
     this.allKeys = KeyRange.prefix(Key.wrap(keys));
@@ -49,6 +54,15 @@ public final class RowLayout {
 
   KeyRange all() {
     return all;
+  }
+
+  /** Returns the rows that end with their leases, beside the keys that name a lease. */
+  public static TemporaryKeys temporaryRows(Key prefix) {
+    return new TemporaryKeys(
+        KeyRanges.of(
+            Stream.of(LEASES, ATTACHMENTS)
+                .map(rows -> KeyRange.prefix(Key.wrap(concat(prefix.array(), rows))))
+                .toList()));
   }
 
   Key state() {
@@ -125,7 +139,7 @@ public final class RowLayout {
       type.append(";c=").append(entry.getCreateRevision());
     }
     if (entry.getLease() != 0) {
-      type.append(";l=").append(entry.getLease());
+      type.append(TemporaryKeys.LEASE_PARAMETER).append(entry.getLease());
     }
     return Value.wrap(entry.getValue().toByteArray(), type.toString());
   }
@@ -140,7 +154,7 @@ public final class RowLayout {
         .setModRevision(revision)
         .setVersion(parameter(parameters, ";v=", 1))
         .setCreateRevision(parameter(parameters, ";c=", revision))
-        .setLease(parameter(parameters, ";l=", 0))
+        .setLease(parameter(parameters, TemporaryKeys.LEASE_PARAMETER, 0))
         .build();
   }
 

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Watcher} whose commits are events of the etcd API. */
-record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLayout layout)
+record RowSubscription(
+    Watcher watcher, KeyRange rows, SessionStore store, RowLayout layout, ScanPool pool)
     implements Subscription {
   private static final int SMALL_VALUE_BYTES = 2048;
 
@@ -40,7 +41,8 @@ record RowSubscription(Watcher watcher, KeyRange rows, SessionStore store, RowLa
           reserve.accept(bytes);
           return true;
         };
-    Watcher.Batch batch = EtcdErrors.translating(() -> watcher.take(hasCapacity, maxRevision));
+    Supplier<Watcher.Batch> take = () -> watcher.take(hasCapacity, maxRevision);
+    Watcher.Batch batch = EtcdErrors.translating(watcher.isTrimmed() ? () -> pool.run(take) : take);
     List<CommitGroup> groups = new ArrayList<>(batch.groups().size());
     batch.groups().forEach(group -> groups.add(new RowGroup(this, group)));
     return groups;

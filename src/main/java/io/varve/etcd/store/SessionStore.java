@@ -49,11 +49,20 @@ public final class SessionStore implements Store {
   }
 
   @Override
-  public long floor() {
+  public long compacted() {
     try (Snapshot newest = snapshot()) {
-      long pruned = store.safePoints().highest(layout.all());
-      return Math.max(newest.compactedRevision(), Math.max(pruned, logBase() + 1));
+      return Math.max(1, newest.compactedRevision());
     }
+  }
+
+  @Override
+  public long floor() {
+    return Math.max(compacted(), store.safePoints().highest(layout.all()));
+  }
+
+  @Override
+  public long watchFloor() {
+    return Math.max(floor(), logBase() + 1);
   }
 
   private long logBase() {
@@ -91,7 +100,7 @@ public final class SessionStore implements Store {
     Watcher watcher =
         EtcdErrors.translating(
             () -> session.feed().watch(rows, new Revision(afterRevision), onChange));
-    return new RowSubscription(watcher, rows, this, layout);
+    return new RowSubscription(watcher, rows, this, layout, pool);
   }
 
   @Override

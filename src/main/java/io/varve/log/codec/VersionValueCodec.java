@@ -120,6 +120,18 @@ public final class VersionValueCodec {
     }
   }
 
+  /** The content type of a row, or null; copies no value. Throws as {@link #decode}. */
+  public static @Nullable String contentType(byte[] row) {
+    try {
+      ByteBuffer fields = ByteBuffer.wrap(row);
+      return (fields.get() & CONTENT_TYPE) == 0
+          ? null
+          : new String(Varints.getBytes(fields), StandardCharsets.US_ASCII);
+    } catch (BufferUnderflowException e) {
+      throw StoreErrors.corrupted("the stored version of a key is truncated.", e);
+    }
+  }
+
   /** Bytes of a row that include its expiry, however long its content type is. */
   public static final int EXPIRY_HEAD_BYTES =
       1 + sizeOf("x".repeat(Value.MAX_CONTENT_TYPE_LENGTH)) + Long.BYTES;

@@ -5,6 +5,7 @@ import io.varve.model.Revision;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.RangeMap;
 import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.LostRevisionTable;
@@ -20,6 +21,7 @@ import java.util.function.LongSupplier;
 public final class GarbageCollector {
   private final MemTables memTables;
   private final LogTrimmer logTrimmer;
+  private final PruneIndex index;
   private final PruneStep step;
   private final VersionPruner pruner;
   private final OneTimePrune oneTime;
@@ -51,7 +53,9 @@ public final class GarbageCollector {
       GarbageCompactor garbage,
       LogTrimmer logTrimmer,
       LongSupplier flushed,
-      long maxHeapBytes) {
+      long maxHeapBytes,
+      TemporaryKeys temporary) {
+    this.index = index;
     this.memTables = memTables;
     this.logTrimmer = logTrimmer;
     this.step =
@@ -62,7 +66,8 @@ public final class GarbageCollector {
             garbage,
             flushed,
             maxHeapBytes / 2,
-            key -> memTables.view().hasVersion(key));
+            key -> memTables.view().hasVersion(key),
+            temporary);
     this.pruner = new VersionPruner(storage, index, step);
     this.oneTime = new OneTimePrune(safePoint.meta(), index, step);
     this.commitSweep = new CommitSweep(storage, safePoint.snapshots(), lost);
@@ -99,6 +104,7 @@ public final class GarbageCollector {
   private boolean remove(PruneRequest request, Work work, PruneRun run) {
     logTrimmer.trim(request.log(), step.flushed().getAsLong(), work.logUpTo());
     oneTime.accept(work.orders());
+    index.useTemporaryKeys(step.temporary());
     boolean complete = pruner.prune(work.rules(), run);
     complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
     complete &=

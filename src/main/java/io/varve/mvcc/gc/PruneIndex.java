@@ -6,6 +6,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.RangeMap;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
@@ -14,6 +15,7 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
@@ -26,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * as {@link IndexChunk}s, and prune deletes a chunk once it has evaluated them. So the work of a
  * prune follows the writes that have become old enough, and needs neither the log nor a scan.
  *
- * <p>Thread-safe. Beside the chunks it has one row in {@code meta}, with fields of {@link
+ * <p>Thread-safe. Beside the chunks it has two rows in {@code meta}, with fields of {@link
  * FieldWriter}:
  *
  * <pre>
  * prune-index | last revision that is indexed | next id | list of {@link RangeProgress} |
+ * prune-temporary | list of the ranges of {@link TemporaryKeys} with which it was evaluated |
  * </pre>
  */
 public final class PruneIndex {
@@ -41,6 +44,7 @@ public final class PruneIndex {
    */
 
   private static final byte[] KEY = StoreMeta.ascii("prune-index");
+  private static final byte[] TEMPORARY_KEY = StoreMeta.ascii("prune-temporary");
   private static final int DELETES_PER_WRITE = 10_000;
 
   private final StorageService storage;
@@ -96,6 +100,26 @@ public final class PruneIndex {
     List<RangeProgress> others =
         state.ranges.stream().filter(one -> !keys.touch(one.range)).toList();
     write(new StorageBatch(), new State(state.indexedTo, state.nextId, others));
+  }
+
+  /**
+   * Notes the temporary keys in force. If they are new, earlier prunes may have left some of them
+   * behind, so every range is scanned once.
+   */
+  synchronized void useTemporaryKeys(TemporaryKeys keys) {
+    FieldWriter out = new FieldWriter();
+    byte[] wanted =
+        keys.ranges().isEmpty() ? null : out.list(keys.ranges().ranges(), out::range).toBytes();
+    if (Arrays.equals(storage.get(ColumnFamily.META, TEMPORARY_KEY), wanted)) {
+      return;
+    }
+    if (wanted == null) {
+      storage.write(new StorageBatch().delete(ColumnFamily.META, TEMPORARY_KEY));
+    } else {
+      State state = read();
+      state.ranges.forEach(RangeProgress::evaluateAgain);
+      write(new StorageBatch().put(ColumnFamily.META, TEMPORARY_KEY, wanted), state);
+    }
   }
 
   /** Writes {@code rows}, which hold these chunks of a flush up to {@code revision}. */

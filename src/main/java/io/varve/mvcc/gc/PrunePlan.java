@@ -3,6 +3,7 @@ package io.varve.mvcc.gc;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageService;
@@ -48,6 +49,7 @@ final class PrunePlan {
   private final PruneStep.Task task;
   private final long[] snapshots;
   private final Predicate<Key> hasUnflushed;
+  private final TemporaryKeys temporary;
 
   private int index;
   private @Nullable RetentionFilter unfinished;
@@ -61,7 +63,9 @@ final class PrunePlan {
       Position from,
       PruneStep.Task task,
       long[] snapshots,
-      Predicate<Key> hasUnflushed) {
+      Predicate<Key> hasUnflushed,
+      TemporaryKeys temporary) {
+    this.temporary = temporary;
     this.keys = sorted;
     this.task = task;
     this.snapshots = snapshots;
@@ -146,13 +150,19 @@ final class PrunePlan {
     return filter;
   }
 
+  private boolean isLeased(Key key, byte[] value) {
+    return temporary.ranges().contains(key)
+        || TemporaryKeys.isLeased(VersionValueCodec.contentType(value));
+  }
+
   private void take(Key key, RetentionFilter filter, byte[] row, byte[] value) {
     long successor = filter.successor();
     long bytes = (long) row.length + value.length;
     long expiresAtMs = VersionValueCodec.expiresAtMs(value);
     long revision = VersionedKeyCodec.revision(row);
-    if (filter.drops(
-        revision, VersionValueCodec.renewedRevision(value), expiresAtMs != Value.NEVER)) {
+    boolean isTemporary =
+        expiresAtMs != Value.NEVER || (successor == filter.tombstone() && isLeased(key, value));
+    if (filter.drops(revision, VersionValueCodec.renewedRevision(value), isTemporary)) {
       removals.add(key, row, bytes, expiresAtMs);
       safePoint = Math.max(safePoint, successor);
       retainedBytes -= successor <= task.count().countedTo() ? bytes : 0;

@@ -5,6 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.history.SafePoints;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.read.FlushedCursor;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.storage.ColumnFamily;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *     removals and held keys
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
  *     one is not its newest
+ * @param temporary the keys that keep-versions does not retain once they are deleted
  */
 record PruneStep(
     StorageService storage,
@@ -41,7 +43,8 @@ record PruneStep(
     GarbageCompactor garbage,
     LongSupplier flushed,
     long maxHeapBytes,
-    Predicate<Key> hasUnflushed) {
+    Predicate<Key> hasUnflushed,
+    TemporaryKeys temporary) {
   /*
    * Every ingestion adds a file to level 0 that spans the keys it touches, and RocksDB compacts by
    * the number of these files. So the removals of many steps wait in the heap, and are ingested
@@ -96,7 +99,7 @@ record PruneStep(
     while (at.index() < sorted.size()) {
       long published = safePoint.current().lowest(task.range()); // before the readers are listed
       long[] snapshots = safePoint.held().in(task.range());
-      PrunePlan plan = new PrunePlan(sorted, at, task, snapshots, hasUnflushed);
+      PrunePlan plan = new PrunePlan(sorted, at, task, snapshots, hasUnflushed, temporary);
       while (plan.step(storage) && plan.heapBytes() < maxHeapBytes) {
         run.yieldToFlush();
       }

@@ -73,11 +73,16 @@ final class RangeProgress {
   /** Notes the keep-versions in force. A lower one lets go what earlier chunks have left. */
   void useKeepVersions(int now) {
     if (now < keepVersions) {
-      unindexedTo = Math.max(unindexedTo, position);
-      scannedTo = 0;
-      scan = null;
+      evaluateAgain();
     }
     keepVersions = now;
+  }
+
+  /** Lets a scan evaluate the keys whose chunks are gone. */
+  void evaluateAgain() {
+    unindexedTo = Math.max(unindexedTo, position);
+    scannedTo = 0;
+    scan = null;
   }
 
   /** Notes that the chunks up to a revision were evaluated, and are deleted. */

@@ -14,8 +14,8 @@ public final class RetentionFilter {
    * snapshot in use lies where it is visible.
    *
    * A tombstone counts as a version. If it is the newest, is old enough and has nothing left under
-   * it, it says what an empty key says, and goes too. A key that had an expiry was meant to vanish,
-   * so keepVersions retains nothing under its tombstone.
+   * it, it says what an empty key says, and goes too. A key that had an expiry or a lease was meant
+   * to vanish, so keepVersions retains nothing under its tombstone.
    *
    * A version also stays while a renewal of it does. Only renewals of it lie between the two.
    *
@@ -31,7 +31,7 @@ public final class RetentionFilter {
   private long successor = Long.MAX_VALUE;
   private long renewedByKept;
   private long tombstone;
-  private boolean hadExpiry;
+  private boolean wasTemporary;
   private long safePoint;
   private long heldBy;
 
@@ -49,7 +49,7 @@ public final class RetentionFilter {
     copy.successor = successor;
     copy.renewedByKept = renewedByKept;
     copy.tombstone = tombstone;
-    copy.hadExpiry = hadExpiry;
+    copy.wasTemporary = wasTemporary;
     return copy;
   }
 
@@ -67,9 +67,10 @@ public final class RetentionFilter {
    * Takes the next older version, and returns whether it goes.
    *
    * @param renewed the revision that it renews, or 0
+   * @param isTemporary whether it has an expiry or a lease
    */
-  public boolean drops(long revision, long renewed, boolean hasExpiry) {
-    hadExpiry |= seen == 1 && hasExpiry;
+  public boolean drops(long revision, long renewed, boolean isTemporary) {
+    wasTemporary |= seen == 1 && isTemporary;
     boolean isSpare = revision != renewedByKept && isOldEnough();
     heldBy = isSpare ? snapshotBetween(revision, successor) : 0;
     boolean drops = isSpare && heldBy == 0;
@@ -89,7 +90,7 @@ public final class RetentionFilter {
     return seen > 0
         && (successor <= cutoff.bySize()
             || (successor <= cutoff.byAge()
-                && (isPastKeepVersions() || (hadExpiry && isBuried()))));
+                && (isPastKeepVersions() || (wasTemporary && isBuried()))));
   }
 
   private boolean isBuried() {

@@ -90,6 +90,30 @@ public final class CommitReader {
   }
 
   /**
+   * Returns a reader of the commits after {@code revision}, whether or not the log still has them.
+   * Throws REVISION_LOST and REVISION_IN_FUTURE.
+   */
+  public Reader afterEvenIfTrimmed(Revision revision) {
+    snapshots.requireReached(revision);
+    return new Reader(revision.value());
+  }
+
+  /**
+   * Rebuilds from the stored versions what the commits above {@code after} did to {@code range}, up
+   * to {@link #base} at least. These commits have only the writes to that range, in the order of
+   * their keys, and no label or transaction id. Scans the range.
+   *
+   * @param maxBytes the heap that the commits may take; with 0, the range must be unchanged
+   * @return null if the commits exceed that, or if prune may have removed one of their writes
+   */
+  public @Nullable Batch fromHistory(KeyRange range, long after, long maxBytes) {
+    long base = base();
+    Batch found =
+        after < base ? new HistoryReplay(snapshots, range, after, maxBytes).readUpTo(base) : null;
+    return found == null || found.upTo() > newest() ? null : found;
+  }
+
+  /**
    * Returns the commit of {@code revision} with at most {@code maxWrites} of its writes to keys in
    * {@code shown}. If it changed no such key, only its time is returned. Throws REVISION_PRUNED if
    * the commit was trimmed from the log, and NOT_FOUND if the revision is not that of a commit: a

@@ -108,9 +108,9 @@ final class WatchStreamer {
     };
   }
 
-  private static Watcher watch(ChangeFeed feed, KeyRange range, Revision after) {
+  private Watcher watch(ChangeFeed feed, KeyRange range, Revision after) {
     try {
-      return feed.watch(range, after);
+      return pools.workIf(after.compareTo(feed.oldest()) < 0, () -> feed.watch(range, after));
     } catch (StoreException e) {
       throw withRemedy(e);
     }

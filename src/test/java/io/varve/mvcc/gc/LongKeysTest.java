@@ -10,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.RangeMap;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.Expiry;
@@ -86,7 +87,13 @@ final class LongKeysTest {
     flush(keys(1, KEY_BYTES), KEYS);
     var task = new PruneStep.Task(KeyRange.ALL, RULE, NEWEST, PruneStep.Count.NONE, false);
     var plan =
-        new PrunePlan(keys(1, KEY_BYTES), PrunePlan.Position.START, task, new long[0], _ -> false);
+        new PrunePlan(
+            keys(1, KEY_BYTES),
+            PrunePlan.Position.START,
+            task,
+            new long[0],
+            _ -> false,
+            TemporaryKeys.NONE);
 
     assertThat(plan.step(storage)).isTrue();
 
@@ -225,7 +232,8 @@ final class LongKeysTest {
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,
         1 << 20,
-        _ -> false);
+        _ -> false,
+        TemporaryKeys.NONE);
   }
 
   private List<HeldKeyTable.HeldKey> heldKeys() {

@@ -8,6 +8,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Value;
 import io.varve.model.history.Cutoff;
+import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.ExpiryTable;
@@ -163,7 +164,8 @@ final class PruneStepTest {
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,
         maxHeapBytes,
-        _ -> false);
+        _ -> false,
+        TemporaryKeys.NONE);
   }
 
   private PruneRun prune(List<Key> keys, long cutoff, long maxHeapBytes, Runnable yieldPoint) {

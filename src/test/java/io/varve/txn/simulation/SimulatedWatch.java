@@ -80,7 +80,9 @@ final class SimulatedWatch {
     long oldest = feed.oldest().value();
     Simulation.Outcome<Watcher> opened =
         sim.attempt(() -> sim.store.feed().watch(range, new Revision(position)));
-    if (position < oldest) {
+    if (position < oldest && opened.code() == null) {
+      sim.count("watch that passes over the trimmed log"); // take compares that part too
+    } else if (position < oldest) {
       assertThat(opened.code()).as("after %d", position).isEqualTo(ErrorCode.REVISION_PRUNED);
       sim.count("watch that comes too late");
       position = oldest;

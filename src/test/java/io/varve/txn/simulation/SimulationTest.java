@@ -127,6 +127,7 @@ final class SimulationTest {
             "crash in FLUSH_ONLY",
             "watch that resumes",
             "watch that comes too late",
+            "watch that passes over the trimmed log",
             "watch that reads the log",
             "watch that is up to date",
             "crash while opening",

@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.client.WatchEvent;
 import io.varve.etcd.api.AlarmRequest;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.ImportRequest;
@@ -17,9 +20,16 @@ import io.varve.etcd.api.LeaseGrantRequest;
 import io.varve.etcd.api.MaintenanceGrpc;
 import io.varve.etcd.api.MigrationGrpc;
 import io.varve.etcd.api.RangeResponse;
+import io.varve.etcd.api.WatchCreateRequest;
+import io.varve.model.Key;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.session.StoreManager;
 import io.varve.web.Api;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class EtcdRestartIT {
   private static final String COMPACTED =
       "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted";
+
+  private static final String SMALL_SEGMENTS = "--varve.log.segment-bytes=64KB";
 
   @TempDir private Path directory;
 
@@ -70,6 +82,107 @@ final class EtcdRestartIT {
       var _ = etcd.revoke(lease);
       assertThat(stream.events(1).getLast().getPrevKv()).isEqualTo(found.getKvs(0));
     }
+  }
+
+  @Test
+  void trimmedLog_leavesReadsAndWatchesToTheHistory() {
+    long start;
+    List<Event> live;
+    try (EtcdNode node = new EtcdNode(directory, SMALL_SEGMENTS);
+        Watches stream = node.client().watches()) {
+      EtcdClient etcd = node.client();
+      var _ = etcd.put("quiet/key", "");
+      start = etcd.put("busy/a", "one") + 1;
+      var _ = stream.create(watchOf("busy").setPrevKv(true));
+      long lease = etcd.grant(600);
+      var _ = etcd.put("busy/a", "two", lease);
+      var _ = etcd.put("busy/b", "", lease);
+      var _ = etcd.revoke(lease);
+      live = stream.events(4);
+      trimLog(node, "{\"prefix\":\"other/\",\"keepAge\":\"PT0S\"}");
+    }
+    try (EtcdNode node = new EtcdNode(directory);
+        Watches quiet = node.client().watches();
+        Watches busy = node.client().watches()) {
+      EtcdClient etcd = node.client();
+      long first = etcd.put("quiet/key", "first");
+      long again = etcd.put("busy/a", "again");
+
+      var _ = quiet.create(watchOf("quiet").setStartRevision(start));
+      var _ = busy.create(watchOf("busy").setStartRevision(start).setPrevKv(true));
+
+      assertThat(quiet.events(1)).singleElement().returns(first, EtcdRestartIT::revisionOf);
+      List<Event> resumed = busy.events(5);
+      assertThat(resumed.subList(0, 4)).isEqualTo(live);
+      assertThat(revisionOf(resumed.getLast())).isEqualTo(again);
+      assertThat(etcd.range(below("busy").setRevision(start)).getKvs(0).getValue())
+          .isEqualTo(bytes("one"));
+      assertThat(firstCommitOverHttp(node, "quiet", start)).isEqualTo(first);
+      assertThatThrownBy(() -> firstCommitOverHttp(node, "busy", start))
+          .hasMessageContaining("REVISION_PRUNED");
+    }
+  }
+
+  @Test
+  void prunedHistory_hasNoEndedLeases_andLetsOnlyTheWatchOfAnUntouchedKeyResume() {
+    long start;
+    long lease;
+    try (EtcdNode node = new EtcdNode(directory, SMALL_SEGMENTS)) {
+      EtcdClient etcd = node.client();
+      lease = etcd.grant(600);
+      start = etcd.put("lock/holder", "", lease) + 1;
+      long ended = etcd.grant(600);
+      var _ = etcd.put("lock/gone", "", ended);
+      var _ = etcd.revoke(ended);
+      trimLog(node, "{\"keepAge\":\"PT0S\"}");
+
+      String id = HexFormat.of().toHexDigits(ended);
+      try (Snapshot now = node.bean(StoreManager.class).store().snapshot()) {
+        assertThat(List.of("l/" + id, "a/" + id + "/lock/gone", "k/lock/gone"))
+            .allSatisfy(row -> assertThat(now.history(Key.of("etcd/" + row), 9)).isEmpty());
+      }
+    }
+    try (EtcdNode node = new EtcdNode(directory);
+        Watches stream = node.client().watches()) {
+      var _ = stream.create(watchOf("lock").setStartRevision(start));
+      assertThat(stream.next().getCompactRevision()).isGreaterThan(start);
+
+      long released = node.client().revoke(lease);
+      var _ =
+          stream.create(
+              WatchCreateRequest.newBuilder().setKey(bytes("lock/holder")).setStartRevision(start));
+      assertThat(stream.events(1)).singleElement().returns(released, EtcdRestartIT::revisionOf);
+    }
+  }
+
+  private static long firstCommitOverHttp(EtcdNode node, String folder, long after) {
+    try (var client = VarveClient.connect(URI.create("http://127.0.0.1:" + node.httpPort()));
+        var events = client.watch(Scan.prefix("etcd/k/" + folder)).after(after).open()) {
+      while (true) {
+        if (events.next() instanceof WatchEvent.Commit commit) {
+          return commit.revision();
+        }
+      }
+    }
+  }
+
+  private static long revisionOf(Event event) {
+    return event.getKv().getModRevision();
+  }
+
+  /** Prunes with this request until the log has none of the earlier commits. */
+  private static void trimLog(EtcdNode node, String request) {
+    long newest = node.client().revision();
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(
+            () -> {
+              assertThat(node.api().put("/v1/kv/other/key", "x".repeat(100_000)).status())
+                  .isLessThan(300);
+              node.api().flush();
+              assertThat(node.api().post("/v1/admin/prune", request).status()).isEqualTo(200);
+              return node.bean(StoreManager.class).store().commitReader().base() >= newest;
+            });
   }
 
   @Test

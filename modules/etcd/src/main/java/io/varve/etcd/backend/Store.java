@@ -5,8 +5,14 @@ public interface Store {
   /** The newest visible revision. */
   long revision();
 
-  /** The oldest revision that can be read, and from which changes can be watched. */
+  /** The revision of the last compaction, and at least 1. No watch may start below it. */
+  long compacted();
+
+  /** The oldest revision that can be read: it is neither compacted nor pruned. */
   long floor();
+
+  /** The oldest revision at which every watch can start. Most can start earlier. */
+  long watchFloor();
 
   /** Opens the newest visible state. */
   Snapshot snapshot();
@@ -20,8 +26,7 @@ public interface Store {
   Transaction begin();
 
   /**
-   * Follows the changes of {@code keys} after a visible revision. Throws {@link
-   * EtcdError#COMPACTED} if the log no longer has them.
+   * Follows the changes of {@code keys} after a visible revision.
    *
    * @param onChange called when there may be something to take; it must not block
    */

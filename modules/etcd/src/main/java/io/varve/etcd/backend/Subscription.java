@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 public interface Subscription extends AutoCloseable {
   /**
    * Takes the next commits, none above {@code maxRevision}, without waiting. Throws {@link
-   * EtcdError#COMPACTED} if the log no longer has them.
+   * EtcdError#COMPACTED} if neither the log nor the history can supply them.
    *
    * @param reserve gets the heap of commits that are read from the log. If it throws, the next call
    *     reads them again.

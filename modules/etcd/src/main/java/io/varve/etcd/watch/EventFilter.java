@@ -39,8 +39,8 @@ record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPreviou
   /**
    * Returns the events of a commit. Throws {@link EtcdError#COMPACTED}.
    *
-   * @param floor of the store, or 0 for a watch that keeps up: that gets its events even if a
-   *     compaction has just overtaken it
+   * @param floor the compacted revision, or 0 for a watch that keeps up: that gets its events even
+   *     if a compaction has just overtaken it
    * @param reserve gets the size of each event
    */
   List<Event> eventsOf(Subscription.Commit commit, Store store, long floor, LongConsumer reserve) {

@@ -78,7 +78,7 @@ final class Watch {
   void open(long now, Consumer<Watch> queue) {
     long start = request.getStartRevision();
     try {
-      if (start != 0 && start < store.floor()) {
+      if (start != 0 && start < store.compacted()) {
         throw EtcdError.COMPACTED.exception();
       }
       long after = start == 0 ? now : Math.min(start - 1, now);
@@ -129,7 +129,7 @@ final class Watch {
       boolean isCatchingUp = open.isCatchingUp();
       List<Subscription.CommitGroup> groups =
           responses.withHeap(() -> open.take(maxRevision, channel::reserve));
-      long floor = isCatchingUp && !groups.isEmpty() ? store.floor() : 0;
+      long floor = isCatchingUp && !groups.isEmpty() ? store.compacted() : 0;
       for (Subscription.CommitGroup group : groups) {
         needed = group.firstRevision();
         if (floor == 0 && needed >= request.getStartRevision() && responses.tryAddEncoded(group)) {
@@ -161,7 +161,7 @@ final class Watch {
     channel.send(
         response(store.revision())
             .setCanceled(true)
-            .setCompactRevision(Math.max(store.floor(), lacking + 1))
+            .setCompactRevision(Math.max(store.watchFloor(), lacking + 1))
             .build());
   }
 

@@ -1,0 +1,28 @@
+package io.varve.model.history;
+
+import io.varve.model.KeyRanges;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that were meant to vanish although they have no expiry: the leases of the etcd API, and
+ * the keys that are attached to them. Like a key with an expiry, such a key goes entirely once its
+ * delete is older than keep-age, whatever keep-versions is.
+ *
+ * @param ranges the keys that are temporary whatever their values are
+ */
+public record TemporaryKeys(KeyRanges ranges) {
+  /** The media type of the values that the etcd API writes. */
+  public static final String ETCD_MEDIA_TYPE = "application/x-etcd";
+
+  /** Begins the parameter of that type which names the lease of a key. */
+  public static final String LEASE_PARAMETER = ";l=";
+
+  public static final TemporaryKeys NONE = new TemporaryKeys(KeyRanges.NONE);
+
+  /** Whether a value of this type is attached to a lease, here or in the source of a mirror. */
+  public static boolean isLeased(@Nullable String contentType) {
+    return contentType != null
+        && contentType.startsWith(ETCD_MEDIA_TYPE + ";")
+        && contentType.contains(LEASE_PARAMETER);
+  }
+}
