@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A streaming call that receives a response only when the test asks for one. */
-class CallStream<Q, R> implements AutoCloseable {
+public class CallStream<Q, R> implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 90;
 
   private final ClientCall<Q, R> call;
@@ -52,7 +52,7 @@ class CallStream<Q, R> implements AutoCloseable {
     call.halfClose();
   }
 
-  final R next() {
+  public final R next() {
     call.request(1);
     try {
       Optional<R> response = responses.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);

@@ -30,7 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The stubs of the etcd API, with short forms of common requests. */
-final class EtcdClient implements AutoCloseable {
+public final class EtcdClient implements AutoCloseable {
   private final ManagedChannel connection;
   private final Channel channel;
 
@@ -44,7 +44,7 @@ final class EtcdClient implements AutoCloseable {
     this.channel = channel;
   }
 
-  static EtcdClient plain(int port) {
+  public static EtcdClient plain(int port) {
     return new EtcdClient(NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext());
   }
 
@@ -69,7 +69,7 @@ final class EtcdClient implements AutoCloseable {
     return LeaseGrpc.newBlockingStub(channel);
   }
 
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFrom(text, StandardCharsets.ISO_8859_1);
   }
 
@@ -104,7 +104,7 @@ final class EtcdClient implements AutoCloseable {
     return put(key, value, 0);
   }
 
-  long put(String key, String value, long lease) {
+  public long put(String key, String value, long lease) {
     return kv().put(putOf(key, value).setLease(lease).build()).getHeader().getRevision();
   }
 
@@ -142,11 +142,11 @@ final class EtcdClient implements AutoCloseable {
     var _ = kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
   }
 
-  long grant(long ttlSeconds) {
+  public long grant(long ttlSeconds) {
     return leases().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()).getID();
   }
 
-  long revoke(long lease) {
+  public long revoke(long lease) {
     var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
     return leases().leaseRevoke(request).getHeader().getRevision();
   }
@@ -166,7 +166,7 @@ final class EtcdClient implements AutoCloseable {
     }
   }
 
-  Watches watches() {
+  public Watches watches() {
     return new Watches(channel);
   }
 

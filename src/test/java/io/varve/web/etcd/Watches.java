@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A watch stream. */
-final class Watches extends CallStream<WatchRequest, WatchResponse> {
+public final class Watches extends CallStream<WatchRequest, WatchResponse> {
   Watches(Channel channel) {
     super(channel, WatchGrpc.getWatchMethod());
   }
@@ -24,7 +24,7 @@ final class Watches extends CallStream<WatchRequest, WatchResponse> {
   }
 
   /** Returns the response to the request, which must be the next one. */
-  WatchResponse create(WatchCreateRequest.Builder create) {
+  public WatchResponse create(WatchCreateRequest.Builder create) {
     request(create);
     WatchResponse created = next();
     assertThat(created.getCreated()).isTrue();
@@ -36,13 +36,13 @@ final class Watches extends CallStream<WatchRequest, WatchResponse> {
     var _ = send(WatchRequest.newBuilder().setCancelRequest(cancel).build());
   }
 
-  void requestProgress() {
+  public void requestProgress() {
     var progress = WatchProgressRequest.getDefaultInstance();
     var _ = send(WatchRequest.newBuilder().setProgressRequest(progress).build());
   }
 
   /** Reads responses until they have at least so many events. */
-  List<Event> events(int count) {
+  public List<Event> events(int count) {
     List<Event> events = new ArrayList<>();
     while (events.size() < count) {
       WatchResponse response = next();
