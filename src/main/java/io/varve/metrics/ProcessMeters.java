@@ -54,7 +54,8 @@ public final class ProcessMeters implements MeterBinder {
         .register(registry);
     Gauge.builder("varve.process.rss", ProcessMeters::residentBytes)
         .baseUnit(BYTES)
-        .description("Resident memory of the process, without mapped files, which the kernel can reclaim")
+        .description(
+            "Resident memory of the process, without mapped files, which the kernel can reclaim")
         .register(registry);
   }
 
