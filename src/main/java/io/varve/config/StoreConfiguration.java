@@ -149,7 +149,7 @@ final class StoreConfiguration {
   @Bean
   MemoryBudget memoryBudget(
       RocksDbSettings engine, @Value("${" + ClusterProperties.ENABLED + ":false}") boolean isNode) {
-    long raftBufferBytes = isNode ? RaftOptions.BUFFER_BYTES.getSize() : 0;
+    long raftBufferBytes = isNode ? RaftOptions.BUFFER_BYTES : 0;
     return MemoryBudget.of(engine, MemoryLimit.ofThisProcess(), raftBufferBytes);
   }
 

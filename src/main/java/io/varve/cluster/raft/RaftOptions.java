@@ -21,7 +21,7 @@ public final class RaftOptions {
   public static final SizeInBytes ENTRY_BYTES = TornWriteRepair.MAX_ENTRY_BYTES;
 
   /** The native buffer through which a node writes its log. */
-  public static final SizeInBytes BUFFER_BYTES = SizeInBytes.valueOf("40MB");
+  public static final long BUFFER_BYTES = 40 << 20;
 
   private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
 
@@ -68,7 +68,7 @@ public final class RaftOptions {
     // The default waits up to five seconds before it retries a member that is back.
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(options, "10ms,20, 200ms,100000");
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
-    RaftServerConfigKeys.Log.setWriteBufferSize(options, BUFFER_BYTES);
+    RaftServerConfigKeys.Log.setWriteBufferSize(options, SizeInBytes.valueOf(BUFFER_BYTES));
     RaftServerConfigKeys.Log.setSegmentSizeMax(options, SizeInBytes.valueOf(SEGMENT_BYTES));
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
         options, SizeInBytes.valueOf(SEGMENT_CACHE_BYTES));

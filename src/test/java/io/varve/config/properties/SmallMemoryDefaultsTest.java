@@ -50,7 +50,7 @@ final class SmallMemoryDefaultsTest {
     Map<String, Object> values = fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB);
     RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
     var memory = new MemoryLimit(limitMib * MIB, heapMib * MIB);
-    MemoryBudget budget = MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES.getSize());
+    MemoryBudget budget = MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES);
     assertThat(budget.check().sum()).isLessThanOrEqualTo(limitMib * MIB);
     assertThat(engine.blockCacheBytes()).isBetween(8 * MIB, 128 * MIB);
     assertThat(engine.metaWriteBufferBytes()).isBetween(MIB, 4 * MIB);
@@ -88,7 +88,7 @@ final class SmallMemoryDefaultsTest {
     assertThat(limits.concurrency().writes()).isEqualTo(155);
     assertThat(bind(TransactionProperties.class, "varve.transaction", values).maxBytes().toBytes())
         .isEqualTo(4 * MIB);
-    assertThatThrownBy(MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES.getSize())::check)
+    assertThatThrownBy(MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES)::check)
         .hasMessageContaining("a node of a cluster 384M");
   }
 
