@@ -150,7 +150,8 @@ final class WalVerifier {
   /** Reads the next block, or what is left. Returns false at the end. */
   private static boolean fill(ByteBuffer block, InputStream content, long leftBytes)
       throws IOException {
-    block.limit(content.readNBytes(block.array(), 0, Math.clamp(leftBytes, 0, BLOCK_BYTES)));
+    int wanted = Math.clamp(leftBytes, 0, BLOCK_BYTES);
+    block.limit(content.readNBytes(block.array(), block.arrayOffset(), wanted));
     return block.hasRemaining();
   }
 
