@@ -29,7 +29,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class RocksDbStorageServiceTest extends StorageServiceContract {
   @Override
   protected StorageService open(Path directory) {
-    return RocksDbTestStore.open(directory.resolve("parent/db"));
+    // With a smaller cache, compaction is never postponed: see RocksDbAgingTest.
+    return RocksDbStorageService.open(
+        RocksDbTestStore.settings(directory.resolve("parent/db")).withBlockCacheBytes(32 << 20));
   }
 
   private Path files() {
