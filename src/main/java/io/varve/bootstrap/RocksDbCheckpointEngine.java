@@ -13,7 +13,7 @@ public final class RocksDbCheckpointEngine implements CheckpointEngine {
 
   private final RocksDbSettings settings;
 
-  RocksDbCheckpointEngine(RocksDbSettings store) {
+  public RocksDbCheckpointEngine(RocksDbSettings store) {
     this.settings = store.withBlockCacheBytes(CACHE_BYTES);
   }
 

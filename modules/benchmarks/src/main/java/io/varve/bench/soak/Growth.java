@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * each span to the next, whereas a pool that grows, or a cache that fills, does so only for a
  * while.
  */
-record Growth(Gauge gauge, List<Sample> samples) {
+record Growth(NodeGauge gauge, List<Sample> samples) {
   private static final int SPANS = 6;
   private static final int FEWEST_LAPS = 3 * SPANS;
 
@@ -22,7 +22,11 @@ record Growth(Gauge gauge, List<Sample> samples) {
 
   /** A node after a lap; the time and the counts are those since the part began. */
   record Sample(
-      Duration time, long flushes, long checkpoints, long operations, Map<Gauge, Long> gauges) {}
+      Duration time,
+      long flushes,
+      long checkpoints,
+      long operations,
+      Map<NodeGauge, Long> gauges) {}
 
   static boolean canJudge(List<Sample> samples) {
     return samples.size() >= FEWEST_LAPS && samples.getLast().time().compareTo(SHORTEST) >= 0;

@@ -86,7 +86,9 @@ public final class SoakCommand implements Callable<Integer> {
           && Files.exists(settings.directory().resolve("n3")) != (nodes == 3)) {
         throw refuse("The store in " + directory + " has another number of nodes.");
       }
-      return new Part(settings, new SoakRecord(record.toAbsolutePath()), System.out).run() ? 0 : 1;
+      return new SoakPart(settings, new SoakRecord(record.toAbsolutePath()), System.out).run()
+          ? 0
+          : 1;
     }
   }
 

@@ -18,49 +18,50 @@ final class GrowthTest {
 
   @Test
   void aKilobyteForEachFlush_isALeak() {
-    for (Gauge gauge : List.of(Gauge.HEAP, Gauge.MALLOC)) {
+    for (NodeGauge gauge : List.of(NodeGauge.HEAP, NodeGauge.MALLOC)) {
       Growth growth = growth(gauge, lap -> 40 * MIB + lap * FLUSHES * 1024 + lap % 3 * 50_000);
       assertThat(growth.isLeak()).as(growth.describe()).isTrue();
     }
-    assertThat(growth(Gauge.HEAP, lap -> lap * FLUSHES * 1024).describe())
+    assertThat(growth(NodeGauge.HEAP, lap -> lap * FLUSHES * 1024).describe())
         .contains("GROWS heap", "1024.0 per flush", "193,757,184,000 per year");
   }
 
   @Test
   void aDescriptorForEachCheckpoint_isALeak() {
-    assertThat(growth(Gauge.DESCRIPTORS, lap -> 220 + lap * CHECKPOINTS).isLeak()).isTrue();
+    assertThat(growth(NodeGauge.DESCRIPTORS, lap -> 220 + lap * CHECKPOINTS).isLeak()).isTrue();
   }
 
   @Test
   void aCacheThatIsFullBeforeTheSecondRound_isNoLeak() {
-    assertThat(growth(Gauge.HEAP, lap -> Math.min(lap, 35) * MIB).isLeak()).isFalse();
+    assertThat(growth(NodeGauge.HEAP, lap -> Math.min(lap, 35) * MIB).isLeak()).isFalse();
   }
 
   @Test
   void aPoolThatGrowsOnceInEachRound_isNoLeak() {
-    assertThat(growth(Gauge.THREADS, lap -> lap < 22 ? 50 : lap < 42 ? 70 : 90).isLeak()).isFalse();
+    assertThat(growth(NodeGauge.THREADS, lap -> lap < 22 ? 50 : lap < 42 ? 70 : 90).isLeak())
+        .isFalse();
   }
 
   @Test
   void singleSamplesThatStandOut_areNoLeak() {
-    assertThat(growth(Gauge.MALLOC, lap -> lap % 10 == 0 ? lap * MIB : 0).isLeak()).isFalse();
+    assertThat(growth(NodeGauge.MALLOC, lap -> lap % 10 == 0 ? lap * MIB : 0).isLeak()).isFalse();
   }
 
   @Test
   void aFileThatKeepsGrowing_isALeakOnlyAboveItsBound() {
-    assertThat(growth(Gauge.MANIFEST_BYTES, lap -> lap * MIB / 10).isLeak()).isFalse();
-    assertThat(growth(Gauge.MANIFEST_BYTES, lap -> lap * MIB / 5).isLeak()).isTrue();
+    assertThat(growth(NodeGauge.MANIFEST_BYTES, lap -> lap * MIB / 10).isLeak()).isFalse();
+    assertThat(growth(NodeGauge.MANIFEST_BYTES, lap -> lap * MIB / 5).isLeak()).isTrue();
   }
 
   @Test
   void aShortPart_isNotJudged() {
-    List<Sample> samples = growth(Gauge.HEAP, _ -> 0).samples();
+    List<Sample> samples = growth(NodeGauge.HEAP, _ -> 0).samples();
     assertThat(Growth.canJudge(samples)).isTrue();
     assertThat(Growth.canJudge(samples.subList(0, 40))).as("few minutes").isFalse();
     assertThat(Growth.canJudge(samples.subList(50, 60))).as("few laps").isFalse();
   }
 
-  private static Growth growth(Gauge gauge, LongUnaryOperator afterLap) {
+  private static Growth growth(NodeGauge gauge, LongUnaryOperator afterLap) {
     return new Growth(
         gauge,
         LongStream.rangeClosed(1, 60)

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * One part of the soak test. A thread of its own runs the laps. The caller's thread watches over it
  * and the nodes, since clients wait long for a node that has died.
  */
-final class Part {
+final class SoakPart {
   private static final Duration LOOK_EVERY = Duration.ofMillis(250);
   private static final Duration LONGEST_LAP = Duration.ofMinutes(15);
   private static final Duration AFTER_PAUSE = Duration.ofSeconds(5);
@@ -54,7 +54,7 @@ final class Part {
   private volatile double driverCores;
   private volatile boolean isStopping;
 
-  Part(SoakSettings settings, SoakRecord record, PrintStream out) {
+  SoakPart(SoakSettings settings, SoakRecord record, PrintStream out) {
     this.out = out;
     this.settings = settings;
     this.record = record;
@@ -111,7 +111,7 @@ final class Part {
 
   private void notePeaks(SoakNode node) {
     try {
-      Probe probe = new Probe(node);
+      NodeSampler probe = new NodeSampler(node);
       peakKib = Math.max(peakKib, probe.status("VmHWM"));
       peakAnonymousKib = Math.max(peakAnonymousKib, probe.status("RssAnon"));
     } catch (IOException | NoSuchElementException _) {
@@ -127,7 +127,7 @@ final class Part {
     build = (status.version() + " " + settings.build()).strip();
     store = status.storeId() + (ledger.isNew() ? " (new)" : "");
     out.println(name + " of build " + build + " on store " + store);
-    try (Laps laps = new Laps(settings, nodes, ledger)) {
+    try (LapWorkload laps = new LapWorkload(settings, nodes, ledger)) {
       boolean isInterrupted = true;
       while (!isComplete()) {
         isInterrupted = !lap(laps, isInterrupted);
@@ -145,7 +145,7 @@ final class Part {
   }
 
   /** Returns false if a pause has spoiled the lap: timeouts and retention do not stand still. */
-  private boolean lap(Laps laps, boolean resumes)
+  private boolean lap(LapWorkload laps, boolean resumes)
       throws IOException, InterruptedException, ExecutionException {
     Duration began = clock.now();
     try {
@@ -205,21 +205,22 @@ final class Part {
 
   private void sample(Map<String, Long> cycles, Duration time, long done)
       throws IOException, InterruptedException {
-    long flushes = cycles.getOrDefault(Laps.FLUSH, 0L);
-    long checkpoints = cycles.getOrDefault(Laps.CHECKPOINT, 0L);
+    long flushes = cycles.getOrDefault(LapWorkload.FLUSH, 0L);
+    long checkpoints = cycles.getOrDefault(LapWorkload.CHECKPOINT, 0L);
     for (int i = 0; i < nodes.size(); i++) {
       Path files = settings.directory().resolve(name).resolve(nodes.get(i).name());
       int lap = samples.get(i).size() + 1;
       // Of the long reports, those of laps 1, 2, 4 and so on are kept, and the last.
       Path report = Path.of(files + "-jvm-" + (Integer.bitCount(lap) == 1 ? lap : "last") + ".txt");
-      Map<Gauge, Long> gauges = new Probe(nodes.get(i)).read(report);
+      Map<NodeGauge, Long> gauges = new NodeSampler(nodes.get(i)).read(report);
       samples.get(i).add(new Sample(time, flushes, checkpoints, done, gauges));
-      String header = "seconds,flushes,checkpoints,operations," + row(Stream.of(Gauge.values()));
+      String header =
+          "seconds,flushes,checkpoints,operations," + row(Stream.of(NodeGauge.values()));
       String line =
           row(
               Stream.concat(
                   Stream.of(time.toSeconds(), flushes, checkpoints, done),
-                  Stream.of(Gauge.values()).map(gauge -> gauges.getOrDefault(gauge, 0L))));
+                  Stream.of(NodeGauge.values()).map(gauge -> gauges.getOrDefault(gauge, 0L))));
       Files.write(
           Path.of(files + "-samples.csv"),
           lap == 1 ? List.of(header, line) : List.of(line),
@@ -238,7 +239,7 @@ final class Part {
     }
     List<String> leaks = new ArrayList<>();
     for (int i = 0; i < nodes.size(); i++) {
-      for (Gauge gauge : Gauge.values()) {
+      for (NodeGauge gauge : NodeGauge.values()) {
         Growth growth = new Growth(gauge, samples.get(i));
         out.println(nodes.get(i).name() + " " + growth.describe());
         if (growth.isLeak()) {

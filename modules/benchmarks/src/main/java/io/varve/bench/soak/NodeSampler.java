@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Measures a node from outside, with {@code jcmd} and {@code /proc}, so that any build will do. */
-final class Probe {
+final class NodeSampler {
   private static final String TRACKED = "VM.native_memory summary scale=b\n";
   private static final int MALLOC_READINGS = 4;
   private static final String COMMANDS =
@@ -39,28 +39,28 @@ final class Probe {
   private final SoakNode node;
   private final Path process;
 
-  Probe(SoakNode node) {
+  NodeSampler(SoakNode node) {
     this.node = node;
     this.process = Path.of("/proc", Long.toString(node.process().pid()));
   }
 
   /** Reads all gauges, and leaves the JVM's report, with its histogram of classes, in a file. */
-  Map<Gauge, Long> read(Path report) throws IOException, InterruptedException {
+  Map<NodeGauge, Long> read(Path report) throws IOException, InterruptedException {
     String jvm = jcmd(report);
-    Map<Gauge, Long> gauges = new EnumMap<>(Gauge.class);
+    Map<NodeGauge, Long> gauges = new EnumMap<>(NodeGauge.class);
     long caches =
         node.scrape().stream()
             .filter(line -> ROCKSDB_CACHES.matcher(line).lookingAt())
             .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
             .sum();
-    gauges.put(Gauge.HEAP, heap(jvm));
-    gauges.put(Gauge.ROCKSDB_CACHES, caches);
-    gauges.put(Gauge.MALLOC, untrackedMalloc(jvm) - caches);
-    gauges.put(Gauge.NATIVE_BUFFERS, numbers(jvm, "Other \\(reserved=(\\d+)").getLast());
-    gauges.put(Gauge.METASPACE, numbers(jvm, "Metadata:[^u]*used=(\\d+)").getLast());
-    gauges.put(Gauge.THREADS, status("Threads"));
-    gauges.put(Gauge.MAPPINGS, (long) Files.readAllLines(process.resolve("maps")).size());
-    gauges.put(Gauge.DESCRIPTORS, descriptors());
+    gauges.put(NodeGauge.HEAP, heap(jvm));
+    gauges.put(NodeGauge.ROCKSDB_CACHES, caches);
+    gauges.put(NodeGauge.MALLOC, untrackedMalloc(jvm) - caches);
+    gauges.put(NodeGauge.NATIVE_BUFFERS, numbers(jvm, "Other \\(reserved=(\\d+)").getLast());
+    gauges.put(NodeGauge.METASPACE, numbers(jvm, "Metadata:[^u]*used=(\\d+)").getLast());
+    gauges.put(NodeGauge.THREADS, status("Threads"));
+    gauges.put(NodeGauge.MAPPINGS, (long) Files.readAllLines(process.resolve("maps")).size());
+    gauges.put(NodeGauge.DESCRIPTORS, descriptors());
     addFiles(node.data().toFile(), gauges);
     return gauges;
   }
@@ -131,31 +131,31 @@ final class Probe {
   }
 
   /** Uses {@link File}, which does not mind that the server deletes files meanwhile. */
-  private void addFiles(File file, Map<Gauge, Long> gauges) {
+  private void addFiles(File file, Map<NodeGauge, Long> gauges) {
     File[] children = file.listFiles();
     if (children != null) {
       List.of(children).forEach(child -> addFiles(child, gauges));
       return;
     }
-    Gauge kind = kind(node.data().relativize(file.toPath()).toString());
+    NodeGauge kind = kind(node.data().relativize(file.toPath()).toString());
     gauges.merge(kind, file.length(), Long::sum);
-    gauges.merge(Gauge.SST_FILES, kind == Gauge.SST_BYTES ? 1L : 0L, Long::sum);
-    gauges.merge(Gauge.OTHER_FILES, kind == Gauge.OTHER_BYTES ? 1L : 0L, Long::sum);
+    gauges.merge(NodeGauge.SST_FILES, kind == NodeGauge.SST_BYTES ? 1L : 0L, Long::sum);
+    gauges.merge(NodeGauge.OTHER_FILES, kind == NodeGauge.OTHER_BYTES ? 1L : 0L, Long::sum);
   }
 
-  private static Gauge kind(String path) {
+  private static NodeGauge kind(String path) {
     if (path.startsWith("log/")) {
-      return Gauge.COMMIT_LOG_BYTES;
+      return NodeGauge.COMMIT_LOG_BYTES;
     } else if (path.startsWith("raft/")) {
-      return Gauge.RAFT_LOG_BYTES;
+      return NodeGauge.RAFT_LOG_BYTES;
     } else if (path.startsWith("db/MANIFEST")) {
-      return Gauge.MANIFEST_BYTES;
+      return NodeGauge.MANIFEST_BYTES;
     } else if (path.startsWith("db/LOG")) {
-      return Gauge.ROCKSDB_LOG_BYTES;
+      return NodeGauge.ROCKSDB_LOG_BYTES;
     } else if (path.matches("db/\\d+\\.log")) {
-      return Gauge.ROCKSDB_WAL_BYTES;
+      return NodeGauge.ROCKSDB_WAL_BYTES;
     }
-    return path.matches("db/\\d+\\.sst") ? Gauge.SST_BYTES : Gauge.OTHER_BYTES;
+    return path.matches("db/\\d+\\.sst") ? NodeGauge.SST_BYTES : NodeGauge.OTHER_BYTES;
   }
 
   private static List<Long> numbers(String text, String pattern) {

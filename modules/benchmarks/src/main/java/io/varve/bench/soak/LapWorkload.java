@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * The work of a part. Each lap records a history of one workload and one of etcd's API, beside the
  * same number of cycles of each kind, and checks all of it. Whatever is wrong throws.
  */
-final class Laps implements AutoCloseable {
+final class LapWorkload implements AutoCloseable {
   static final String FLUSH = "flush";
   static final String CHECKPOINT = "checkpoint";
 
@@ -86,7 +86,7 @@ final class Laps implements AutoCloseable {
     public void failed(Throwable reason) {}
   }
 
-  Laps(SoakSettings settings, List<SoakNode> nodes, Ledger ledger) {
+  LapWorkload(SoakSettings settings, List<SoakNode> nodes, Ledger ledger) {
     this.settings = settings;
     this.nodes = nodes;
     this.ledger = ledger;
@@ -180,7 +180,7 @@ final class Laps implements AutoCloseable {
         maintain("prune", admin -> admin.prune(PruneOptions.DEFAULT));
       }
       if (step % STEPS_PER_CHECKPOINT == 0) {
-        maintain(CHECKPOINT, Laps::checkpoint);
+        maintain(CHECKPOINT, LapWorkload::checkpoint);
       }
       LockSupport.parkNanos(began + step * stepNanos - System.nanoTime());
     }

@@ -1,7 +1,7 @@
 package io.varve.bench.soak;
 
 /** What is measured of a node after each lap, and how much it may grow. */
-enum Gauge {
+enum NodeGauge {
   /** Live objects after a full collection. */
   HEAP(128 << 10, 0),
   /** In use, without what the JVM has allocated, and without {@link #ROCKSDB_CACHES}. */
@@ -39,7 +39,7 @@ enum Gauge {
    * @param noise growth in a round that proves nothing
    * @param bound for what fills and empties over hours: the level up to which it may grow
    */
-  Gauge(long noise, long bound) {
+  NodeGauge(long noise, long bound) {
     this.noise = noise;
     this.bound = bound;
   }
