@@ -3,6 +3,7 @@ package io.varve.feed;
 import io.varve.log.Commit;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
+import io.varve.model.capacity.HeapShare;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.LogPins;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class ChangeFeed {
   private static final long NEAR_REVISIONS = 10_000;
 
   /** The most heap that the commits may take which one watcher gets from the history. */
-  private static final long REPLAY_BYTES = 4 << 20;
+  private static final long REPLAY_BYTES = HeapShare.of(64, 4 << 20);
 
   private final CommitReader commits;
   private final CommitReader.Reader reader;

@@ -56,6 +56,15 @@ final class RocksDbOptionsFactory {
    */
   private static final int META_BLOCK_FREE_PERCENT = 99;
 
+  /**
+   * The top level of an index stays in memory, and has a key for each part. So a part must hold
+   * many entries even of the longest keys, and entries must share their prefixes: the versions of a
+   * key differ only at their end.
+   */
+  private static final long INDEX_PART_BYTES = 8 * KIB;
+
+  private static final int INDEX_RESTART_INTERVAL = 16;
+
   /** About 1 % of the lookups of a missing row pass the filter. */
   private static final int META_FILTER_BITS_PER_KEY = 10;
 
@@ -318,7 +327,8 @@ final class RocksDbOptionsFactory {
         // Keys are found by seeking, which neither a hash index nor a filter helps. The index of a
         // file is in parts, so that a read which misses it in the cache loads one small block.
         .setIndexType(IndexType.kTwoLevelIndexSearch)
-        .setMetadataBlockSize(4 * KIB)
+        .setMetadataBlockSize(INDEX_PART_BYTES)
+        .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
         .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinarySearch);
   }
 

@@ -15,6 +15,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +107,25 @@ final class RocksDbAgingTest {
       }
 
       await().atMost(Duration.ofMinutes(1)).until(() -> storage.stats().level0Files() < 4);
+    }
+  }
+
+  /** The versions of a key differ only at their end, so the index needs each of them in full. */
+  @Test
+  void manyVersionsOfALongKey_pinLittleOfTheIndex() {
+    int versions = 4_000;
+    byte[] key = new byte[4_096 + Long.BYTES];
+    try (StorageService storage = RocksDbStorageService.open(RocksDbSettings.defaults(directory))) {
+      try (SstIngestion ingestion = storage.ingest(VERSIONS)) {
+        for (int i = 0; i < versions; i++) {
+          ingestion.put(ByteBuffer.wrap(key.clone()).putLong(4_096, i).array(), new byte[4_096]);
+        }
+        ingestion.commit();
+      }
+      storage.compact(VERSIONS);
+
+      assertThat(countRows(storage)).isEqualTo(versions);
+      assertThat(storage.stats().blockCachePinnedBytes()).isLessThan(MIB / 4);
     }
   }
 
