@@ -24,7 +24,7 @@ import org.springframework.util.unit.DataSize;
  * @param resultBytes maximum keys and values in a transaction or history response, in bytes
  * @param pageBytes bytes of keys and values at which a page ends
  * @param pageEntries maximum entries of a page
- * @param bytesInFlight heap for all request and response bodies; a quarter of it by default
+ * @param bytesInFlight heap for all request and response bodies; at most a quarter of it by default
  * @param requestBodyTimeout how long a request body may take to arrive, except in bulk loads
  * @param concurrency how many calls of each kind run at a time
  * @param threads how many threads run long work

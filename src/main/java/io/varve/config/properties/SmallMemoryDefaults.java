@@ -92,18 +92,27 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     }
   }
 
+  private static final Count WATCHERS =
+      new Count("varve.watch.max-watchers", 4096, 3 * REQUEST_BYTES);
+
   /** All numbers that this class may change. */
   static final List<Count> COUNTS =
       List.of(
           // One execution with its trace then fits the share of EvmMemoryBudget.
           new Count("varve.evm.call.gas-cap", 50_000_000, 12),
           new Count("varve.evm.block.gas-limit", 60_000_000, 12),
-          new Count("varve.watch.max-watchers", 4096, 3 * REQUEST_BYTES),
+          WATCHERS,
           new Count("varve.limits.concurrency.writes", 1024, 4 * REQUEST_BYTES),
           new Count("varve.limits.concurrency.waiting", 1024, 4 * REQUEST_BYTES),
           new Count("varve.limits.concurrency.streams", 64, 3 * MIB),
           new Count("varve.batch.max-chunk", 60_000, 8 << 10),
+          // Tomcat keeps the buffers of so many requests after they have ended.
+          new Count("server.tomcat.processor-cache", 200, 32 * REQUEST_BYTES),
           new Count("server.tomcat.max-connections", 8192, 64 << 10));
+
+  /** Where callers do not trust each other, a caller may stall a request on every connection. */
+  private static final Count UNTRUSTED_CONNECTIONS =
+      new Count("server.tomcat.max-connections", 8192, 2 * REQUEST_BYTES);
 
   /** All sizes that this class may change. */
   static final List<Setting> SETTINGS =
@@ -131,6 +140,10 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
         Binder.get(environment).bind("varve.data-dir", String.class).orElse("./data");
     Map<String, Object> values =
         fitting(MemoryLimit.ofThisProcess(), DataDirectory.diskBytes(Path.of(directory)));
+    String mode = Binder.get(environment).bind("varve.security.mode", String.class).orElse("none");
+    if (!mode.strip().equalsIgnoreCase("none")) {
+      UNTRUSTED_CONNECTIONS.put(values, MemoryLimit.ofThisProcess().heapBytes());
+    }
     environment.getPropertySources().addLast(new MapPropertySource(SOURCE, values));
   }
 
@@ -152,6 +165,12 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     RPC_RESPONSE.put(values, heapBytes / 16);
     LOGS.put(values, heapBytes / 128);
     COUNTS.forEach(count -> count.put(values, heapBytes));
+    // Watchers that do not read hold their buffers, beside all that the service itself needs.
+    WATCHERS.put(
+        values, Math.clamp(2 * (heapBytes - SERVICE_HEAP_BYTES), heapBytes / 4, heapBytes));
+    // Its default is a quarter of the heap.
+    new Setting("varve.limits.bytes-in-flight", heapBytes / 4, 8 * MIB)
+        .put(values, (heapBytes - SERVICE_HEAP_BYTES) / 3);
     // Clients plan with these limits, so they change in few steps.
     long valueBytes = Long.highestOneBit(Math.max(0, heapBytes - SERVICE_HEAP_BYTES) / 14);
     VALUE.put(values, valueBytes);

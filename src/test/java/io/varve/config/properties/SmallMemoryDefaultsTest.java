@@ -36,6 +36,15 @@ final class SmallMemoryDefaultsTest {
     assertThat(fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB)).isEmpty();
   }
 
+  /** The service itself takes half of this heap, so a quarter or a third of all would not fit. */
+  @Test
+  void smallestHeap_leavesRoomForTheServiceBesideStalledClients() {
+    assertThat(fitting(85 * MIB, 256 * MIB, 16_384 * MIB))
+        .containsEntry("varve.watch.max-watchers", 102L)
+        .containsEntry("varve.limits.bytes-in-flight", 8 * MIB + "B")
+        .containsEntry("server.tomcat.processor-cache", 19L);
+  }
+
   /** A watcher costs as much as any request in progress, and there may be thousands. */
   @Test
   void heapOfAGibibyte_hasFewerWatchers() {
@@ -142,6 +151,8 @@ final class SmallMemoryDefaultsTest {
     }
     int connections = new TomcatServerProperties().getMaxConnections();
     defaults.put("server.tomcat.max-connections", Integer.toString(connections));
+    int processors = new TomcatServerProperties().getProcessorCache();
+    defaults.put("server.tomcat.processor-cache", Integer.toString(processors));
     assertThat(SmallMemoryDefaults.COUNTS)
         .allSatisfy(
             count ->
