@@ -68,6 +68,14 @@ security:
   mode: {{ .Values.security.mode }}
   {{- if eq .Values.security.mode "none" }}
   allow-anonymous: {{ .Values.security.allowAnonymous }}
+  allowed-hosts:
+    - {{ printf "%s.%s" (include "varve.fullname" .) .Release.Namespace | quote }}
+    - {{ printf "*.%s.svc.%s" .Release.Namespace .Values.clusterDomain | quote }}
+    {{- range .Values.ingress.hosts }}
+    {{- with .host }}
+    - {{ quote . }}
+    {{- end }}
+    {{- end }}
   {{- else if eq .Values.security.mode "jwt" }}
   jwt:
     {{- include "varve.config.issuer" .Values.security.jwt | indent 4 }}

@@ -26,6 +26,8 @@ server:
   address: 127.0.0.1
   # Port of the API, the console and, unless management.server.port is set, the Actuator. Both ports have the probes.
   port: 8080
+  # Clients cannot choose their address by X-Forwarded-For, which Spring Boot would trust on Kubernetes. "native" trusts it.
+  forward-headers-strategy: none
   # A stopping server finishes running requests.
   shutdown: graceful
   # Fits the longest key with every byte percent-encoded. Also bounds the memory of an unauthenticated request.
@@ -65,6 +67,9 @@ logging:
     org.apache.catalina.core: warn
     org.springframework.boot.web.context.servlet: warn
     org.springframework.web.servlet.DispatcherServlet: warn
+    # Tomcat quotes the header, cookie or request line that it cannot parse, which may have a token.
+    org.apache.coyote: warn
+    org.apache.tomcat.util.http: warn
     # Ratis warns several times a second about each node that does not respond.
     org.apache.ratis: error
     # gRPC logs a stack trace for each connection that breaks, and for each request that is too large.

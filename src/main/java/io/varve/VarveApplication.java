@@ -6,9 +6,12 @@ import io.varve.check.OfflineBackups;
 import io.varve.cli.Cli;
 import io.varve.process.DnsCacheTuning;
 import io.varve.process.MemoryTuning;
+import io.varve.process.PrivateFiles;
 import io.varve.process.SigtermHandler;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -40,6 +43,9 @@ import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfig
 // Jackson would scan every class again for mix-ins. There are none, so it gets a small package.
 @AutoConfigurationPackage(basePackageClasses = DnsCacheTuning.class)
 public final class VarveApplication {
+  /** The commands that may create the files of a store. */
+  private static final Set<String> COMMANDS_ON_FILES = Set.of("check", "backup", "restore");
+
   private VarveApplication() {}
 
   public static void main(String[] args) {
@@ -48,8 +54,12 @@ public final class VarveApplication {
       // Without Spring, libraries would write their debug log among the results of a command.
       System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
       System.setProperty("slf4j.internal.verbosity", "WARN");
+      if (Stream.of(args).anyMatch(COMMANDS_ON_FILES::contains)) {
+        PrivateFiles.restrictUmask();
+      }
       System.exit(Cli.run(args, new CheckCommand(), new OfflineBackups()));
     }
+    PrivateFiles.restrictUmask();
     MemoryTuning.setUp();
     CarrierScaler.start(Runtime.getRuntime().availableProcessors());
     DnsCacheTuning.setUp();

@@ -193,6 +193,11 @@ public final class ServerProcess implements AutoCloseable {
     return port;
   }
 
+  /** The id of its process. */
+  public long pid() {
+    return process.pid();
+  }
+
   /** A client of it. */
   public Api api() throws IOException {
     return new Api(port());

@@ -589,6 +589,7 @@ public final class ClusterNode implements AutoCloseable {
    * cannot be reached.
    */
   public void add(Member member) {
+    settings.requireSameNetwork(member);
     requireLeader();
     running().bootstrap.add(member);
   }

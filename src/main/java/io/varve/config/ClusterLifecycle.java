@@ -1,7 +1,9 @@
 package io.varve.config;
 
 import io.varve.cluster.ClusterNode;
+import io.varve.cluster.model.ClusterSettings;
 import io.varve.config.properties.ClusterProperties;
+import io.varve.process.ListenerLog;
 import io.varve.session.StoreManager;
 import java.time.Duration;
 import org.springframework.context.ApplicationListener;
@@ -18,10 +20,16 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
 
   private final ClusterNode member;
   private final StoreManager storeManager;
+  private final ClusterSettings settings;
   private final Duration stopTimeout;
   private volatile boolean isRunning;
 
-  ClusterLifecycle(ClusterNode member, StoreManager storeManager, ClusterProperties cluster) {
+  ClusterLifecycle(
+      ClusterNode member,
+      StoreManager storeManager,
+      ClusterProperties cluster,
+      ClusterSettings settings) {
+    this.settings = settings;
     this.stopTimeout = cluster.stopTimeout();
     this.member = member;
     this.storeManager = storeManager;
@@ -41,6 +49,7 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
   @Override
   public void start() {
     member.start(storeManager);
+    ListenerLog.log(settings.bindAddress(), settings.port(), "the other nodes");
     isRunning = true;
   }
 

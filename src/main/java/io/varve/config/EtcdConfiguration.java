@@ -101,13 +101,13 @@ final class EtcdConfiguration {
       WorkPools pools,
       ByteBudget budget,
       WriteAdmission admission) {
-    ByteBudget unauthenticated = new ByteBudget(budget.maxBytes() / 4);
+
     return new ServiceBackend(
         stores,
         layout,
         node,
         access,
-        new ServiceBackend.Limits(bulkheads, pools, budget, unauthenticated),
+        new ServiceBackend.Limits(bulkheads, pools, budget),
         () -> admission.policy().isShortOfSpace());
   }
 

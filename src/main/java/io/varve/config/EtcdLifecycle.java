@@ -13,6 +13,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.OwnedRange;
 import io.varve.model.StoreException;
 import io.varve.mvcc.MvccSettings;
+import io.varve.process.ListenerLog;
 import io.varve.session.StoreManager;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -99,6 +100,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
           "Stop the process that listens there, or set varve.etcd.port to another port.",
           e);
     }
+    ListenerLog.log(http.getAddress(), Objects.requireNonNull(server).port(), "the etcd API");
     log.info(
         "etcd's v3 API is on port {}; its keys are below {}k/",
         Objects.requireNonNull(server).port(),

@@ -45,7 +45,7 @@ final class MirrorConfiguration {
   private static VarveClient client(MirrorProperties.Mirror source, SslBundles bundles) {
     VarveClient.Builder client =
         VarveClient.builder(
-            source.url().getFirst(), source.url().stream().skip(1).toArray(URI[]::new));
+            source.uris().getFirst(), source.uris().stream().skip(1).toArray(URI[]::new));
     Path tokenFile = source.tokenFile();
     if (tokenFile != null) {
       client.token(() -> read(tokenFile)); // with each connection, since tokens are rotated

@@ -1,8 +1,11 @@
 package io.varve.config;
 
 import io.varve.clock.StoreClock;
+import io.varve.cluster.model.ClusterSettings;
 import io.varve.config.properties.AuditProperties;
 import io.varve.config.properties.LimitsProperties;
+import io.varve.config.properties.StoreProperties;
+import io.varve.process.PrivateFiles;
 import io.varve.security.AccessRules;
 import io.varve.security.AccessRules.Listener;
 import io.varve.security.AuditLogFile;
@@ -15,16 +18,24 @@ import io.varve.security.TokenAuthenticator;
 import io.varve.security.TokenReloader;
 import io.varve.security.TokenSettingsReader;
 import io.varve.security.TokenTable;
+import io.varve.security.Truststores;
 import io.varve.security.UnknownPropertyCheck;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementServerProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.WebServerSslBundle;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -41,6 +52,12 @@ import org.springframework.security.authentication.ProviderManager;
   ManagementServerProperties.class
 })
 public final class SecurityConfiguration {
+  private static final Logger log = LoggerFactory.getLogger(SecurityConfiguration.class);
+
+  /** The settings that name a place for data outside of the data directory. */
+  private static final List<String> OTHER_PATHS =
+      List.of("varve.checkpoint.dir", "varve.cluster.dir", "varve.backup.url", "varve.audit.file");
+
   @Bean
   AccessRules accessRules(
       ConfigurableEnvironment environment,
@@ -62,6 +79,22 @@ public final class SecurityConfiguration {
   AuditLogFile auditLogFile(AuditProperties properties) {
     return AuditLogFile.open(
         properties.file(), properties.maxFileSize().toBytes(), properties.maxTotalSize().toBytes());
+  }
+
+  /** Varve creates private files, but these places may be older or were made by the operator. */
+  @Bean
+  ApplicationRunner sharedPathsCheck(
+      ObjectProvider<StoreProperties> store, Environment environment) {
+    Binder settings = Binder.get(environment);
+    return _ -> {
+      PrivateFiles.warnIfShared("The data directory", store.getObject().dataDir());
+      for (String setting : OTHER_PATHS) {
+        String value = settings.bind(setting, String.class).orElse("");
+        if (!value.isBlank()) {
+          PrivateFiles.warnIfShared(setting, Path.of(value.replaceFirst("^file:(//)?", "")));
+        }
+      }
+    };
   }
 
   /** The tokens of mode "token"; none in any other mode. */
@@ -88,6 +121,19 @@ public final class SecurityConfiguration {
   }
 
   @Bean
+  ApplicationRunner clusterPortCheck(AccessRules rules, ObjectProvider<ClusterSettings> cluster) {
+    return _ -> {
+      ClusterSettings member = cluster.getIfAvailable();
+      if (member != null && member.tls() == null && rules.security().mode() != Mode.NONE) {
+        log.warn(
+            "Access: the cluster port {} has no TLS, so every client that reaches it can read and"
+                + " change all data without a token. Set varve.cluster.ssl-bundle.",
+            member.port());
+      }
+    };
+  }
+
+  @Bean
   IssuerMonitor issuerMonitor() {
     return new IssuerMonitor();
   }
@@ -98,7 +144,11 @@ public final class SecurityConfiguration {
       TokenAuthenticator tokens,
       IssuerMonitor issuers,
       ServerProperties server,
+      ManagementServerProperties management,
+      ObjectProvider<SslBundles> bundles,
       Environment environment) {
+    requireTruststore(server.getSsl(), bundles, "server.ssl.client-auth");
+    requireTruststore(management.getSsl(), bundles, "management.server.ssl.client-auth");
     rules.checkCertificates(
         asksForCertificates(server.getSsl()),
         environment.getProperty("varve.cluster.enabled", Boolean.class, false));
@@ -109,6 +159,13 @@ public final class SecurityConfiguration {
               new ProviderManager(tokens), new CertificateAuthenticator(tokens, rules));
       case JWT -> new AuthenticationMode(rules.jwtAuthenticator(issuers), null);
     };
+  }
+
+  private static void requireTruststore(
+      @Nullable Ssl ssl, ObjectProvider<SslBundles> bundles, String setting) {
+    if (ssl != null && asksForCertificates(ssl)) {
+      Truststores.require(WebServerSslBundle.get(ssl, bundles.getIfAvailable()), setting);
+    }
   }
 
   private static boolean asksForCertificates(@Nullable Ssl ssl) {
@@ -124,7 +181,7 @@ public final class SecurityConfiguration {
     listeners.add(
         new Listener("server.address", server.getAddress(), Ssl.isEnabled(server.getSsl())));
     if (type == ManagementPortType.DIFFERENT) {
-      // It does not inherit the address of the other server.
+
       listeners.add(
           new Listener(
               "management.server.address",

@@ -1,28 +1,40 @@
 package io.varve.config;
 
+import io.varve.cluster.model.ClusterSettings;
 import io.varve.config.properties.LimitsProperties;
 import io.varve.config.properties.StoreProperties;
 import io.varve.config.properties.TransactionProperties;
 import io.varve.config.properties.WatchProperties;
 import io.varve.model.history.HoldLimits;
 import io.varve.mvcc.MvccSettings;
+import io.varve.process.ListenerLog;
 import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.session.StoreManager;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.web.data.scan.PageTokenCodec;
+import io.varve.web.filter.AllowedHosts;
+import io.varve.web.filter.AllowedHosts.BuiltIn;
 import io.varve.web.filter.FilterSettings;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.watch.WatchSettings;
 import io.varve.web.watch.WatcherLimit;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.catalina.connector.Connector;
+import org.apache.coyote.AbstractProtocol;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.tomcat.TomcatWebServer;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
@@ -59,10 +71,15 @@ final class WebConfiguration {
   }
 
   @Bean
-  FilterSettings filterSettings(AccessRules rules, LimitsProperties limits) {
+  FilterSettings filterSettings(
+      AccessRules rules, LimitsProperties limits, ObjectProvider<ClusterSettings> cluster) {
     SecurityProperties security = rules.security();
+    List<String> names = new ArrayList<>(security.allowedHosts());
+    // The other nodes forward requests to this name.
+    cluster.ifAvailable(member -> names.add(member.self().address().getHostString()));
+    BuiltIn anonymous = security.allowAnonymous() ? BuiltIn.PRIVATE : BuiltIn.LOOPBACK;
     return new FilterSettings(
-        security.mode() == Mode.NONE && !security.allowAnonymous(),
+        new AllowedHosts(security.mode() == Mode.NONE ? anonymous : BuiltIn.ALL, names),
         security.allowedOrigins(),
         limits.requestBodyTimeout());
   }
@@ -82,6 +99,21 @@ final class WebConfiguration {
                         http.getMaxHttpRequestHeaderSize(), HEADER_BYTES_PER_KEY_BYTE * keyBytes));
               }
             });
+  }
+
+  /** Logs the addresses that Tomcat has bound, also those of the management port. */
+  @EventListener
+  void logListeners(WebServerInitializedEvent started) {
+    boolean isManagement = started.getApplicationContext().getServerNamespace() != null;
+    if (started.getWebServer() instanceof TomcatWebServer server) {
+      for (Connector connector : server.getTomcat().getService().findConnectors()) {
+        String api = connector.getLocalPort() == server.getPort() ? "the HTTP API" : "JSON-RPC";
+        ListenerLog.log(
+            ((AbstractProtocol<?>) connector.getProtocolHandler()).getAddress(),
+            connector.getLocalPort(),
+            isManagement ? "the Actuator" : api);
+      }
+    }
   }
 
   @Bean

@@ -15,6 +15,19 @@ public final class AccessErrors {
         "This request needs a valid token in the header Authorization: Bearer.");
   }
 
+  /** The credentials of a running call have expired or were revoked. */
+  public static StoreException revoked() {
+    return StoreErrors.of(
+        ErrorCode.UNAUTHENTICATED,
+        "The credentials have expired or were revoked during this call. Continue with valid ones.");
+  }
+
+  /** The caller of a running call has lost a right. */
+  public static StoreException rightsLost() {
+    return StoreErrors.of(
+        ErrorCode.FORBIDDEN, "The caller has lost a right during this call." + NO_GRANT);
+  }
+
   /** The client has no grant for an action on keys; {@code verb} names the action. */
   public static StoreException forbidden(String verb, KeyRange range) {
     return forbidden(verb, "You may not " + verb + " " + describe(range) + ".");

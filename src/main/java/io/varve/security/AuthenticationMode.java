@@ -2,6 +2,7 @@ package io.varve.security;
 
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Principal;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AuthenticationManager;
 import org.springframework.security.authentication.AuthenticationServiceException;
@@ -26,12 +27,30 @@ public record AuthenticationMode(
   }
 
   /**
-   * Returns the caller that has this token, or null. Throws {@code STORE_UNAVAILABLE} if its issuer
-   * cannot be asked.
+   * Returns the caller that has these credentials, or null. A token counts before a certificate.
+   * Throws {@code STORE_UNAVAILABLE} if the issuer of the token cannot be asked.
    */
-  public @Nullable Principal ownerOf(String token) {
+  public @Nullable Identity identify(
+      @Nullable String token, @Nullable ClientCertificate certificate) {
+    if (!isNeeded()) {
+      return Identity.ANONYMOUS;
+    }
+    Supplier<@Nullable Principal> owner =
+        token == null ? () -> ownerOf(certificate) : () -> ownerOf(token);
+    Principal principal = owner.get();
+    return principal == null
+        ? null
+        : new Identity(principal, token == null ? certificate : null, owner);
+  }
+
+  private @Nullable Principal ownerOf(@Nullable ClientCertificate certificate) {
+    return certificates == null || certificate == null ? null : certificates.owner(certificate);
+  }
+
+  private @Nullable Principal ownerOf(String token) {
     try {
       return manager != null
+              && !token.isBlank()
               && manager.authenticate(new BearerTokenAuthenticationToken(token))
                   instanceof CallerAuthentication known
           ? known.caller()

@@ -104,6 +104,14 @@ public record JwtSettings(
           "Both " + prefix + ".jwk-set-uri and public-key-location are set.",
           "Remove one of them: the keys come from one place.");
     }
+    if (jwkSetUri != null && issuerUri == null) {
+      throw new SecuritySettingsException(
+          "The setting "
+              + prefix
+              + ".issuer-uri is missing. Several issuers may share a key set, and the tokens of all"
+              + " of them would be accepted.",
+          "Set it to the claim iss of your tokens.");
+    }
     if (publicKeyLocation != null) {
       var _ = PublicKeyFile.read(publicKeyLocation, prefix);
     }

@@ -17,6 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param allowAnonymous whether the service may listen beyond loopback with mode "none"
  * @param reloadInterval how often tokens are reloaded from the configuration files; 0 for never
  * @param allowedOrigins origins that browsers may call from (CORS), such as "https://app.example"
+ * @param allowedHosts further host names by which clients may call the service in mode "none", such
+ *     as "varve.example.com" or "*.example.com"
  * @param tokens tokens by name, each with sha256, roles, prefixes, write-prefixes, expires-at,
  *     certificate-subject
  * @param jwt the issuer and the claims of mode "jwt"
@@ -30,6 +32,7 @@ public record SecurityProperties(
     @DefaultValue("false") boolean allowAnonymous,
     @DefaultValue("10s") Duration reloadInterval,
     @DefaultValue List<String> allowedOrigins,
+    @DefaultValue List<String> allowedHosts,
     @DefaultValue Map<String, TokenSettings> tokens,
     @Nullable @NestedConfigurationProperty JwtSettings jwt,
     @DefaultValue Map<String, JwtSettings> issuers,
@@ -42,6 +45,13 @@ public record SecurityProperties(
   public SecurityProperties {
     var check = new ValueCheck(PREFIX);
     check.atLeast("reload-interval", reloadInterval, "0s");
+    for (int i = 0; i < allowedHosts.size(); i++) {
+      check.matches(
+          "allowed-hosts[" + i + "]",
+          allowedHosts.get(i),
+          "\\*|(?:\\*\\.)?[A-Za-z0-9._-]+",
+          "a host name without a port, such as varve.example.com or *.example.com");
+    }
     for (int i = 0; i < allowedOrigins.size(); i++) {
       check.matches(
           "allowed-origins[" + i + "]",

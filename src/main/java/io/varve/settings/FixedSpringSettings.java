@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
@@ -70,6 +71,7 @@ final class FixedSpringSettings implements EnvironmentPostProcessor {
     refuseOtherPaths(settings, environment);
     Map<String, Object> values = new HashMap<>(FIXED);
     keepHealth(settings, values);
+    inheritAddress(settings, environment);
     if (text(settings, FORWARD_HEADERS).equalsIgnoreCase("framework")) {
       // Spring's filter trusts every client, and rewrites the path that access is checked by.
       values.put(FORWARD_HEADERS, "native");
@@ -86,6 +88,17 @@ final class FixedSpringSettings implements EnvironmentPostProcessor {
           application.addInitializers(_ -> report(name, written, value.toString()));
         });
     environment.getPropertySources().addFirst(new MapPropertySource("varve-api", values));
+  }
+
+  /** Spring Boot would bind a management port to all addresses, even beside an API on loopback. */
+  private static void inheritAddress(Binder settings, ConfigurableEnvironment environment) {
+    String address = text(settings, "server.address");
+    if (!address.isEmpty() && ManagementPortType.get(environment) == ManagementPortType.DIFFERENT) {
+      environment
+          .getPropertySources()
+          .addLast(
+              new MapPropertySource("varve-address", Map.of("management.server.address", address)));
+    }
   }
 
   private static void report(String name, String written, String used) {

@@ -32,6 +32,7 @@ import io.varve.txn.ReadPoint;
 import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -423,6 +424,7 @@ final class TestCluster implements AutoCloseable {
             member.id(),
             members,
             membersFile(home, members),
+            InetAddress.getLoopbackAddress(),
             port,
             home.resolve("raft"),
             electionTimeout,

@@ -37,8 +37,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Nodes that show each other certificates, for the log of their cluster and for their API. */
@@ -218,13 +221,21 @@ final class ClusterTlsIT {
   }
 
   @Test
-  void node_speaksOnlyWithThoseThatItKnows() throws Exception {
+  @ExtendWith(OutputCaptureExtension.class)
+  void node_speaksOnlyWithThoseThatItKnows(CapturedOutput output) throws Exception {
     TestCertificate known = TestCertificate.make(temp, "known");
     TestCertificate stranger = TestCertificate.make(temp, "stranger");
     var _ = start(0, known, known);
     assertThat(responds(0, TestCertificate.client(known, known))).isTrue();
     assertThat(responds(0, TestCertificate.client(known, stranger))).isFalse();
     assertThat(responds(0, TestCertificate.client(known, null))).isFalse();
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                output
+                    .getAll()
+                    .contains("The cluster port has refused a connection from 127.0.0.1"));
   }
 
   /** The authority changes while the nodes run, in the order that docs/operate/cluster.md gives. */

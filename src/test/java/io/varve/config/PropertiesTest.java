@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.admission.WriteRules;
+import io.varve.cluster.model.ClusterSettings;
 import io.varve.config.properties.BatchProperties;
 import io.varve.config.properties.LimitsProperties;
 import io.varve.config.properties.LogProperties;
@@ -33,6 +34,8 @@ import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
+import io.varve.web.filter.AllowedHosts;
+import io.varve.web.filter.AllowedHosts.BuiltIn;
 import io.varve.web.filter.FilterSettings;
 import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
@@ -50,6 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.util.ExceptionUtils;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -377,13 +381,18 @@ final class PropertiesTest {
 
   @Test
   void securityAndLimits_reachTheFilters() {
-    assertThat(filters()).isEqualTo(new FilterSettings(true, List.of(), Duration.ofSeconds(30)));
+    assertThat(filters())
+        .isEqualTo(
+            new FilterSettings(
+                new AllowedHosts(BuiltIn.LOOPBACK, List.of()), List.of(), Duration.ofSeconds(30)));
     assertThat(
             filters(
                 "varve.limits.request-body-timeout", "1s",
                 "varve.security.allow-anonymous", "true"))
-        .isEqualTo(new FilterSettings(false, List.of(), Duration.ofSeconds(1)));
-    assertThat(filters("varve.security.mode", "token").loopbackOnly()).isFalse();
+        .isEqualTo(
+            new FilterSettings(
+                new AllowedHosts(BuiltIn.PRIVATE, List.of()), List.of(), Duration.ofSeconds(1)));
+    assertThat(filters("varve.security.mode", "token").hosts().builtIn()).isEqualTo(BuiltIn.ALL);
   }
 
   private FilterSettings filters(String... set) {
@@ -393,7 +402,8 @@ final class PropertiesTest {
             TokenTable.of(Map.of(), 1),
             List.of(),
             InstantSource.system()),
-        bind(LimitsProperties.class, "varve.limits", set));
+        bind(LimitsProperties.class, "varve.limits", set),
+        new StaticListableBeanFactory().getBeanProvider(ClusterSettings.class));
   }
 
   @Test

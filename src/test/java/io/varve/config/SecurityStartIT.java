@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.varve.VarveApplication;
+import io.varve.security.TestCertificate;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -44,7 +48,10 @@ final class SecurityStartIT {
       value = {
         "--server.address=0.0.0.0 | server.address is 0.0.0.0, which is not loopback",
         "--server.address= | server.address is not set, which means all addresses",
-        "--management.server.port=0 | management.server.address is not set, which means all",
+        "--management.server.port=0 --management.server.address=0.0.0.0 | management.server.address"
+            + " is 0.0.0.0",
+        "--varve.security.mode=jwt --varve.security.jwt.jwk-set-uri=https://issuer.example/keys |"
+            + " varve.security.jwt.issuer-uri is missing",
         "--varve.security.mode=token | but there is no token",
         "--varve.security.tokens.app=the-token | varve.security.tokens.app is not known",
         "--varve.security.tokens.app.roles=the-token | varve.security.tokens.app.sha256 is not a",
@@ -52,7 +59,7 @@ final class SecurityStartIT {
       })
   void unsafeStart_isRefusedBeforeTheStoreIsTouched(
       String setting, String reason, CapturedOutput output) {
-    Throwable failure = catchThrowable(() -> start(setting).close());
+    Throwable failure = catchThrowable(() -> start(setting.split(" ", -1)).close());
     assertThat(failure).isNotNull();
     assertThat(output.getAll())
         .contains("APPLICATION FAILED TO START")
@@ -63,6 +70,46 @@ final class SecurityStartIT {
         .as("a stack trace helps nobody here")
         .doesNotContain("\tat io.varve");
     assertThat(temp.resolve("data")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--server.ssl.bundle=own --server.ssl.client-auth=want",
+        "--management.server.port=0 --management.server.ssl.bundle=own"
+            + " --management.server.ssl.client-auth=need",
+        "--varve.cluster.ssl-bundle=own --varve.cluster.enabled=true --varve.cluster.node-id=n1"
+            + " --varve.cluster.members=n1=127.0.0.1:0"
+      })
+  void portThatAsksForCertificates_needsATruststore(String settings, CapturedOutput output)
+      throws Exception {
+    TestCertificate own = TestCertificate.make(temp, "own");
+    own.writeKey(temp.resolve("key"));
+    own.writeCertificate(temp.resolve("crt"));
+    List<String> all = new ArrayList<>(List.of(settings.split(" ", -1)));
+    all.add("--spring.ssl.bundle.pem.own.keystore.certificate=file:" + temp.resolve("crt"));
+    all.add("--spring.ssl.bundle.pem.own.keystore.private-key=file:" + temp.resolve("key"));
+
+    assertThat(catchThrowable(() -> start(all.toArray(String[]::new)).close())).isNotNull();
+    assertThat(output.getAll()).contains("APPLICATION FAILED TO START", "has no truststore");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "varve.mirrors.m.url, http://user:%s@source",
+    "varve.mirrors.m.url, http://source?%s",
+    "varve.mirrors.m.url, http://a user:%s@source",
+    "varve.etcd.advertise-url, http://user:%s@here:2379"
+  })
+  void urlWithASecret_isRefusedAndNotQuoted(String name, String url, CapturedOutput output) {
+    String setting = "--" + name + "=" + url.formatted("the-secret");
+    String other =
+        name.contains("etcd") ? "--varve.etcd.enabled=true" : "--varve.mirrors.m.prefix=a/";
+
+    assertThat(catchThrowable(() -> start(setting, other).close())).isNotNull();
+    assertThat(output.getAll())
+        .contains(name + " is not a URL, or has")
+        .doesNotContain("the-secret");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.varve.clock.StoreClock;
 import io.varve.config.SecurityConfiguration;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -40,6 +41,9 @@ final class AccessRulesTest {
       "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";
   private static final String OTHER_HASH =
       "2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b";
+  private static final String ASKS = "server.ssl.client-auth=want";
+  private static final String TRUSTS =
+      "server.ssl.trust-store=" + Path.of(System.getProperty("java.home"), "lib/security/cacerts");
   private static final String LOOPBACK = "server.address=127.0.0.1";
   private static final String ALL = "server.address=0.0.0.0";
   private static final String TOKEN_MODE = "varve.security.mode=token";
@@ -391,8 +395,7 @@ final class AccessRulesTest {
         .contains("the keys of the issuer come over plain HTTP")
         .doesNotContain("tokens of any issuer");
     settings[2] = "varve.security.jwt.jwk-set-uri=https://issuer.example.com/keys";
-    assertAccepted(settings);
-    assertThat(output).contains("tokens of any issuer");
+    assertRefused("varve.security.jwt.issuer-uri is missing", settings);
   }
 
   @Test
@@ -471,17 +474,18 @@ final class AccessRulesTest {
   @Test
   void certificateThatCouldNotWork_isRefused() {
     String subject = "varve.security.tokens.app.certificate-subject=";
-    String asks = "server.ssl.client-auth=want";
-    assertAccepted(TOKEN_MODE, ROLES, subject + "CN=app, O=Example", asks);
-    assertRefused("is not a subject", TOKEN_MODE, ROLES, subject + "app", asks);
-    assertRefused("is not a subject", TOKEN_MODE, ROLES, subject, asks);
+
+    assertAccepted(TOKEN_MODE, ROLES, subject + "CN=app, O=Example", ASKS, TRUSTS);
+    assertRefused("is not a subject", TOKEN_MODE, ROLES, subject + "app", ASKS, TRUSTS);
+    assertRefused("is not a subject", TOKEN_MODE, ROLES, subject, ASKS, TRUSTS);
     assertRefused("asks for no client certificates", TOKEN_MODE, ROLES, subject + "CN=app");
     assertRefused(
         "no node may forward",
         TOKEN_MODE,
         ROLES,
         subject + "CN=app",
-        asks,
+        ASKS,
+        TRUSTS,
         "varve.cluster.enabled=true");
   }
 
@@ -506,6 +510,7 @@ final class AccessRulesTest {
         TOKEN_MODE,
         ROLES,
         "varve.security.tokens.app.certificate-subject=CN=app, O=Example",
-        "server.ssl.client-auth=need");
+        "server.ssl.client-auth=need",
+        TRUSTS);
   }
 }

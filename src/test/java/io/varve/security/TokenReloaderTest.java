@@ -61,6 +61,7 @@ final class TokenReloaderTest {
                     false,
                     Duration.ofSeconds(10),
                     List.of(),
+                    List.of(),
                     first,
                     null,
                     Map.of(),

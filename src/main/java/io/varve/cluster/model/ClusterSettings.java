@@ -1,5 +1,8 @@
 package io.varve.cluster.model;
 
+import io.varve.model.StoreErrors;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the initial members of the cluster; the same on all of them
  * @param membersFile lists the nodes that the leader makes the members; null if they are changed by
  *     calls of the API alone
+ * @param bindAddress the address on which this node listens for the others; null for all addresses
  * @param port the port on which this node listens for the others, which reach it at its address in
  *     {@code members}
  * @param directory the directory for the Raft log, which is in a subdirectory of its own
@@ -35,6 +39,7 @@ public record ClusterSettings(
     String nodeId,
     List<Member> members,
     @Nullable DesiredMembersFile membersFile,
+    @Nullable InetAddress bindAddress,
     int port,
     Path directory,
     Duration electionTimeout,
@@ -70,6 +75,20 @@ public record ClusterSettings(
   /** Returns the members as the settings list them now. This node may have been taken out. */
   public List<Member> listed() {
     return membersFile == null ? members : membersFile.members();
+  }
+
+  /**
+   * Throws {@code MALFORMED_REQUEST} if this node serves only loopback without TLS, and would send
+   * its store over the network to {@code added}.
+   */
+  public void requireSameNetwork(Member added) {
+    if (tls == null && bindAddress != null && bindAddress.isLoopbackAddress()) {
+      InetAddress address = new InetSocketAddress(added.address().getHostString(), 0).getAddress();
+      if (address != null && !address.isLoopbackAddress()) {
+        throw StoreErrors.malformed(
+            "address", "This cluster listens on loopback only. Give the node a loopback address.");
+      }
+    }
   }
 
   /** Returns this node as a member. */

@@ -68,6 +68,7 @@ public final class LocalRaftServer implements AutoCloseable {
   private final String incarnation;
   private final String process = UUID.randomUUID().toString();
   private final ClientId clientId = ClientId.randomId();
+  private final TlsHandshakes handshakes = new TlsHandshakes();
   private final AtomicLong calls = new AtomicLong();
   private volatile CorrectedRaftServer server;
   private volatile boolean areElectionsPaused;
@@ -135,7 +136,9 @@ public final class LocalRaftServer implements AutoCloseable {
           server.directExecutor().callExecutor(new RpcExecutorSupplier());
           // Firewalls drop idle connections, and those for entries are idle without writes.
           server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
-          return tls == null ? server : server.sslContext(new NonResumableSslContext(tls));
+          return tls == null
+              ? server
+              : handshakes.applyTo(server.sslContext(new NonResumableSslContext(tls)));
         });
     return parameters;
   }

@@ -37,6 +37,9 @@ public final class RaftOptions {
 
   static RaftProperties of(ClusterSettings settings) {
     RaftProperties options = new RaftProperties();
+    if (settings.bindAddress() != null) {
+      GrpcConfigKeys.Server.setHost(options, settings.bindAddress().getHostAddress());
+    }
     GrpcConfigKeys.Server.setPort(options, settings.port());
     GrpcConfigKeys.setMessageSizeMax(options, MESSAGE_BYTES);
     RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));

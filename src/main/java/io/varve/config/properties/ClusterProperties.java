@@ -1,14 +1,18 @@
 package io.varve.config.properties;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.NodeCertificates;
 import io.varve.model.Durability;
+import io.varve.security.Truststores;
 import io.varve.settings.ValueCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -108,6 +112,11 @@ public record ClusterProperties(
           nodeId,
           all,
           file,
+          all.stream()
+              .filter(each -> each.id().equals(nodeId))
+              .findFirst()
+              .map(this::bindAddress)
+              .orElse(null),
           port == null ? portOf(nodeId, all) : port,
           directory(store),
           electionTimeout,
@@ -122,7 +131,11 @@ public record ClusterProperties(
 
   /** Returns null without an SSL bundle. */
   public @Nullable NodeCertificates certificates(SslBundles bundles) {
-    return sslBundle == null ? null : certificates(bundles, sslBundle);
+    if (sslBundle == null) {
+      return null;
+    }
+    Truststores.require(bundles.getBundle(sslBundle), "varve.cluster.ssl-bundle");
+    return certificates(bundles, sslBundle);
   }
 
   /** Reads a bundle, and again whenever it is updated. */
@@ -195,7 +208,28 @@ public record ClusterProperties(
         .orElse(0);
   }
 
-  private static void requireLoopback(Member member) {
+  /**
+   * Returns the address of this node, or null for all addresses. A name may resolve differently for
+   * the other nodes or at a later time, and an address that the machine lacks is that of a proxy.
+   */
+  private @Nullable InetAddress bindAddress(Member self) {
+    String host = self.address().getHostString();
+    if (sslBundle == null && !allowUnencrypted) {
+      return requireLoopback(self);
+    }
+    try {
+      InetAddress address =
+          host.equals("localhost") ? InetAddress.getLoopbackAddress() : InetAddress.ofLiteral(host);
+      boolean isLocal =
+          address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+      return isLocal ? address : null;
+    } catch (IllegalArgumentException | SocketException _) {
+      return null;
+    }
+  }
+
+  @CanIgnoreReturnValue
+  private static InetAddress requireLoopback(Member member) {
     String host = member.address().getHostString();
     InetAddress address = new InetSocketAddress(host, 0).getAddress();
     if (address == null || !address.isLoopbackAddress()) {
@@ -207,6 +241,7 @@ public record ClusterProperties(
                   + " varve.cluster.allow-unencrypted=true in a closed network.")
               .formatted(member.id(), host));
     }
+    return address;
   }
 
   private Member member(String text, int httpPort) {

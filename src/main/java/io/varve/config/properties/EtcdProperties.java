@@ -1,5 +1,6 @@
 package io.varve.config.properties;
 
+import io.varve.settings.PublicUrl;
 import io.varve.settings.ValueCheck;
 import java.net.URI;
 import java.time.Duration;
@@ -47,6 +48,12 @@ public record EtcdProperties(
     if (maxRequestBytes.compareTo(MAX_REQUEST_BYTES) > 0) {
       throw new InvalidConfigurationPropertyValueException(
           "varve.etcd.max-request-bytes", maxRequestBytes, "It must be at most 16MB.");
+    }
+    if (advertiseUrl != null && !PublicUrl.isValid(advertiseUrl.toString())) {
+      throw check.invalid(
+          "advertise-url",
+          "not a URL, or has a user, a password or a query",
+          "a URL such as https://varve-0.example.com:2379");
     }
     if (advertiseUrl != null && (advertiseUrl.getHost() == null || advertiseUrl.getPort() < 0)) {
       throw new InvalidConfigurationPropertyValueException(

@@ -3,12 +3,12 @@ package io.varve.config.properties;
 import io.varve.mirror.MirrorSettings;
 import io.varve.model.Key;
 import io.varve.security.access.KeyPrefixParser;
+import io.varve.settings.PublicUrl;
 import io.varve.settings.ValueCheck;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -38,7 +38,7 @@ public record MirrorProperties(@DefaultValue Map<String, Mirror> mirrors) {
    * @param overwrite whether keys that exist in the range when the mirror starts may be deleted
    */
   public record Mirror(
-      List<URI> url,
+      List<String> url,
       @Nullable Path tokenFile,
       @Nullable String sslBundle,
       String prefix,
@@ -49,8 +49,13 @@ public record MirrorProperties(@DefaultValue Map<String, Mirror> mirrors) {
     public MirrorSettings toSettings(String name) {
       Key sourcePrefix = key(name, "prefix", prefix);
       Key localPrefix = into == null ? sourcePrefix : key(name, "into", into);
-      String source = url.stream().map(URI::toString).collect(Collectors.joining(","));
+      String source = String.join(",", url);
       return new MirrorSettings(name, source, sourcePrefix, localPrefix, overwrite);
+    }
+
+    /** Returns the URLs of the source. */
+    public List<URI> uris() {
+      return url.stream().map(URI::create).toList();
     }
 
     /** Not in the constructor, because a mirror does not know its name. */
@@ -58,6 +63,12 @@ public record MirrorProperties(@DefaultValue Map<String, Mirror> mirrors) {
       var check = new ValueCheck(setting);
       check.required("url", url, "the URL of the source");
       check.required("prefix", prefix, "the prefix of the keys in the source");
+      if (!url.stream().allMatch(PublicUrl::isValid)) {
+        throw check.invalid(
+            "url",
+            "not a URL, or has a user, a password or a query",
+            "a URL such as https://varve.example.com, and put the token into the token-file");
+      }
     }
 
     private static Key key(String mirror, String setting, String text) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Lease;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -11,8 +12,10 @@ import io.varve.model.KeyRanges;
 import io.varve.model.Value;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccStore;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * PREFIX k/KEY      the value; version, creation revision and lease are in its content type
- * PREFIX l/ID       the TTL of a lease in seconds; ID has 16 hexadecimal digits
+ * PREFIX l/ID       the TTL of a lease in seconds; its owner is in its content type
  * PREFIX a/ID/KEY   empty: the key is attached to the lease
  * PREFIX state      the id of the store, and the compacted revision
  * </pre>
@@ -32,6 +35,9 @@ public final class RowLayout {
   private static final ByteString LEASES = ByteString.copyFromUtf8("l/");
   private static final ByteString ATTACHMENTS = ByteString.copyFromUtf8("a/");
   private static final int ID_DIGITS = 16;
+  private static final Pattern LEASE_ID = Pattern.compile("[0-9a-f]{16}");
+  private static final Pattern TTL = Pattern.compile("[0-9]{1,10}");
+  private static final String OWNER_TYPE = "text/plain;owner=";
 
   private final byte[] keys;
   private final byte[] leases;
@@ -113,10 +119,18 @@ public final class RowLayout {
     return KeyRange.prefix(Key.wrap(leases));
   }
 
-  /** Returns the id in the key of a lease, or null if it has none. */
-  @Nullable Long leaseOf(Key leaseRow) {
-    String id = suffix(leaseRow, leases.length).toStringUtf8();
-    return id.matches("[0-9a-f]{16}") ? HexFormat.fromHexDigitsToLong(id) : null;
+  /** Returns null for a row that is no lease, because it was written while the API was off. */
+  @Nullable Lease decodeLease(Entry row) {
+    String id = suffix(row.key(), leases.length).toStringUtf8();
+    String ttlSeconds = String.valueOf(row.value().utf8());
+    if (!LEASE_ID.matcher(id).matches() || !TTL.matcher(ttlSeconds).matches()) {
+      return null;
+    }
+    String type = String.valueOf(row.value().contentType());
+    return new Lease(
+        HexFormat.fromHexDigitsToLong(id),
+        Long.parseLong(ttlSeconds),
+        type.startsWith(OWNER_TYPE) ? type.substring(OWNER_TYPE.length()) : "");
   }
 
   Key attachmentsOf(long lease) {
@@ -130,6 +144,12 @@ public final class RowLayout {
 
   ByteString keyOfAttachment(Key row) {
     return suffix(row, attachments.length + ID_DIGITS + 1);
+  }
+
+  static Value encode(Lease lease) {
+    return Value.wrap(
+        Long.toString(lease.ttlSeconds()).getBytes(StandardCharsets.US_ASCII),
+        lease.owner().isEmpty() ? null : OWNER_TYPE + lease.owner());
   }
 
   /** A creation revision of 0 is left out: it is that of the commit, which is not known yet. */

@@ -3,6 +3,7 @@ package io.varve.etcd.store;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Lease;
 import io.varve.etcd.backend.Snapshot;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -14,7 +15,7 @@ import io.varve.model.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -100,14 +101,19 @@ class RowSnapshot implements Snapshot {
   }
 
   @Override
-  public final void forEachLease(BiConsumer<Long, Long> action) {
+  public final @Nullable Lease lease(long id) {
+    Entry row = row(layout.leaseRow(id));
+    return row == null ? null : layout.decodeLease(row);
+  }
+
+  @Override
+  public final void forEachLease(Consumer<Lease> action) {
     forEachRow(
         layout.leaseRows(),
         row -> {
-          String ttlSeconds = String.valueOf(row.value().utf8());
-          Long id = layout.leaseOf(row.key());
-          if (id != null && ttlSeconds.matches("[0-9]{1,10}")) { // else written with the API off
-            action.accept(id, Long.valueOf(ttlSeconds));
+          Lease lease = layout.decodeLease(row);
+          if (lease != null) {
+            action.accept(lease);
           }
           return true;
         });

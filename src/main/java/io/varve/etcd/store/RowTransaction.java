@@ -3,6 +3,7 @@ package io.varve.etcd.store;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.Lease;
 import io.varve.etcd.backend.Transaction;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
@@ -74,8 +75,8 @@ final class RowTransaction extends RowSnapshot implements Transaction {
   }
 
   @Override
-  public void putLease(long id, long ttlSeconds) {
-    write(layout.leaseRow(id), Value.of(Long.toString(ttlSeconds)));
+  public void putLease(Lease lease) {
+    write(layout.leaseRow(lease.id()), RowLayout.encode(lease));
   }
 
   @Override

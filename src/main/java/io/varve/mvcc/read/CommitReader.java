@@ -115,9 +115,9 @@ public final class CommitReader {
 
   /**
    * Returns the commit of {@code revision} with at most {@code maxWrites} of its writes to keys in
-   * {@code shown}. If it changed no such key, only its time is returned. Throws REVISION_PRUNED if
-   * the commit was trimmed from the log, and NOT_FOUND if the revision is not that of a commit: a
-   * change of something other than keys has a revision too.
+   * {@code shown}. If it changed no such key, only its time is returned, unless {@code shown} has
+   * all keys. Throws REVISION_PRUNED if the commit was trimmed from the log, and NOT_FOUND if the
+   * revision is not that of a commit: a change of something other than keys has a revision too.
    */
   public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
     snapshots.requireReached(revision);
@@ -170,10 +170,7 @@ public final class CommitReader {
             .toList();
     List<KeyRange> deletedRanges =
         commit.deletedRanges().stream().flatMap(range -> shown.within(range).stream()).toList();
-    boolean isHidden =
-        writes.isEmpty()
-            && deletedRanges.isEmpty()
-            && !(commit.writes().isEmpty() && commit.deletedRanges().isEmpty());
+    boolean isHidden = writes.isEmpty() && deletedRanges.isEmpty() && !shown.cover(KeyRange.ALL);
     return new CommitRecord(
         revision,
         Instant.ofEpochMilli(commit.timeMs()),

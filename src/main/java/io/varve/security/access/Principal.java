@@ -84,6 +84,13 @@ public final class Principal {
     return allowed.equals(other.allowed);
   }
 
+  /** Whether this caller may do everything that {@code other} may. */
+  public boolean includesRightsOf(Principal other) {
+    return hasRightsOf(other)
+        || Arrays.stream(Action.values())
+            .allMatch(action -> other.of(action).ranges().stream().allMatch(of(action)::cover));
+  }
+
   @Override
   public String toString() {
     return name;

@@ -148,7 +148,9 @@ final class ArchiveController {
     try {
       response.flushBuffer();
       // A fast client never makes this virtual thread wait, so it would keep its carrier.
-      archive.writeTo(response.getOutputStream(), pace.andThen(_ -> Thread.yield()));
+      archive.writeTo(
+          response.getOutputStream(),
+          pace.andThen(_ -> request.caller().requireKeptRights()).andThen(_ -> Thread.yield()));
     } catch (IOException | StoreException e) {
       log.warn(
           "The download of backup {} by {} is incomplete: {}",

@@ -3,6 +3,7 @@ package io.varve.web.auth;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.web.json.BoundsJson;
 import java.time.Instant;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 @Schema(
@@ -43,4 +44,40 @@ record AuditLine(
     @Schema(
             description = "The id of the trace, if there is one.",
             example = "4bf92f3577b34da6a3ce929d0e0e4736")
-        @Nullable String traceId) {}
+        @Nullable String traceId,
+    @Schema(
+            description =
+                "The query parameters and the fields of the body of an administrative call; omitted"
+                    + " if it has none.",
+            example = "{\"keepVersions\":\"1\"}")
+        @Nullable Map<String, String> parameters,
+    @Schema(
+            description =
+                "The number of refusals that this line stands for, if a caller or an address has"
+                    + " exceeded 100 in a minute.",
+            example = "4200")
+        @Nullable Long count) {
+
+  /** Returns the caller, or the address of a request without one. */
+  String source() {
+    return who == null ? String.valueOf(from) : who;
+  }
+
+  AuditLine withCount(long refusals) {
+    return new AuditLine(
+        audit,
+        time,
+        who,
+        from,
+        method,
+        path,
+        action,
+        keys,
+        revision,
+        status,
+        code,
+        traceId,
+        parameters,
+        refusals);
+  }
+}

@@ -7,6 +7,7 @@ import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
 import io.varve.tracing.RequestTraceId;
 import io.varve.web.http.HttpStatuses;
+import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.request.ApiFilter;
@@ -18,22 +19,32 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.http.HttpStatus;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
-import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Logs every administrative call and every refused call as a line of JSON to the logger {@value
  * #LOGGER}. It wraps all filters that may refuse a request, so their refusals are logged too. A
- * line has neither the query nor the headers nor the body of a request, and so no value and no
+ * line has no header, and the parameters only of an administrative call, so it has no value and no
  * token.
  */
 @Component
@@ -50,14 +61,17 @@ public final class AuditLog implements ApiFilter {
   private static final Pattern TRACE_PARENT =
       Pattern.compile("[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f]{2}(?:-.*)?");
 
+  private static final int MAX_PARAMETERS = 16;
   private static final int RECENT_LINES = 200;
 
-  private final ObjectWriter json;
+  private final JsonMapper json;
+  private final RefusalLimit ofStrangers = new RefusalLimit();
+  private final RefusalLimit ofCallers = new RefusalLimit();
   private final InstantSource clock;
   private final Deque<AuditLine> recent = new ArrayDeque<>();
 
   AuditLog(JsonMapper json, StoreClock clock) {
-    this.json = json.writerFor(AuditLine.class);
+    this.json = json;
     this.clock = clock.system();
   }
 
@@ -113,8 +127,10 @@ public final class AuditLog implements ApiFilter {
             response.getHeader(RevisionHeaders.REVISION),
             status,
             code == null ? null : code.name(),
-            traceId(request));
-    write(line);
+            traceId(request),
+            isAdminCall ? parameters(request) : null,
+            null);
+    submit(line);
   }
 
   /**
@@ -122,11 +138,17 @@ public final class AuditLog implements ApiFilter {
    *
    * @param caller null if it is not authenticated
    * @param status the HTTP status that stands for its outcome
+   * @param parameters those of an administrative call
    */
   public void logCall(
-      @Nullable Caller caller, String from, String path, int status, @Nullable ErrorCode code) {
+      @Nullable Caller caller,
+      String from,
+      String path,
+      int status,
+      @Nullable ErrorCode code,
+      Map<String, String> parameters) {
     Caller.Denial denial = caller == null ? null : caller.denial();
-    write(
+    submit(
         new AuditLine(
             caller == null || denial != null ? "refused" : "admin",
             clock.instant(),
@@ -139,7 +161,40 @@ public final class AuditLog implements ApiFilter {
             null,
             status,
             code == null ? null : code.name(),
+            null,
+            parameters.isEmpty() ? null : parameters,
             null));
+  }
+
+  /** Returns only what the call has declared and accepted, so a misplaced token is left out. */
+  private @Nullable Map<String, String> parameters(ApiRequest request) {
+    QueryParameters query = request.queryOrNull();
+    Map<String, String> all = new TreeMap<>(query == null ? Map.of() : query.asMap());
+    if (request.jsonBody() != null) {
+      for (Map.Entry<String, JsonNode> field : json.valueToTree(request.jsonBody()).properties()) {
+        JsonNode value = field.getValue();
+        if (!value.isNull() && all.size() < MAX_PARAMETERS) {
+          all.put(truncate(field.getKey()), value.isString() ? value.asString() : value.toString());
+        }
+      }
+    }
+    all.replaceAll((_, value) -> truncate(value));
+    return all.isEmpty() ? null : all;
+  }
+
+  private void submit(AuditLine line) {
+    RefusalLimit limit = line.who() == null ? ofStrangers : ofCallers;
+    if (!line.audit().equals("refused") || limit.admits(line)) {
+      write(line);
+    }
+  }
+
+  /** Writes one line for each source whose refusals have exceeded their limit. */
+  @Scheduled(fixedDelay = 1, initialDelay = 1, timeUnit = TimeUnit.MINUTES)
+  @EventListener(ContextClosedEvent.class)
+  void summarizeRefusals() {
+    ofStrangers.endInterval().forEach(this::write);
+    ofCallers.endInterval().forEach(this::write);
   }
 
   private static @Nullable BoundsJson keys(Caller.@Nullable Denial denial) {
@@ -153,9 +208,21 @@ public final class AuditLog implements ApiFilter {
     synchronized (recent) {
       recent.addFirst(line);
       if (recent.size() > RECENT_LINES) {
-        recent.removeLast();
+        dropOldestOfBusiestCaller();
       }
     }
+  }
+
+  /** So no client can push the lines of another out of the list. Strangers count as one. */
+  private void dropOldestOfBusiestCaller() {
+    Function<AuditLine, String> callerOf = line -> Objects.requireNonNullElse(line.who(), "");
+    Map<String, Long> counts =
+        recent.stream().collect(Collectors.groupingBy(callerOf, Collectors.counting()));
+    long most = Collections.max(counts.values());
+    recent.reversed().stream()
+        .filter(line -> counts.getOrDefault(callerOf.apply(line), 0L) == most)
+        .findFirst()
+        .ifPresent(recent::removeLastOccurrence);
   }
 
   /** The last lines since the start, the newest first. */
@@ -167,7 +234,10 @@ public final class AuditLog implements ApiFilter {
 
   /** Whether the request, or a part of it, was refused. */
   private static boolean isRefused(ApiRequest request, @Nullable Caller caller, int status) {
-    if (status == HttpStatus.UNAUTHORIZED.value() || status == HttpStatus.FORBIDDEN.value()) {
+    if (status == HttpStatus.UNAUTHORIZED.value()
+        || status == HttpStatus.FORBIDDEN.value()
+        || request.errorCode() == ErrorCode.UNAUTHENTICATED
+        || request.errorCode() == ErrorCode.FORBIDDEN) {
       return true;
     }
     return caller == null ? !request.area().isPublic() : caller.denial() != null;
@@ -191,9 +261,7 @@ public final class AuditLog implements ApiFilter {
     return parent.matches() ? parent.group(1) : null;
   }
 
-  private static @Nullable String truncate(@Nullable String text) {
-    return text == null || text.length() <= MAX_CHARACTERS
-        ? text
-        : text.substring(0, MAX_CHARACTERS) + "…";
+  private static String truncate(String text) {
+    return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "…";
   }
 }

@@ -1,11 +1,13 @@
 package io.varve.web.auth;
 
+import io.varve.evm.Chain;
 import io.varve.model.AccessErrors;
+import io.varve.model.StoreErrors;
 import io.varve.security.AuthenticationMode;
 import io.varve.security.CertificateAuthenticator;
-import io.varve.security.ClientCertificate;
+import io.varve.security.Identity;
 import io.varve.security.access.Action;
-import io.varve.security.access.Principal;
+import io.varve.web.http.ArrayInputStream;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.idempotency.IdempotencyKey;
@@ -15,6 +17,10 @@ import io.varve.web.request.Caller;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 
 /**
  * Refuses unauthenticated requests before the service handles them: no body is read, no trace is
@@ -23,15 +29,26 @@ import java.io.IOException;
  */
 public final class AuthenticationFilter implements ApiFilter {
   private final AuthenticationMode authentication;
+  private final BiConsumer<ApiRequest, @Nullable String> onCaller;
 
-  public AuthenticationFilter(AuthenticationMode authentication) {
+  /** {@code onCaller} gets the id of each request's caller, or null if it has none. */
+  public AuthenticationFilter(
+      AuthenticationMode authentication, BiConsumer<ApiRequest, @Nullable String> onCaller) {
+    this.onCaller = onCaller;
     this.authentication = authentication;
   }
 
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
+    if (request.area() != RawRequestPath.Area.API
+        && HttpMethods.isRead(request)
+        && hasBody(request)) {
+      // The Actuator would hold heap and a thread for it, even for a stranger.
+      throw StoreErrors.malformed("body", "This call takes no body.");
+    }
     if (request.area().isPublic()) { // ignores tokens, so an invalid one is not refused there
+      onCaller.accept(request, null);
       chain.proceed(response);
       return;
     }
@@ -60,27 +77,47 @@ public final class AuthenticationFilter implements ApiFilter {
     chain.proceed(new AuthorizedResponse(response, caller));
   }
 
-  /** A token counts before a certificate. Throws {@code UNAUTHENTICATED}. */
+  private static boolean hasBody(ApiRequest request) {
+    return request.getContentLengthLong() > 0
+        || request.getHeader(HttpHeaders.TRANSFER_ENCODING) != null;
+  }
+
+  /** Throws {@code UNAUTHENTICATED}. */
   private Caller authenticate(ApiRequest request) {
-    if (!authentication.isNeeded()) {
-      return new Caller(Principal.ANONYMOUS, null);
+    Identity identity = authentication.isNeeded() ? identify(request) : Identity.ANONYMOUS;
+    onCaller.accept(request, identity == null ? null : identity.principal().id());
+    if (identity == null) {
+      throw AccessErrors.unauthenticated();
     }
+    Caller caller = new Caller(identity);
+    if (authentication.isNeeded() && request.getContentLengthLong() != 0) {
+      request.decorateBody(body -> whileRightsLast(body, caller));
+    }
+    return caller;
+  }
+
+  private @Nullable Identity identify(ApiRequest request) {
     String token = BearerTokenParser.parse(request);
-    if (token != null) {
-      Principal owner = authentication.ownerOf(token);
-      if (owner == null) {
-        throw AccessErrors.unauthenticated();
-      }
-      return new Caller(owner, null);
-    }
     CertificateAuthenticator callers = authentication.certificates();
-    if (callers != null) {
-      ClientCertificate certificate = ClientCertificateResolver.of(request, callers);
-      Principal owner = certificate == null ? null : callers.owner(certificate);
-      if (owner != null) {
-        return new Caller(owner, certificate);
+    return authentication.identify(
+        token,
+        token != null || callers == null ? null : ClientCertificateResolver.of(request, callers));
+  }
+
+  /** No byte that arrives after a revocation reaches a handler. */
+  private static InputStream whileRightsLast(InputStream body, Caller caller) {
+    return new ArrayInputStream() {
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int count = body.read(target, offset, length);
+        caller.requireKeptRights();
+        return count;
       }
-    }
-    throw AccessErrors.unauthenticated();
+
+      @Override
+      public int available() throws IOException {
+        return body.available();
+      }
+    };
   }
 }

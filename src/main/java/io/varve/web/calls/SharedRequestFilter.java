@@ -51,8 +51,7 @@ public final class SharedRequestFilter implements ApiFilter {
   public static void identifyCaller(ApiRequest call, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
     Caller shared = ((CallRequest) call.delegate()).caller();
-    AuthenticationFilter.proceedAs(
-        new Caller(shared.principal(), shared.certificate()), call, response, chain);
+    AuthenticationFilter.proceedAs(new Caller(shared.identity()), call, response, chain);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.security.access.Action;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.options.TransactionOptions;
@@ -96,6 +97,7 @@ final class BatchController {
               OperationJson.toOperations("operations", body.operations(), limits, clock);
           requireWrites(operations);
           request.caller().requireOperations(operations);
+          request.caller().requireSome(Action.WRITE); // even for an empty list
           return operations;
         });
   }

@@ -5,6 +5,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
+import io.varve.security.access.Action;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
@@ -89,6 +90,7 @@ final class TxnController {
     caller.requireConditions(conditions);
     caller.requireOperations(success);
     caller.requireOperations(failure); // both, or a refusal would reveal the conditions
+    caller.requireSome(Action.READ); // even for empty lists
     run(
         request,
         response,

@@ -10,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
 import io.varve.txn.Executed;
@@ -205,7 +206,8 @@ public final class WriteExecutor {
     CallId call = CallId.of(request);
     IdempotencyId id =
         call == null ? IdempotencyKey.of(request, callerId) : call.recordId(callerId);
-    if (id == null) {
+    // A call that cannot write is safe to repeat, and its record would be a commit.
+    if (id == null || !request.caller().principal().allowsSome(Action.WRITE)) {
       respond(request, response, responseFactory, write(session, execution, _ -> List.of()));
       return;
     }

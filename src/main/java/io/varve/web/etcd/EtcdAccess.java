@@ -11,13 +11,14 @@ import io.varve.etcd.store.RowLayout;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
+import io.varve.model.capacity.CallerShare;
 import io.varve.security.AuthenticationMode;
-import io.varve.security.CertificateAuthenticator;
 import io.varve.security.ClientCertificate;
+import io.varve.security.Identity;
 import io.varve.security.access.Action;
-import io.varve.security.access.Principal;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.filter.RateLimitFilter;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,28 +44,21 @@ public final class EtcdAccess {
   }
 
   Caller authenticate(Credentials credentials, String method) {
-    if (!authentication.isNeeded()) {
-      return new EtcdCaller(Principal.ANONYMOUS, credentials, method);
-    }
-    Principal principal = EtcdErrors.translating(() -> ownerOf(credentials));
-    if (principal == null) {
-      audit.logCall(null, credentials.address(), "/" + method, 401, ErrorCode.UNAUTHENTICATED);
+    Identity identity = identify(credentials);
+    if (identity == null) {
+      audit.logCall(
+          null, credentials.address(), "/" + method, 401, ErrorCode.UNAUTHENTICATED, Map.of());
       throw (credentials.token() == null ? EtcdError.USER_EMPTY : EtcdError.INVALID_TOKEN)
           .exception();
     }
-    return new EtcdCaller(principal, credentials, method);
+    return new EtcdCaller(identity, credentials, method);
   }
 
-  private @Nullable Principal ownerOf(Credentials credentials) {
-    String token = credentials.token();
-    if (token != null) {
-      return token.isBlank() ? null : authentication.ownerOf(token);
-    }
-    CertificateAuthenticator certificates = authentication.certificates();
+  @Nullable Identity identify(Credentials credentials) {
     Credentials.Certificate own = credentials.certificate();
-    return certificates != null && own != null
-        ? certificates.owner(new ClientCertificate(own.subject(), own.expiresAt()))
-        : null;
+    ClientCertificate certificate =
+        own == null ? null : new ClientCertificate(own.subject(), own.expiresAt());
+    return EtcdErrors.translating(() -> authentication.identify(credentials.token(), certificate));
   }
 
   private final class EtcdCaller implements Caller {
@@ -72,8 +66,8 @@ public final class EtcdAccess {
     private final Credentials credentials;
     private final String method;
 
-    EtcdCaller(Principal principal, Credentials credentials, String method) {
-      this.caller = new io.varve.web.request.Caller(principal, null);
+    EtcdCaller(Identity identity, Credentials credentials, String method) {
+      this.caller = new io.varve.web.request.Caller(identity);
       this.credentials = credentials;
       this.method = method;
     }
@@ -138,6 +132,16 @@ public final class EtcdAccess {
     }
 
     @Override
+    public boolean hasKeptRights() {
+      return caller.identity().hasKeptRights();
+    }
+
+    @Override
+    public boolean mayAdd(long own, long used, long limit) {
+      return CallerShare.allows(id().isEmpty(), used, limit, () -> own);
+    }
+
+    @Override
     public void admit() {
       require(() -> rates.admit(id()));
     }
@@ -156,14 +160,15 @@ public final class EtcdAccess {
     }
 
     @Override
-    public void audit(@Nullable EtcdException failure) {
+    public void audit(@Nullable EtcdException failure, Map<String, String> parameters) {
       if (caller.denial() != null || caller.adminAction() != null) {
         audit.logCall(
             caller,
             credentials.address(),
             "/" + method,
             failure == null ? 200 : JsonGateway.statusOf(failure.code()),
-            caller.denial() == null ? null : ErrorCode.FORBIDDEN);
+            caller.denial() == null ? null : ErrorCode.FORBIDDEN,
+            parameters);
       }
     }
   }

@@ -10,6 +10,7 @@ import io.varve.web.http.RequestOrigin;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.tomcat.ClientDisconnectValve;
+import io.varve.web.tomcat.OpenConnections;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -78,6 +79,11 @@ public final class GatewayFilter implements ApiFilter {
               && chain.length > 0
           ? Credentials.Certificate.of(chain[0])
           : null;
+    }
+
+    @Override
+    public void setCaller(@Nullable String callerId) {
+      OpenConnections.setCaller(request, callerId);
     }
 
     @Override

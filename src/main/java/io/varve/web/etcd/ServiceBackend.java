@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Backend;
 import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.Connection;
 import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.Node;
 import io.varve.etcd.backend.Store;
@@ -11,12 +12,18 @@ import io.varve.etcd.store.EtcdErrors;
 import io.varve.etcd.store.RowLayout;
 import io.varve.etcd.store.ScanPool;
 import io.varve.etcd.store.SessionStore;
+import io.varve.model.capacity.ConnectionShares;
+import io.varve.security.Identity;
 import io.varve.session.StoreManager;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.CallerScope;
 import io.varve.web.limits.WorkPools;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The service as the etcd API sees it. Thread-safe. */
 public final class ServiceBackend implements Backend {
@@ -27,13 +34,8 @@ public final class ServiceBackend implements Backend {
   private final Limits limits;
   private final BooleanSupplier isDiskFull;
 
-  /**
-   * The limits of the service, which both APIs share.
-   *
-   * @param unauthenticated the part of {@code budget} that unknown callers may hold
-   */
-  public record Limits(
-      Bulkheads bulkheads, WorkPools pools, ByteBudget budget, ByteBudget unauthenticated) {}
+  /** The limits of the service, which both APIs share. */
+  public record Limits(Bulkheads bulkheads, WorkPools pools, ByteBudget budget) {}
 
   /** {@code isDiskFull} tells whether puts are refused for lack of space. */
   public ServiceBackend(
@@ -84,18 +86,33 @@ public final class ServiceBackend implements Backend {
   }
 
   @Override
-  public Allocation allocateUnauthenticated() {
-    return new SharedAllocation(limits.unauthenticated().open());
+  public @Nullable String identify(Credentials credentials) {
+    Identity identity = access.identify(credentials);
+    return identity == null ? null : identity.principal().id();
   }
 
   @Override
-  public <T> T read(Supplier<T> work) {
-    return EtcdErrors.translating(() -> limits.bulkheads().read(work::get));
+  public Consumer<List<Connection>> connectionShares(int maxConnections) {
+    var shares = new ConnectionShares("the etcd port", System::nanoTime);
+    return open ->
+        shares.closeExcess(open.stream().map(ServiceBackend::asShared).toList(), maxConnections);
+  }
+
+  private static ConnectionShares.Connection asShared(Connection open) {
+    return new ConnectionShares.Connection(
+        open.address(), open.callerId(), open.sinceNanos(), open::close);
   }
 
   @Override
-  public <T> T write(Supplier<T> work) {
-    return EtcdErrors.translating(() -> limits.bulkheads().write(work::get));
+  public <T> T read(Caller caller, Supplier<T> work) {
+    return EtcdErrors.translating(
+        () -> CallerScope.of(caller.id()).run(() -> limits.bulkheads().read(work::get)));
+  }
+
+  @Override
+  public <T> T write(Caller caller, Supplier<T> work) {
+    return EtcdErrors.translating(
+        () -> CallerScope.of(caller.id()).run(() -> limits.bulkheads().write(work::get)));
   }
 
   /** A share that the thread of the network and that of the call both use. */
@@ -113,6 +130,11 @@ public final class ServiceBackend implements Backend {
     @Override
     public synchronized boolean tryAdd(long bytes) {
       return !isClosed && share.tryAdd(bytes);
+    }
+
+    @Override
+    public synchronized void chargeTo(String callerId) {
+      share.chargeTo(callerId);
     }
 
     @Override

@@ -38,7 +38,8 @@ public final class EvmPortFactory extends TomcatServletWebServerFactory {
   protected void customizeConnector(Connector first) {
     super.customizeConnector(first);
     if (evmPort != null) {
-      Connector second = new RootConnector(getContextPath() + EvmController.PATH + "/" + chain);
+      Connector second =
+          new RootConnector(getProtocol(), getContextPath() + EvmController.PATH + "/" + chain);
       second.setThrowOnFailure(true);
       super.customizeConnector(second);
       second.setPort(evmPort);
@@ -49,7 +50,8 @@ public final class EvmPortFactory extends TomcatServletWebServerFactory {
   private static final class RootConnector extends Connector {
     private final String path;
 
-    RootConnector(String path) {
+    RootConnector(String protocol, String path) {
+      super(protocol);
       this.path = path;
     }
 

@@ -4,10 +4,9 @@ import io.swagger.v3.oas.annotations.Hidden;
 import io.varve.evm.Chain;
 import io.varve.evm.rpc.JsonRpc;
 import io.varve.model.LimitErrors;
-import io.varve.security.AuthenticationMode;
+import io.varve.model.capacity.CallerQuota;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.Requires;
-import io.varve.web.auth.StreamCredentials;
 import io.varve.web.filter.RateLimitFilter;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.limits.ByteBudget;
@@ -15,7 +14,6 @@ import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.http.server.ServletServerHttpRequest;
 import org.springframework.http.server.ServletServerHttpResponse;
@@ -35,7 +33,7 @@ final class EvmWebSocketController {
   private static final long RETRY_MS = 5_000;
 
   private final HandshakeHandler handshake = new DefaultHandshakeHandler();
-  private final AuthenticationMode authentication;
+
   private final WebSocketConnection.Shared shared;
 
   EvmWebSocketController(
@@ -45,12 +43,11 @@ final class EvmWebSocketController {
       ByteBudget budget,
       RateLimitFilter rates,
       AuditLog audit,
-      LeaderCheck leaderCheck,
-      AuthenticationMode authentication) {
-    this.authentication = authentication;
+      LeaderCheck leaderCheck) {
+
     this.shared =
         new WebSocketConnection.Shared(
-            chain, rpc, pools, budget, rates, audit, leaderCheck, new AtomicInteger());
+            chain, rpc, pools, budget, rates, audit, leaderCheck, new CallerQuota(MAX_CONNECTIONS));
   }
 
   @Requires(Requires.Permission.PER_OPERATION)
@@ -61,20 +58,18 @@ final class EvmWebSocketController {
       throw new HttpRequestMethodNotSupportedException(request.getMethod(), List.of("POST"));
     }
     EvmController.requireReader(request.caller(), shared.chain().settings(), chain);
-    if (shared.connections().get() >= MAX_CONNECTIONS) {
+    if (!shared.connections().hasRoomFor(request.caller().principal().id())) {
       throw LimitErrors.tooManyRequests(
-          "There are "
+          "The service has at most "
               + MAX_CONNECTIONS
-              + " WebSocket connections, which is the limit. Close one or try again later.",
+              + " WebSocket connections, and 90 % of them for one caller. Close one or try again"
+              + " later.",
           MAX_CONNECTIONS,
           RETRY_MS);
     }
     var connection =
         new WebSocketConnection(
-            shared,
-            StreamCredentials.of(request, authentication),
-            request.getRemoteAddr(),
-            request.getRequestURI());
+            shared, request.caller().identity(), request.getRemoteAddr(), request.getRequestURI());
     try (var upgrade = new ServletServerHttpResponse(response)) {
       var _ =
           handshake.doHandshake(

@@ -5,6 +5,7 @@ import io.varve.evm.rpc.RpcRequestContext;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.CallerScope;
 import io.varve.web.request.Caller;
 import java.util.function.Supplier;
 
@@ -27,7 +28,8 @@ record RpcHost(Caller who, KeyRange keys, EvmPools pools, ByteBudget.Share share
 
   @Override
   public <T> T run(MethodKind work, Supplier<T> step) {
-    return pools.run(work, step);
+    who.requireKeptRights();
+    return CallerScope.of(caller()).run(() -> pools.run(work, step));
   }
 
   @Override

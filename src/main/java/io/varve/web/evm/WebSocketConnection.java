@@ -10,9 +10,9 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.security.access.Principal;
+import io.varve.model.capacity.CallerQuota;
+import io.varve.security.Identity;
 import io.varve.web.auth.AuditLog;
-import io.varve.web.auth.StreamCredentials;
 import io.varve.web.filter.RateLimitFilter;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.Caller;
@@ -23,10 +23,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,15 +64,13 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
   private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
 
   private final Shared shared;
-  private final Principal principal;
+  private final Identity identity;
+  private final String callerId;
   private final String clientAddress;
   private final String path;
   private final RpcConnection rpc;
   private final Semaphore running = new Semaphore(MAX_RUNNING_REQUESTS);
   private final ReentrantLock sending = new ReentrantLock();
-
-  @GuardedBy("this")
-  private final StreamCredentials credentials;
 
   /** The parts of a message so far, and their share of the heap. */
   @GuardedBy("this")
@@ -95,29 +93,28 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
       RateLimitFilter rates,
       AuditLog audit,
       LeaderCheck leaderCheck,
-      AtomicInteger connections) {}
+      CallerQuota connections) {}
 
-  WebSocketConnection(
-      Shared shared, StreamCredentials credentials, String clientAddress, String path) {
+  WebSocketConnection(Shared shared, Identity identity, String clientAddress, String path) {
     this.shared = shared;
-    this.credentials = credentials;
-    this.principal = credentials.principal();
+    this.identity = identity;
+    this.callerId = identity.principal().id();
     this.clientAddress = clientAddress;
     this.path = path;
     this.rpc = new RpcConnection(shared.rpc(), this::send);
-    this.messageShare = shared.budget().open();
+    this.messageShare = shared.budget().open(callerId);
   }
 
   @Override
   public void afterConnectionEstablished(WebSocketSession established) {
     session = established;
-    shared.connections().incrementAndGet();
+    shared.connections().add(callerId);
     start(this::publishUntilClosed, () -> {});
   }
 
   @Override
   public synchronized void afterConnectionClosed(WebSocketSession closed, CloseStatus status) {
-    shared.connections().decrementAndGet();
+    shared.connections().remove(callerId);
     messageShare.release();
     rpc.close();
   }
@@ -186,7 +183,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
     }
     Request request = new Request(message, messageShare);
     message = new ByteArrayOutputStream();
-    messageShare = shared.budget().open();
+    messageShare = shared.budget().open(callerId);
     return request;
   }
 
@@ -194,18 +191,23 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
     if (!mayServe()) {
       return;
     }
-    Caller caller = new Caller(principal, null);
-    shared.rates().countBytes(principal.id(), request.body.size());
+    Caller caller = new Caller(identity);
+    shared.rates().countBytes(callerId, request.body.size());
     boolean hasSubscribed =
         rpc.handle(
             request.body.toByteArray(),
             hostOf(caller, request.share),
-            () -> shared.rates().admit(principal.id()));
+            () -> shared.rates().admit(callerId));
     if (caller.denial() != null) {
       shared
           .audit()
           .logCall(
-              caller, clientAddress, path, HttpServletResponse.SC_FORBIDDEN, ErrorCode.FORBIDDEN);
+              caller,
+              clientAddress,
+              path,
+              HttpServletResponse.SC_FORBIDDEN,
+              ErrorCode.FORBIDDEN,
+              Map.of());
     }
     if (hasSubscribed) {
       var _ = publish(); // a commit may have come before the response was sent
@@ -237,9 +239,9 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
 
   /** Sends results of the subscriptions, and returns whether some are left. */
   private boolean publish() {
-    ByteBudget.Share share = shared.budget().open();
+    ByteBudget.Share share = shared.budget().open(callerId);
     try {
-      return rpc.publish(hostOf(new Caller(principal, null), share), share::release);
+      return rpc.publish(hostOf(new Caller(identity), share), share::release);
     } catch (StoreException _) {
       return true;
     } finally {
@@ -254,7 +256,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
 
   /** Closes the connection unless the caller has the same rights, and this node still leads. */
   private boolean mayServe() throws InterruptedException {
-    if (!hasSameRights()) {
+    if (!identity.hasSameRights()) {
       close(CloseStatus.POLICY_VIOLATION, "The rights of the caller have changed. Connect again.");
       return false;
     }
@@ -269,10 +271,6 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
   private synchronized boolean hasOverdueMessage() {
     return message.size() > 0
         && System.nanoTime() - messageBeganNanos > shared.rpc().limits().timeout().toNanos();
-  }
-
-  private synchronized boolean hasSameRights() {
-    return credentials.isUnchanged();
   }
 
   private interface Task {
@@ -303,7 +301,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
   private void send(List<byte[]> parts) {
     var text = new ByteArrayOutputStream(parts.stream().mapToInt(part -> part.length).sum());
     parts.forEach(text::writeBytes);
-    shared.rates().countBytes(principal.id(), text.size());
+    shared.rates().countBytes(callerId, text.size());
     send(new TextMessage(text.toString(StandardCharsets.UTF_8)));
   }
 

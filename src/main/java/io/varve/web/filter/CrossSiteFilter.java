@@ -38,11 +38,11 @@ final class CrossSiteFilter implements ApiFilter {
    */
   private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
 
-  private final boolean loopbackOnly;
+  private final AllowedHosts hosts;
   private final CorsPolicy cors;
 
-  CrossSiteFilter(boolean loopbackOnly, CorsPolicy cors) {
-    this.loopbackOnly = loopbackOnly;
+  CrossSiteFilter(AllowedHosts hosts, CorsPolicy cors) {
+    this.hosts = hosts;
     this.cors = cors;
   }
 
@@ -62,9 +62,9 @@ final class CrossSiteFilter implements ApiFilter {
 
   private @Nullable String reasonToRefuse(HttpServletRequest request, boolean isAllowed) {
     String host = request.getHeader(HttpHeaders.HOST);
-    if (loopbackOnly && host != null && !LoopbackHosts.isLoopback(host)) {
+    if (host != null && !hosts.allows(host)) {
       return "Without authentication, this service accepts only requests to a local name such as"
-          + " localhost.";
+          + " localhost. Add other names to varve.security.allowed-hosts.";
     }
     if (isAllowed) {
       return null;

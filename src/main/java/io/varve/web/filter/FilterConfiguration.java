@@ -14,6 +14,7 @@ import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.routing.DataCallRouter;
 import io.varve.web.tomcat.CompleteResponseValve;
+import io.varve.web.tomcat.OpenConnections;
 import io.varve.web.tomcat.TomcatConfiguration;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -56,7 +57,7 @@ final class FilterConfiguration {
     filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
     filters.add(
         new CrossSiteFilter(
-            settings.loopbackOnly(),
+            settings.hosts(),
             new CorsPolicy(
                 settings.allowedOrigins(),
                 beans.getBeanProvider(LocalPagesPath.class).getIfAvailable())));
@@ -64,7 +65,9 @@ final class FilterConfiguration {
     if (!isManagement && beans.containsBean(ETCD_GATEWAY_FILTER)) {
       filters.add(beans.getBean(ETCD_GATEWAY_FILTER, ApiFilter.class));
     }
-    filters.add(new AuthenticationFilter(beans.getBean(AuthenticationMode.class)));
+    filters.add(
+        new AuthenticationFilter(
+            beans.getBean(AuthenticationMode.class), OpenConnections::setCaller));
     beans.getBeanProvider(LeaderRoutingFilter.class).ifAvailable(filters::add); // it reads bodies
     filters.add(CompleteResponseValve::markCompletion);
     filters.add(new DecompressionFilter());
@@ -93,6 +96,9 @@ final class FilterConfiguration {
     RevisionHeaders revisionHeaders = beans.getBean(RevisionHeaders.class);
     RateLimitFilter rateLimit = beans.getBean(RateLimitFilter.class);
     List<ApiFilter> filters = new ArrayList<>();
+    if (beans.getBean(AuthenticationMode.class).isNeeded()) {
+      filters.add(new CallerScopeFilter());
+    }
     if (rateLimit.isEnabled()) {
       filters.add(rateLimit); // it counts plain bytes, on the node that responds
     }

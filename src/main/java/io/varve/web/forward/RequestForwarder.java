@@ -294,7 +294,7 @@ final class RequestForwarder {
             .method(request.getMethod(), forwarded.body)
             .header(ForwardingHeaders.FORWARDED_BY, nodeId);
     Caller caller = request.callerOrNull();
-    ClientCertificate certificate = caller == null ? null : caller.certificate();
+    ClientCertificate certificate = caller == null ? null : caller.identity().certificate();
     if (certificate != null) {
       copy.header(ForwardingHeaders.CERTIFICATE, ClientCertificateResolver.encode(certificate));
     }

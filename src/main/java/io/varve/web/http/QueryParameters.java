@@ -104,6 +104,11 @@ public final class QueryParameters {
     return text;
   }
 
+  /** Returns all parameters, decoded. */
+  public Map<String, String> asMap() {
+    return Map.copyOf(values);
+  }
+
   public boolean has(String name) {
     return values.containsKey(name);
   }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.NestedExceptionUtils;
 import tools.jackson.core.JacksonException;
 
 /**
@@ -96,8 +95,11 @@ public final class BudgetedJsonWriter {
     try {
       content.writeTo(out);
     } catch (JacksonException e) {
-      if (NestedExceptionUtils.getRootCause(e) instanceof IOException failure) {
-        throw failure;
+      // The outermost one tells that the client is gone, which needs no stack trace in the log.
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof IOException failure) {
+          throw failure;
+        }
       }
       throw e;
     }

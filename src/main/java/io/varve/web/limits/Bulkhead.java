@@ -3,10 +3,12 @@ package io.varve.web.limits;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.capacity.CallerQuota;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,23 +16,28 @@ import org.jspecify.annotations.Nullable;
  * Limits how many calls of a kind run at a time, and how many more wait for a while. Thread-safe.
  *
  * <p>A refused call is told when to retry: after the time that the waiting calls will take, by the
- * mean duration of recent calls.
+ * mean duration of recent calls. The caller of the {@link CallerScope} gets 90 % of the permits,
+ * and its share of the queue.
  */
 public final class Bulkhead {
+  /** One caller leaves one in so many permits to the others. */
+  private static final int RESERVE_PARTS = 10;
+
   private final String kind;
   private final int maxRunning;
-  private final int maxWaiting;
+
   private final long maxWaitNanos;
   private final LongSupplier nanoTime;
   private final Semaphore permits;
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final CallerQuota waiting;
+  private final Map<String, CallerPermits> byCaller = new ConcurrentHashMap<>();
   private final Ewma mean = new Ewma();
 
   /** Creates a limit; messages name {@code kind}, which is a plural. */
   Bulkhead(String kind, int maxRunning, int maxWaiting, Duration maxWait, LongSupplier nanoTime) {
     this.kind = kind;
     this.maxRunning = maxRunning;
-    this.maxWaiting = maxWaiting;
+    this.waiting = new CallerQuota(maxWaiting);
     this.maxWaitNanos = maxWait.toNanos();
     this.nanoTime = nanoTime;
     this.permits = new Semaphore(maxRunning);
@@ -48,21 +55,50 @@ public final class Bulkhead {
 
   /** Runs {@code call} once it has a permit. Throws {@code TOO_MANY_REQUESTS}. */
   <T extends @Nullable Object, E extends Exception> T run(Call<T, E> call) throws E {
-    if (!permits.tryAcquire()) {
-      awaitPermit();
+    return run(call, false);
+  }
+
+  private <T extends @Nullable Object, E extends Exception> T run(
+      Call<T, E> call, boolean isAdmitted) throws E {
+    String callerId = CallerScope.current().callerId();
+    long waitNanos = isAdmitted ? Long.MAX_VALUE : maxWaitNanos;
+    if (callerId.isEmpty()) {
+      var _ = acquire(permits, callerId, waitNanos);
+      return runWithPermit(call);
     }
-    return runWithPermit(call);
+    Semaphore own = enter(callerId);
+    try {
+      long leftNanos = acquire(own, callerId, waitNanos);
+      try {
+        var _ = acquire(permits, callerId, leftNanos);
+        return runWithPermit(call);
+      } finally {
+        own.release();
+      }
+    } finally {
+      byCaller.computeIfPresent(callerId, (_, its) -> its.calls == 1 ? null : its.plus(-1));
+    }
+  }
+
+  /** The permits of a caller, which is remembered while it has {@code calls}. */
+  private record CallerPermits(Semaphore permits, int calls) {
+    CallerPermits plus(int more) {
+      return new CallerPermits(permits, calls + more);
+    }
+  }
+
+  private Semaphore enter(String callerId) {
+    int share = maxRunning <= 2 ? maxRunning : maxRunning - Math.ceilDiv(maxRunning, RESERVE_PARTS);
+    return byCaller
+        .compute(
+            callerId,
+            (_, its) -> its == null ? new CallerPermits(new Semaphore(share), 1) : its.plus(1))
+        .permits();
   }
 
   /** Runs {@code call} for work that was admitted before, however long it waits for a permit. */
   <T extends @Nullable Object, E extends Exception> T runAdmitted(Call<T, E> call) throws E {
-    try {
-      permits.acquire();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw StoreErrors.shuttingDown();
-    }
-    return runWithPermit(call);
+    return run(call, true);
   }
 
   private <T extends @Nullable Object, E extends Exception> T runWithPermit(Call<T, E> call)
@@ -76,17 +112,35 @@ public final class Bulkhead {
     }
   }
 
-  private void awaitPermit() {
-    int queued = waiting.incrementAndGet();
+  /** Returns what is left of {@code waitNanos}, which is {@link Long#MAX_VALUE} for no limit. */
+  private long acquire(Semaphore from, String callerId, long waitNanos) {
     try {
-      if (queued > maxWaiting || !permits.tryAcquire(maxWaitNanos, TimeUnit.NANOSECONDS)) {
-        throw rejection(queued);
+      if (from.tryAcquire()) {
+        return waitNanos;
+      } else if (waitNanos == Long.MAX_VALUE) {
+        from.acquire();
+        return waitNanos;
       }
+      long startedNanos = nanoTime.getAsLong();
+      awaitInQueue(from, callerId, waitNanos);
+      return waitNanos - (nanoTime.getAsLong() - startedNanos);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
+    }
+  }
+
+  private void awaitInQueue(Semaphore from, String callerId, long waitNanos)
+      throws InterruptedException {
+    if (!waiting.tryAdd(callerId)) {
+      throw rejection(waiting.used() + 1);
+    }
+    try {
+      if (!from.tryAcquire(waitNanos, TimeUnit.NANOSECONDS)) {
+        throw rejection(waiting.used());
+      }
     } finally {
-      waiting.decrementAndGet();
+      waiting.remove(callerId);
     }
   }
 
@@ -109,6 +163,6 @@ public final class Bulkhead {
 
   /** Calls that wait now. */
   int waiting() {
-    return waiting.get();
+    return waiting.used();
   }
 }

@@ -1,6 +1,9 @@
 package io.varve.web.limits;
 
 import io.varve.model.LimitErrors;
+import io.varve.model.capacity.CallerShare;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -9,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Each request has a share, which grows while it reads its body and serializes its response, and
  * ends with the request. Slow clients keep their shares, so when the budget is used up, further
  * requests are refused. A request that is nearly alone may take all it needs, which other limits
- * bound.
+ * bound. An authenticated caller gets its {@link CallerShare}, and even such a request leaves a
+ * tenth of the budget to other callers.
  */
 public final class ByteBudget {
   /** A request is nearly alone while the others hold no more than this part of the budget. */
@@ -19,6 +23,14 @@ public final class ByteBudget {
   private final Ewma meanHoldTime = new Ewma();
   private final AtomicLong held = new AtomicLong();
 
+  /** The bytes of each authenticated caller that holds some. */
+  private final Map<String, Long> byCaller = new ConcurrentHashMap<>();
+
+  /**
+   * The part of {@code held} by which single requests of such callers exceed 90 % of the budget.
+   */
+  private final AtomicLong overdraft = new AtomicLong();
+
   /** Bounds all shares together by {@code maxBytes}. */
   public ByteBudget(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -27,6 +39,13 @@ public final class ByteBudget {
   /** A share, which must be released. */
   public Share open() {
     return new Share();
+  }
+
+  /** Opens a share that is {@linkplain Share#chargeTo charged} to a caller. */
+  public Share open(String callerId) {
+    Share share = new Share();
+    share.chargeTo(callerId);
+    return share;
   }
 
   /** Bytes that all requests may hold. */
@@ -42,9 +61,20 @@ public final class ByteBudget {
   /** The share of one request. Used by one thread at a time. */
   public final class Share {
     private final long startedNanos = System.nanoTime();
+    private String callerId = "";
     private long bytes;
 
     private Share() {}
+
+    /** Counts this share, with the bytes that it has, as that of the caller with this id. */
+    public void chargeTo(String id) {
+      if (!id.equals(callerId)) {
+        long before = bytes;
+        count(-before);
+        callerId = id;
+        count(before);
+      }
+    }
 
     /** Adds bytes to the share. Throws {@code TOO_MANY_REQUESTS}, and then adds none. */
     public void add(long more) {
@@ -63,7 +93,31 @@ public final class ByteBudget {
     /** As {@link #add}, but returns false instead of throwing. */
     public boolean tryAdd(long more) {
       long all = held.addAndGet(more);
-      return addIf(all <= maxBytes || all - more - bytes <= maxBytes / NEARLY_ALONE, more);
+      return addIf(all - more - bytes <= maxBytes / NEARLY_ALONE || fitsShare(all, more), more);
+    }
+
+    private boolean fitsShare(long all, long more) {
+      return CallerShare.allows(
+          callerId.isEmpty(),
+          all - overdraft.get() - 1,
+          maxBytes,
+          () -> byCaller.getOrDefault(callerId, 0L) + more - 1);
+    }
+
+    /** Changes the bytes of this share and of its caller. */
+    private void count(long change) {
+      if (!callerId.isEmpty() && change != 0) {
+        byCaller.merge(callerId, change, (own, more) -> own + more == 0 ? null : own + more);
+        long excess = excessOf(bytes + change) - excessOf(bytes);
+        if (excess != 0) {
+          overdraft.addAndGet(excess);
+        }
+      }
+      bytes += change;
+    }
+
+    private long excessOf(long total) {
+      return Math.max(0, total - (maxBytes - maxBytes / 10));
     }
 
     /** Adds bytes that the request can do without, if half of the budget stays free. */
@@ -73,7 +127,7 @@ public final class ByteBudget {
 
     private boolean addIf(boolean fits, long more) {
       if (fits) {
-        bytes += more;
+        count(more);
       } else {
         held.addAndGet(-more);
       }
@@ -90,7 +144,7 @@ public final class ByteBudget {
         add(total - bytes);
       } else {
         held.addAndGet(total - bytes);
-        bytes = total;
+        count(total - bytes);
       }
     }
 
@@ -98,7 +152,7 @@ public final class ByteBudget {
     public void release() {
       if (bytes > 0) {
         held.addAndGet(-bytes);
-        bytes = 0;
+        count(-bytes);
         meanHoldTime.record(System.nanoTime() - startedNanos);
       }
     }

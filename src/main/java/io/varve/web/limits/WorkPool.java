@@ -3,6 +3,7 @@ package io.varve.web.limits;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.capacity.CallerQuota;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -24,7 +25,10 @@ public final class WorkPool implements AutoCloseable {
 
   private final String kind;
   private final int threads;
-  private final int maxWaiting;
+
+  /** The tasks that run or wait, without further steps of work that has begun. */
+  private final CallerQuota admitted;
+
   private final ThreadPoolExecutor executor;
   private final Ewma mean = new Ewma();
 
@@ -32,7 +36,7 @@ public final class WorkPool implements AutoCloseable {
   public WorkPool(String kind, int threads, int maxWaiting) {
     this.kind = kind;
     this.threads = threads;
-    this.maxWaiting = maxWaiting;
+    this.admitted = new CallerQuota((long) threads + maxWaiting);
     this.executor =
         new ThreadPoolExecutor(
             threads,
@@ -60,14 +64,22 @@ public final class WorkPool implements AutoCloseable {
   /**
    * Runs {@code call} on a thread of the pool and returns or throws what it does. On a thread of a
    * pool it runs at once: a task must not wait for another task. Throws {@code TOO_MANY_REQUESTS}
-   * if the queue is full.
+   * if the queue is full, or the caller's share of it.
    */
   public <T extends @Nullable Object, E extends Exception> T run(Bulkhead.Call<T, E> call)
       throws E {
-    if (!isInPool() && maxWaiting <= waiting() && running() >= threads) {
+    if (isInPool()) {
+      return call.run();
+    }
+    String callerId = CallerScope.current().callerId();
+    if (!admitted.tryAdd(callerId)) {
       throw rejection();
     }
-    return runNext(call);
+    try {
+      return runNext(call);
+    } finally {
+      admitted.remove(callerId);
+    }
   }
 
   /**
@@ -78,6 +90,7 @@ public final class WorkPool implements AutoCloseable {
     if (isInPool()) {
       return call.run();
     }
+    CallerScope.current().beforeStep().run();
     FutureTask<T> task = new FutureTask<>(() -> timed(call));
     try {
       executor.execute(task);

@@ -32,6 +32,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
   private @Nullable MessageDigest bodyDigest;
   private @Nullable String storedContentType;
   private @Nullable ErrorCode errorCode;
+  private @Nullable Object jsonBody;
   private boolean isAudited;
 
   private ApiRequest(HttpServletRequest received, ByteBudget.Share budget) {
@@ -116,7 +117,9 @@ public final class ApiRequest extends HttpServletRequestWrapper {
     return caller;
   }
 
+  /** Sets the caller, to whom the bytes of this request are charged from now on. */
   public void setCaller(Caller caller) {
+    budget.chargeTo(caller.principal().id());
     this.caller = caller;
   }
 
@@ -157,6 +160,20 @@ public final class ApiRequest extends HttpServletRequestWrapper {
 
   public void setErrorCode(ErrorCode code) {
     this.errorCode = code;
+  }
+
+  /** Returns the query parameters once they are checked, and null before. */
+  public @Nullable QueryParameters queryOrNull() {
+    return query;
+  }
+
+  /** Returns the body of an administrative call once it is parsed, or null. */
+  public @Nullable Object jsonBody() {
+    return jsonBody;
+  }
+
+  public void setJsonBody(Object body) {
+    this.jsonBody = body;
   }
 
   /** Notes that the audit log has this request. Returns false if it had it already. */

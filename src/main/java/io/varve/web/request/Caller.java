@@ -4,7 +4,7 @@ import io.varve.model.AccessErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
-import io.varve.security.ClientCertificate;
+import io.varve.security.Identity;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.txn.RevertRequest;
@@ -20,8 +20,8 @@ public final class Caller {
    * A forbidden request is refused before the store is read. So the response, and how long it takes,
    * depends on nothing but the request and the grants.
    */
+  private final Identity identity;
   private final Principal principal;
-  private final @Nullable ClientCertificate certificate;
   private boolean isAuthorizationChecked;
   private @Nullable Action adminAction;
   private @Nullable Denial denial;
@@ -34,10 +34,9 @@ public final class Caller {
    */
   public record Denial(Action action, KeyRange range) {}
 
-  /** Creates a caller whom {@code certificate} has identified, unless that is null. */
-  public Caller(Principal principal, @Nullable ClientCertificate certificate) {
-    this.principal = principal;
-    this.certificate = certificate;
+  public Caller(Identity identity) {
+    this.identity = identity;
+    this.principal = identity.principal();
   }
 
   /** The name of the caller in the audit log. */
@@ -45,9 +44,18 @@ public final class Caller {
     return principal.id().isEmpty() ? "anonymous" : principal.id();
   }
 
-  /** The certificate that has identified the caller, or null. */
-  public @Nullable ClientCertificate certificate() {
-    return certificate;
+  public Identity identity() {
+    return identity;
+  }
+
+  /**
+   * Throws UNAUTHENTICATED if the credentials have expired or were revoked since the request began,
+   * and FORBIDDEN if they have lost a right. Thread-safe.
+   */
+  public void requireKeptRights() {
+    if (!identity.hasKeptRights()) {
+      throw identity.isRevoked() ? AccessErrors.revoked() : AccessErrors.rightsLost();
+    }
   }
 
   public Principal principal() {

@@ -7,6 +7,7 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.ActionCode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a request that waits find out whether its client has left. The servlet API tells that only
@@ -32,9 +33,13 @@ public final class ClientDisconnectValve extends ValveBase {
   public static boolean isClosedByClient(ServletRequest request) {
     // Tomcat reports the end as a byte that is available, each time. It reports the bytes of a
     // pipelined request once.
-    return request.getAttribute(ATTRIBUTE) instanceof org.apache.coyote.Request received
-        && hasInput(received)
-        && hasInput(received);
+    org.apache.coyote.Request received = received(request);
+    return received != null && hasInput(received) && hasInput(received);
+  }
+
+  /** Returns the request as Tomcat has received it; null for a call of a shared request. */
+  static org.apache.coyote.@Nullable Request received(ServletRequest request) {
+    return (org.apache.coyote.Request) request.getAttribute(ATTRIBUTE);
   }
 
   private static boolean hasInput(org.apache.coyote.Request request) {

@@ -1,30 +1,63 @@
 package io.varve.web.tomcat;
 
 import io.varve.carrier.BusyWait;
+import io.varve.model.capacity.ConnectionShares;
 import java.io.IOException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.coyote.Processor;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.coyote.http11.Http11Processor;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Waits a moment for a connection's next request, before it returns the connection to Tomcat's
- * poller. That saves four system calls and two changes of thread (ADR 27).
+ * poller. That saves four system calls and two changes of thread (ADR 27). Also applies the {@link
+ * ConnectionShares} to its port.
  */
 public final class KeepAliveProtocol extends Http11NioProtocol {
   private final BusyWait wait = new BusyWait();
+  private final OpenConnections connections = new OpenConnections("an HTTP port");
+  private volatile @Nullable ScheduledFuture<?> checks;
+
+  @Override
+  public void start() throws Exception {
+    super.start();
+    long intervalMs = ConnectionShares.INTERVAL.toMillis();
+    checks =
+        getUtilityExecutor()
+            .scheduleWithFixedDelay(
+                () -> connections.closeExcess(getEndpoint().getConnections(), getMaxConnections()),
+                intervalMs,
+                intervalMs,
+                TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void stop() throws Exception {
+    ScheduledFuture<?> running = checks;
+    if (running != null) {
+      running.cancel(false);
+    }
+    super.stop();
+  }
 
   @Override
   protected Processor createProcessor() {
     return new Http11Processor(this, getAdapter()) {
       @Override
       public SocketState service(SocketWrapperBase<?> socket) throws IOException {
+        connections.attach(getRequest(), socket);
         long startedNanos = System.nanoTime();
         SocketState state;
         do {
           state = super.service(socket);
         } while (state == SocketState.OPEN && wait.until(socket::isReadyForRead, startedNanos));
+        if (state == SocketState.LONG && !isAsync()) { // the headers of a request are incomplete
+          OpenConnections.setCaller(getRequest(), null);
+        }
         return state;
       }
     };

@@ -18,6 +18,7 @@ import io.varve.txn.interactive.FinalStep;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.interactive.TransactionStatus;
+import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;
@@ -115,12 +116,14 @@ final class TransactionsController {
     Caller caller = request.caller();
     caller.requireSome(Action.READ);
     TransactionOperations.Authorized first = operations.authorize(request, begin.operations());
+    TransactionOptions chosen = begin.options(options);
+    boolean mayWrite = caller.principal().allowsSome(Action.WRITE);
     TransactionStatus begun =
         stores
             .registry()
             .begin(
                 caller.principal().id(),
-                begin.options(options),
+                mayWrite ? chosen : chosen.with(Isolation.READ_ONLY), // which stores no outcome
                 begin.point(),
                 Boolean.TRUE.equals(begin.numbered()));
     if (begun.lease() != null) {

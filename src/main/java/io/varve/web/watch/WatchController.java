@@ -10,12 +10,10 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.feed.FeedEndReason;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreId;
-import io.varve.security.AuthenticationMode;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
 import io.varve.web.auth.Requires;
-import io.varve.web.auth.StreamCredentials;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
@@ -45,7 +43,7 @@ final class WatchController {
   private static final String ORIGINS = "Varve-Origins";
 
   private final StoreManager stores;
-  private final AuthenticationMode authentication;
+
   private final WatcherLimit watcherLimit;
   private final WatchStreamer streams;
   private final WatchMeters meters;
@@ -53,13 +51,12 @@ final class WatchController {
 
   WatchController(
       StoreManager stores,
-      AuthenticationMode authentication,
       WatcherLimit watcherLimit,
       WatchStreamer streams,
       WatchMeters meters,
       JsonMapper json) {
     this.stores = stores;
-    this.authentication = authentication;
+
     this.watcherLimit = watcherLimit;
     this.streams = streams;
     this.meters = meters;
@@ -196,7 +193,7 @@ final class WatchController {
       return;
     }
     try (WatcherLimit.Permit _ = watcherLimit.acquire(caller.principal().id())) {
-      streams.send(request, watch, StreamCredentials.of(request, authentication), session, out);
+      streams.send(request, watch, caller.identity(), session, out);
     } catch (UncheckedIOException e) {
       meters.disconnected();
       throw e.getCause();

@@ -11,11 +11,11 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.security.Identity;
 import io.varve.security.access.Action;
 import io.varve.session.StoreSession;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.web.auth.StreamCredentials;
 import io.varve.web.data.EntryJson;
 import io.varve.web.data.scan.EntryStreamWriter;
 import io.varve.web.json.BudgetedJsonWriter;
@@ -67,7 +67,7 @@ final class WatchStreamer {
   void send(
       ApiRequest request,
       WatchRequest watch,
-      StreamCredentials caller,
+      Identity caller,
       StoreSession session,
       WatchOutput out) {
     Revision start = startRevision(watch, session);
@@ -83,7 +83,11 @@ final class WatchStreamer {
         last = goAway(stream.send(watcher, start));
       } catch (StoreException e) {
         FeedEndReason end = watcher.end();
-        last = end == null ? failure(request, e) : goAway(Reason.of(end));
+        if (end != null) {
+          last = goAway(Reason.of(end));
+        } else {
+          last = caller.hasSameRights() ? failure(request, e) : goAway(Reason.ACCESS_CHANGED);
+        }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         last = goAway(Reason.SHUTTING_DOWN);
@@ -131,7 +135,7 @@ final class WatchStreamer {
   private final class Stream {
     private final ApiRequest request;
     private final WatchRequest watch;
-    private final StreamCredentials caller;
+    private final Identity caller;
     private final StoreSession session;
     private final WatchOutput out;
     private final WatchEncoder encoder;
@@ -145,7 +149,7 @@ final class WatchStreamer {
     Stream(
         ApiRequest request,
         WatchRequest watch,
-        StreamCredentials caller,
+        Identity caller,
         StoreSession session,
         WatchOutput out) {
       this.request = request;
@@ -194,7 +198,7 @@ final class WatchStreamer {
         if (end != null) {
           return Reason.of(end);
         }
-        if (!caller.isUnchanged()) {
+        if (!caller.hasSameRights()) {
           return Reason.ACCESS_CHANGED;
         }
         KeyRange from = rest;
@@ -226,7 +230,7 @@ final class WatchStreamer {
     private Reason streamCommits(Watcher watcher) throws InterruptedException {
       while (true) {
         FeedEndReason end = watcher.end(); // before the last look, so that nothing is left out
-        if (!caller.isUnchanged()) {
+        if (!caller.hasSameRights()) {
           return Reason.ACCESS_CHANGED;
         }
         boolean wasBehind = watcher.isBehind();

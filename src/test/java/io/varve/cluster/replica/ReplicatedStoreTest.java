@@ -21,6 +21,7 @@ import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.options.TransactionOptions;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +70,7 @@ final class ReplicatedStoreTest {
         only.id(),
         List.of(only),
         null,
+        InetAddress.getLoopbackAddress(),
         1,
         home.resolve("raft"),
         Duration.ofMillis(300),

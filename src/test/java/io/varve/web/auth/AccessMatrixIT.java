@@ -125,7 +125,8 @@ final class AccessMatrixIT {
   }
 
   @BeforeEach
-  void forgetTheAudit() throws IOException {
+  void forgetTheAudit(@Autowired AuditLog log) throws IOException {
+    log.summarizeRefusals(); // all cases together exceed the refusals of a minute
     Files.writeString(AUDIT, "");
   }
 
@@ -210,6 +211,8 @@ final class AccessMatrixIT {
             "{\"compare\":[{\"key\":\"a\",\"exists\":true}],\"success\":[{\"get\":{\"key\":\"a\"}}],"
                 + "\"failure\":[{\"put\":{\"key\":\"b\",\"value\":\"1\"}}]}",
             WRITE),
+        Endpoint.of("POST", "/v1/txn", "{}", DATA),
+        Endpoint.of("POST", "/v1/batch", "{\"operations\":[]}", WRITE),
         Endpoint.of("POST", "/v1/batch", "{\"operations\":[{\"delete\":{\"key\":\"a\"}}]}", WRITE),
         Endpoint.of("POST", "/v1/bulk", "{\"delete\":{\"key\":\"a\"}}", WRITE));
   }

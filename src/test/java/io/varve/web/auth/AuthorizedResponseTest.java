@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.security.Identity;
 import io.varve.security.access.Action;
-import io.varve.security.access.Principal;
 import io.varve.web.request.Caller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
 
 final class AuthorizedResponseTest {
   private final MockHttpServletResponse sent = new MockHttpServletResponse();
-  private final Caller caller = new Caller(Principal.ANONYMOUS, null);
+  private final Caller caller = new Caller(Identity.ANONYMOUS);
   private final AuthorizedResponse response = new AuthorizedResponse(sent, caller);
 
   @Test

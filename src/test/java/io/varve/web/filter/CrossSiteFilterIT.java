@@ -27,7 +27,7 @@ final class CrossSiteFilterIT {
   private static final String FOREIGN = "A page of another site made a browser send this request.";
   private static final String NAMELESS =
       "Without authentication, this service accepts only requests to a local name such as"
-          + " localhost.";
+          + " localhost. Add other names to varve.security.allowed-hosts.";
 
   /**
    * @param headers lines, with a semicolon between two
@@ -164,12 +164,36 @@ final class CrossSiteFilterIT {
 
   @Nested
   @VarveServer
-  @TestPropertySource(properties = "varve.security.allow-anonymous=true")
+  @TestPropertySource(
+      properties = {
+        "varve.security.allow-anonymous=true",
+        "varve.security.allowed-hosts=varve.example,*.lan.example"
+      })
   final class ForAnybody {
     @LocalServerPort private int port;
 
+    @ParameterizedTest
+    @CsvSource({
+      "varve:8080, 200",
+      "10.1.2.3:8080, 200",
+      "[fd00::1]:8080, 200",
+      "varve.shop.svc, 200",
+      "varve.shop.svc.cluster.local., 200",
+      "host.docker.internal, 200",
+      "VARVE.example:443, 200",
+      "a.lan.example, 200",
+      "rebound.example, 403",
+      "10.1.2.3.rebound.example, 403",
+      "svc.rebound.example, 403",
+      "plan.example, 403",
+      "my.varve.example, 403"
+    })
+    void onlyNamesThatNoAttackerCanOwn_areServed(String host, int status) throws IOException {
+      assertThat(send(port, "GET", "/v1/entries", "Host: " + host).status()).isEqualTo(status);
+    }
+
     @Test
-    void anyName_isServed_butNoForeignPage() throws IOException {
+    void allowedName_isServed_butNoForeignPage() throws IOException {
       assertThat(send(port, "PUT", "/v1/kv/a", "Host: varve.example").status()).isIn(200, 201);
       assertForbidden(
           send(port, "PUT", "/v1/kv/a", "Host: varve.example; Origin: https://evil.example"),

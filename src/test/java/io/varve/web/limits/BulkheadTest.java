@@ -7,12 +7,14 @@ import static org.awaitility.Awaitility.await;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests for {@link Bulkhead}. */
@@ -68,6 +70,27 @@ final class BulkheadTest {
       assertThat(running.get()).isTrue();
     }
     assertThat(one.run(() -> "again")).isEqualTo("again");
+  }
+
+  @Test
+  void caller_leavesPermitsAndPlacesInTheQueueToOthers() {
+    Bulkhead ten = limit(10, 20, Duration.ofMinutes(1));
+    CountDownLatch end = new CountDownLatch(1);
+    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<Boolean>> greedy =
+          Stream.generate(
+                  () ->
+                      executor.submit(
+                          () -> CallerScope.of("a").run(() -> ten.run(() -> hold(end)))))
+              .limit(40)
+              .toList();
+      await().until(() -> greedy.stream().filter(Future::isDone).count() == 40 - 9 - 18);
+
+      assertThat(List.of(ten.running(), ten.waiting())).containsExactly(9, 18);
+      assertThat(CallerScope.of("b").run(() -> ten.run(ten::running))).isEqualTo(10);
+      end.countDown();
+    }
+    assertThat(ten.running() + ten.waiting()).isZero();
   }
 
   @Test

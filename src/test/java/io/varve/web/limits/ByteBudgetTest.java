@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests for {@link ByteBudget}. */
@@ -41,6 +43,25 @@ final class ByteBudgetTest {
     assertThatThrownBy(() -> budget.open().add(1)).isInstanceOf(StoreException.class);
     alone.release();
     assertThat(budget.held()).isZero();
+  }
+
+  @Test
+  void caller_leavesATenthToOthers() {
+    List<ByteBudget.Share> greedy = Stream.generate(() -> budget.open("a")).limit(100).toList();
+
+    assertThat(greedy.stream().filter(share -> share.tryAdd(1)).count()).isEqualTo(90);
+    assertThat(budget.open("b").tryAdd(5)).isTrue();
+    greedy.forEach(ByteBudget.Share::release);
+    assertThat(budget.open("a").tryAdd(80)).isTrue();
+  }
+
+  @Test
+  void oversizedRequest_stopsOnlyItsOwnCaller() {
+    budget.open("a").add(500);
+
+    assertThat(budget.open("a").tryAdd(1)).isFalse();
+    assertThat(budget.open("b").tryAdd(5)).isTrue();
+    assertThat(budget.open("b").tryAdd(6)).isFalse();
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
@@ -95,7 +96,10 @@ final class TransferCommands {
   private static long replace(
       Path file, Iterator<VarveEntry> entries, EntryFormat format, ShellEnvironment shell)
       throws IOException {
-    Path part = Path.of(file + ".part");
+    // Only its owner may read a temporary file.
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Path part = Files.createTempFile(directory, file.getFileName() + ".", ".part");
+    part.toFile().deleteOnExit(); // for Ctrl-C
     try {
       long written;
       try (OutputStream out = create(part, isCompressed(file))) {

@@ -98,7 +98,8 @@ final class ChartRefusalsTest {
           security.tokens.app.roles[0]=reader security.tokens.app.writePrefixes[0]=a  | security.tokens.app has writePrefixes
           security.tokens.app.roles[0]=metrics security.tokens.app.prefixes[0]=a      | security.tokens.app has prefixes
           security.mode=jwt security.tokens.app.roles[0]=reader                       | security.tokens belongs to security.mode=token
-          security.mode=jwt                                                           | or jwkSetUri or publicKeyLocation
+          security.mode=jwt                                                           | issuerUri or publicKeyLocation
+          security.mode=jwt security.jwt.jwkSetUri=https://login                      | jwkSetUri needs security.jwt.issuerUri
           security.mode=jwt security.jwt.issuerUri=https://login                      | security.jwt.audiences
           security.mode=jwt security.jwt.jwkSetUri=https://login security.jwt.publicKeyLocation=/key.pem | remove one of them
           security.mode=jwt security.jwt.issuerUri=https://login security.jwt.audiences[0]=varve metrics.serviceMonitor.enabled=true | one of the role metrics

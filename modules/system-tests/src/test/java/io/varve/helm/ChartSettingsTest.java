@@ -280,7 +280,8 @@ final class ChartSettingsTest {
         .doesNotContainKey("varve.security.allow-anonymous");
     assertThat(settings(Chart.render("values-development.yaml")))
         .containsEntry("varve.security.mode", "none")
-        .containsEntry("varve.security.allow-anonymous", "true");
+        .containsEntry("varve.security.allow-anonymous", "true")
+        .containsKey("varve.security.allowed-hosts[0]");
   }
 
   @Test
@@ -319,9 +320,13 @@ final class ChartSettingsTest {
         Map.of(
             "security.mode", "jwt",
             "security.jwt.audiences[0]", "varve");
-    assertThat(jwt(keys, "security.jwt.jwkSetUri", "https://login.example.com/keys"))
+    Map<String, String> issuer = new HashMap<>(keys);
+    issuer.put("security.jwt.issuerUri", "https://login.example.com");
+    assertThat(jwt(issuer, "security.jwt.jwkSetUri", "https://login.example.com/keys"))
         .isEqualTo(
             Map.of(
+                "issuer-uri",
+                "https://login.example.com",
                 "jwk-set-uri",
                 "https://login.example.com/keys",
                 "audiences",

@@ -1,6 +1,9 @@
 package io.varve.etcd.backend;
 
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The service in which the API runs. Thread-safe. Every method in this package that can fail throws
@@ -23,15 +26,21 @@ public interface Backend {
    */
   Caller authenticate(Credentials credentials, String method);
 
+  /** Returns the id of the caller that has these credentials, or null. Writes no audit line. */
+  @Nullable String identify(Credentials credentials);
+
   /** Opens an empty share of the heap that all requests may hold. */
   Allocation allocate();
 
-  /** Opens an empty share of the smaller limit on calls that have not authenticated yet. */
-  Allocation allocateUnauthenticated();
+  /**
+   * Returns what keeps a port of {@code maxConnections} open for new callers. It takes all open
+   * connections, twice a second, and closes those that exceed a share.
+   */
+  Consumer<List<Connection>> connectionShares(int maxConnections);
 
-  /** Runs a read within the limit of concurrent reads. */
-  <T> T read(Supplier<T> work);
+  /** Runs a read within the caller's share of the concurrent reads. */
+  <T> T read(Caller caller, Supplier<T> work);
 
-  /** Runs a write within the limit of concurrent writes. */
-  <T> T write(Supplier<T> work);
+  /** Runs a write within the caller's share of the concurrent writes. */
+  <T> T write(Caller caller, Supplier<T> work);
 }

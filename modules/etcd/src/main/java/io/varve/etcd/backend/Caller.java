@@ -1,5 +1,6 @@
 package io.varve.etcd.backend;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +31,23 @@ public interface Caller {
   /** Requires that it may administer the service. */
   void requireAdmin();
 
+  /** Whether its credentials still give it all its rights, as of a second ago at most. */
+  boolean hasKeptRights();
+
+  /** Whether its share lets it add to a table, of whose {@code used} units it has {@code own}. */
+  boolean mayAdd(long own, long used, long limit);
+
   /** Counts a request against its rates. Throws {@link EtcdError#TOO_MANY_REQUESTS}. */
   void admit();
 
   /** Counts bytes against its rate; beyond it, later requests are refused. */
   void countBytes(long bytes);
 
-  /** Writes the audit log if the call was refused or administrative. Null stands for success. */
-  void audit(@Nullable EtcdException failure);
+  /**
+   * Writes the audit log if the call was refused or administrative.
+   *
+   * @param failure null for success
+   * @param parameters what the line tells of an administrative request
+   */
+  void audit(@Nullable EtcdException failure, Map<String, String> parameters);
 }

@@ -3,7 +3,7 @@ package io.varve.etcd.backend;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +32,10 @@ public interface Snapshot extends AutoCloseable {
 
   boolean hasLease(long id);
 
-  /** Passes the id and the TTL in seconds of each lease to {@code action}. */
-  void forEachLease(BiConsumer<Long, Long> action);
+  /** Returns a lease, or null if it does not exist. */
+  @Nullable Lease lease(long id);
+
+  void forEachLease(Consumer<Lease> action);
 
   /** Passes the keys of a lease to {@code action} in their order, until it returns false. */
   void forEachKeyOfLease(long id, Predicate<ByteString> action);

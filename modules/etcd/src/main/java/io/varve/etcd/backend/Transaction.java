@@ -21,7 +21,7 @@ public interface Transaction extends Snapshot {
   /** Deletes a key, and takes it off {@code lease} unless that is 0. */
   void delete(ByteString key, long lease);
 
-  void putLease(long id, long ttlSeconds);
+  void putLease(Lease lease);
 
   void deleteLease(long id);
 

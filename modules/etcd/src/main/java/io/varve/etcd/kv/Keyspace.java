@@ -22,6 +22,7 @@ import io.varve.etcd.backend.Caller;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Lease;
 import io.varve.etcd.backend.Snapshot;
 import io.varve.etcd.backend.Store;
 import io.varve.etcd.backend.Transaction;
@@ -54,7 +55,7 @@ public final class Keyspace {
     this.store = store;
     this.writer = new Writer(store);
     this.deadlines = new LeaseDeadlines(nanoTime);
-    this.leases = new Leases(writer, deadlines, maxLeaseBytes);
+    this.leases = new Leases(store, writer, deadlines, maxLeaseBytes);
   }
 
   public Store store() {
@@ -188,7 +189,7 @@ public final class Keyspace {
       case REQUEST_PUT -> {
         PutRequest put = operation.getRequestPut();
         caller.requireWrite(KeyInterval.single(put.getKey()));
-        Leases.requireWriteOfKeys(snapshot, put.getLease(), caller);
+        LeaseAccess.requireControl(snapshot, put.getLease(), caller);
         var _ = snapshot.get(put.getKey());
       }
       case REQUEST_DELETE_RANGE -> {
@@ -212,7 +213,7 @@ public final class Keyspace {
     context.caller().requireSomeWrite();
     return LeaseKeepAliveResponse.newBuilder()
         .setID(request.getID())
-        .setTTL(leases().renew(request.getID()))
+        .setTTL(leases().renew(request.getID(), context.caller()))
         .setHeader(context.header(store.revision()))
         .build();
   }
@@ -244,27 +245,31 @@ public final class Keyspace {
     if (request.getRevision() < 1 || request.getRevision() > MAX_IMPORTED_REVISION) {
       throw EtcdException.malformed("The revision of the source must be 1 to 2^52.");
     }
-    Map<Long, Long> ttls = new HashMap<>();
-    request.getLeasesList().forEach(lease -> ttls.put(lease.getID(), Leases.ttlOf(lease)));
-    if (ttls.containsKey(0L)) {
+    Map<Long, Lease> imports = new HashMap<>();
+    request
+        .getLeasesList()
+        .forEach(
+            lease -> imports.put(lease.getID(), new Lease(lease.getID(), Leases.ttlOf(lease), "")));
+    if (imports.containsKey(0L)) {
       throw EtcdException.malformed("An imported lease must have its id.");
     }
-    leases().requireRoom(ttls.size());
+    leases().requireRoom(imports.size());
     Function<Transaction, Boolean> write =
         transaction -> {
-          ttls.forEach(transaction::putLease);
+          imports.values().forEach(transaction::putLease);
           Set<ByteString> seen = new TreeSet<>(KeyInterval.ORDER);
           for (KeyValue entry : request.getKvsList()) {
             if (!seen.add(entry.getKey())) {
               throw EtcdError.DUPLICATE_KEY.exception();
             }
             checkImported(entry, request.getRevision());
-            importKey(entry, ttls.keySet(), transaction);
+            importKey(entry, imports.keySet(), transaction);
           }
           transaction.continueAbove(request.getRevision() + 1);
           return true;
         };
-    var imported = writer.order(context.caller().id(), write, _ -> ttls.forEach(deadlines::start));
+    var imported =
+        writer.order(context.caller().id(), write, _ -> imports.values().forEach(deadlines::start));
     return ImportResponse.newBuilder().setHeader(context.header(imported.get().revision())).build();
   }
 

@@ -1,6 +1,7 @@
 package io.varve.etcd.kv;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.etcd.backend.Lease;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +27,11 @@ final class LeaseDeadlines {
   private final NavigableSet<Deadline> inOrder =
       new TreeSet<>(Comparator.comparingLong(Deadline::atMs).thenComparingLong(Deadline::id));
 
+  @GuardedBy("this")
+  private final Map<String, Integer> countByOwner = new HashMap<>();
+
   /** The end of a lease; {@code atMs} counts from the creation of this object. */
-  record Deadline(long id, long ttlSeconds, long atMs) {}
+  record Deadline(long id, long ttlSeconds, String owner, long atMs) {}
 
   LeaseDeadlines(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -35,10 +39,15 @@ final class LeaseDeadlines {
   }
 
   /** Gives a lease its whole TTL from now on. */
-  synchronized void start(long id, long ttlSeconds) {
+  void start(Lease lease) {
+    start(lease.id(), lease.ttlSeconds(), lease.owner().intern()); // few owners have many leases
+  }
+
+  private synchronized void start(long id, long ttlSeconds, String owner) {
     remove(id);
+    countByOwner.merge(owner, 1, Integer::sum);
     Deadline deadline =
-        new Deadline(id, ttlSeconds, nowMs() + TimeUnit.SECONDS.toMillis(ttlSeconds));
+        new Deadline(id, ttlSeconds, owner, nowMs() + TimeUnit.SECONDS.toMillis(ttlSeconds));
     byId.put(id, deadline);
     inOrder.add(deadline);
   }
@@ -49,7 +58,7 @@ final class LeaseDeadlines {
     if (deadline == null || isOverdue(deadline)) {
       return 0;
     }
-    start(id, deadline.ttlSeconds());
+    start(id, deadline.ttlSeconds(), deadline.owner());
     return deadline.ttlSeconds();
   }
 
@@ -57,6 +66,7 @@ final class LeaseDeadlines {
     Deadline deadline = byId.remove(id);
     if (deadline != null) {
       inOrder.remove(deadline);
+      countByOwner.computeIfPresent(deadline.owner(), (_, count) -> count == 1 ? null : count - 1);
     }
   }
 
@@ -87,6 +97,19 @@ final class LeaseDeadlines {
   /** Returns all ids, by their deadlines. */
   synchronized List<Long> ids() {
     return inOrder.stream().map(Deadline::id).toList();
+  }
+
+  /** Returns the ids of one owner, by their deadlines. */
+  synchronized List<Long> idsOf(String owner) {
+    return inOrder.stream()
+        .filter(deadline -> deadline.owner().equals(owner))
+        .limit(countOf(owner))
+        .map(Deadline::id)
+        .toList();
+  }
+
+  synchronized int countOf(String owner) {
+    return countByOwner.getOrDefault(owner, 0);
   }
 
   synchronized int size() {

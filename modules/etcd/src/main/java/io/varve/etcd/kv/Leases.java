@@ -12,12 +12,15 @@ import io.varve.etcd.api.LeaseTimeToLiveResponse;
 import io.varve.etcd.backend.Caller;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Lease;
 import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.backend.Store;
 import io.varve.etcd.backend.Transaction;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -50,6 +53,7 @@ public final class Leases {
   /** How many expiries share a sync. */
   private static final int EXPIRIES_AT_A_TIME = 256;
 
+  private final Store store;
   private final Writer writer;
   private final LeaseDeadlines deadlines;
   private final long maxHeapBytes;
@@ -65,7 +69,8 @@ public final class Leases {
   }
 
   /** {@code maxHeapBytes} bounds all deadlines together, and the deletes of one commit. */
-  Leases(Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
+  Leases(Store store, Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
+    this.store = store;
     this.writer = writer;
     this.deadlines = deadlines;
     this.maxHeapBytes = maxHeapBytes;
@@ -83,20 +88,22 @@ public final class Leases {
     context.caller().requireSomeWrite();
     long ttlSeconds = ttlOf(request);
     long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
+    Lease lease = new Lease(id, ttlSeconds, LeaseAccess.ownerOf(context.caller()));
     Function<Transaction, Long> grant =
         transaction -> {
           if (deadlines.get(id) != null) {
             throw EtcdError.LEASE_EXISTS.exception();
           }
-          requireRoom(1);
-          transaction.putLease(id, ttlSeconds);
+          if (!context
+              .caller()
+              .mayAdd(deadlines.countOf(lease.owner()), deadlines.size(), maxCount(maxHeapBytes))) {
+            throw EtcdError.TOO_MANY_REQUESTS.exception();
+          }
+          transaction.putLease(lease);
           return id;
         };
     long revision =
-        writer
-            .order(context.caller().id(), grant, _ -> deadlines.start(id, ttlSeconds))
-            .get()
-            .revision();
+        writer.order(context.caller().id(), grant, _ -> deadlines.start(lease)).get().revision();
     var _ = deadlines.renew(id); // the sync does not count against the TTL
     return LeaseGrantResponse.newBuilder()
         .setHeader(context.header(revision))
@@ -113,7 +120,15 @@ public final class Leases {
   }
 
   /** Renews a lease, and returns its TTL; 0 if it has ended, which is then durable. */
-  long renew(long id) {
+  long renew(long id, Caller caller) {
+    LeaseDeadlines.Deadline deadline = deadlines.get(id);
+    if (deadline != null
+        && !caller.mayWrite(KeyInterval.ALL)
+        && !deadline.owner().equals(LeaseAccess.ownerOf(caller))) {
+      try (Snapshot snapshot = store.snapshot()) {
+        LeaseAccess.requireControl(snapshot, id, caller);
+      }
+    }
     long ttlSeconds = deadlines.renew(id);
     if (ttlSeconds == 0 && (deadlines.get(id) != null || ending.contains(id))) {
       awaitEnd(id, expire(id, _ -> {}));
@@ -130,7 +145,7 @@ public final class Leases {
           if (deadlines.get(id) == null) {
             throw EtcdError.LEASE_NOT_FOUND.exception();
           }
-          requireWriteOfKeys(transaction, id, caller);
+          LeaseAccess.requireControl(transaction, id, caller);
           return delete(transaction, id, _ -> {});
         };
     Writer.Committed<Boolean> last;
@@ -139,18 +154,6 @@ public final class Leases {
     } while (!last.result());
     ending.remove(id);
     return LeaseRevokeResponse.newBuilder().setHeader(context.header(last.revision())).build();
-  }
-
-  /** Throws unless the caller may write every key of a lease. */
-  static void requireWriteOfKeys(Snapshot snapshot, long id, Caller caller) {
-    if (id != 0 && !caller.mayWrite(KeyInterval.ALL)) {
-      snapshot.forEachKeyOfLease(
-          id,
-          key -> {
-            caller.requireWrite(KeyInterval.single(key));
-            return true;
-          });
-    }
   }
 
   public boolean hasOverdue() {
@@ -225,24 +228,30 @@ public final class Leases {
     return Math.min(MAX_REVOKE_BYTES, maxHeapBytes / 4);
   }
 
+  /** Reads the keys after the transaction, so that a reader holds up no writer. */
   public LeaseTimeToLiveResponse timeToLive(
       LeaseTimeToLiveRequest request, RequestContext context) {
     context.caller().requireSomeRead();
-    var response = LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).setTTL(-1);
-    Function<Transaction, LeaseTimeToLiveResponse.Builder> describe =
-        transaction -> {
-          LeaseDeadlines.Deadline deadline = deadlines.get(request.getID());
-          if (deadline == null) {
-            return response;
-          }
-          if (request.getKeys()) {
-            transaction.forEachKeyOfLease(request.getID(), key -> add(response, key, context));
-          }
-          return response
-              .setTTL(deadlines.remainingSeconds(deadline))
-              .setGrantedTTL(deadline.ttlSeconds());
-        };
-    return response.setHeader(context.header(writer.write("", describe).revision())).build();
+    long id = request.getID();
+    var found = writer.write("", _ -> Optional.ofNullable(deadlines.get(id)));
+    var response =
+        LeaseTimeToLiveResponse.newBuilder()
+            .setHeader(context.header(found.revision()))
+            .setID(id)
+            .setTTL(-1);
+    LeaseDeadlines.Deadline deadline = found.result().orElse(null);
+    if (deadline != null) {
+      try (Snapshot snapshot = store.snapshotAt(found.revision())) {
+        if (request.getKeys()) {
+          snapshot.forEachKeyOfLease(id, key -> add(response, key, context));
+        }
+        if (LeaseAccess.isVisible(snapshot, id, deadline.owner(), context.caller())) {
+          response.setTTL(deadlines.remainingSeconds(deadline));
+          response.setGrantedTTL(deadline.ttlSeconds());
+        }
+      }
+    }
+    return response.build();
   }
 
   private static boolean add(
@@ -253,10 +262,15 @@ public final class Leases {
     return true;
   }
 
+  /** Lists the leases of the caller, or all leases for a writer of all keys. */
   public LeaseLeasesResponse list(RequestContext context) {
     context.caller().requireSomeRead();
-    context.heap().add((long) deadlines.size() * LISTED_BYTES, EtcdError.RESPONSE_TOO_LARGE);
-    Writer.Committed<List<Long>> ids = writer.write("", _ -> deadlines.ids());
+    boolean seesAll = context.caller().mayWrite(KeyInterval.ALL);
+    String owner = LeaseAccess.ownerOf(context.caller());
+    long count = seesAll ? deadlines.size() : deadlines.countOf(owner);
+    context.heap().add(count * LISTED_BYTES, EtcdError.RESPONSE_TOO_LARGE);
+    Writer.Committed<List<Long>> ids =
+        writer.write("", _ -> seesAll ? deadlines.ids() : deadlines.idsOf(owner));
     var response = LeaseLeasesResponse.newBuilder().setHeader(context.header(ids.revision()));
     ids.result().forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
     return response.build();

@@ -2,10 +2,12 @@ package io.varve.etcd.server;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.backend.Backend;
 import io.varve.etcd.backend.Caller;
 import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.backend.Node;
 import io.varve.etcd.kv.HeapMeter;
 import io.varve.etcd.kv.RequestContext;
@@ -21,7 +23,7 @@ final class Call implements RequestContext {
 
   private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** How long a stream may be open without a request that shows valid credentials. */
+  /** How long a call without valid credentials may take to send its request. */
   private static final long UNAUTHENTICATED_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final Method method;
@@ -55,8 +57,13 @@ final class Call implements RequestContext {
 
   /** Identifies the caller anew. */
   Caller authenticate() {
-    caller = backend.authenticate(exchange.credentials(), method.fullName());
-    exchange.onAuthenticated();
+    try {
+      caller = backend.authenticate(exchange.credentials(), method.fullName());
+    } catch (EtcdException e) {
+      exchange.setCaller(null);
+      throw e;
+    }
+    exchange.setCaller(caller.id());
     return caller;
   }
 
@@ -81,7 +88,10 @@ final class Call implements RequestContext {
         .build();
   }
 
-  /** Throws if the client has left, the service stops, or a required leader is missing. */
+  /**
+   * Throws if the client has left, the service stops, a required leader is missing, or the caller
+   * has lost a right.
+   */
   @Override
   public void requireLive() {
     if (exchange.isCanceled()) {
@@ -92,6 +102,10 @@ final class Call implements RequestContext {
     }
     if (exchange.requiresLeader() && backend.node().isWithoutLeader()) {
       throw EtcdError.NO_LEADER.exception();
+    }
+    if (caller != null && !caller.hasKeptRights()) {
+      exchange.setCaller(null);
+      throw EtcdError.RIGHTS_CHANGED.exception();
     }
   }
 
@@ -110,7 +124,17 @@ final class Call implements RequestContext {
       heap.reset();
     }
     requireLive();
-    if (caller == null && System.nanoTime() - startedNanos > UNAUTHENTICATED_NANOS) {
+    if (caller != null) {
+      exchange.setCaller(caller.id()); // another call of the connection may have been refused
+    } else if (exchange.isStranger() || method.isPublic()) {
+      if (System.nanoTime() - startedNanos > UNAUTHENTICATED_NANOS) {
+        if (!method.isPublic()) {
+          var _ = authenticate();
+        }
+        throw new EtcdException(
+            Status.Code.DEADLINE_EXCEEDED, "The request has not arrived in time.");
+      }
+    } else if (System.nanoTime() - startedNanos > CHECK_NANOS) {
       var _ = authenticate();
     }
   }

@@ -9,8 +9,10 @@ import io.varve.etcd.api.AlarmRequest;
 import io.varve.etcd.api.AuthStatusRequest;
 import io.varve.etcd.api.AuthenticateRequest;
 import io.varve.etcd.api.CampaignRequest;
+import io.varve.etcd.api.CompactionRequest;
 import io.varve.etcd.api.DefragmentRequest;
 import io.varve.etcd.api.DeleteRangeRequest;
+import io.varve.etcd.api.ImportRequest;
 import io.varve.etcd.api.LeaderRequest;
 import io.varve.etcd.api.LockRequest;
 import io.varve.etcd.api.MemberListRequest;
@@ -26,12 +28,12 @@ import io.varve.etcd.api.UnlockRequest;
 import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Backend;
 import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.kv.Leases;
 import io.varve.etcd.watch.WatchLimits;
 import io.varve.etcd.watch.WatchStream;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,17 +99,33 @@ public final class EtcdService {
     return backend.allocate();
   }
 
-  Allocation allocateUnauthenticated() {
-    return backend.allocateUnauthenticated();
+  ClientConnections newConnections() {
+    int max = settings.maxConnections(requiresCredentials());
+    return new ClientConnections(max, backend.connectionShares(max));
   }
 
   boolean requiresCredentials() {
     return backend.requiresCredentials();
   }
 
-  /** Throws unless a caller may send a large request: it must be known before that is read. */
-  void admitLargeRequest(Method method, Credentials credentials) {
-    var _ = backend.authenticate(credentials, method.fullName());
+  /**
+   * Decides on a call before its requests are received, and returns the id of its caller. Without
+   * valid credentials, it returns null if clients expect a response to their request, and throws
+   * otherwise.
+   */
+  @Nullable String admit(Method method, Exchange exchange) {
+    try {
+      String callerId = backend.identify(exchange.credentials());
+      exchange.setCaller(callerId);
+      if (callerId == null && !method.isPublic() && method != Method.WATCH) {
+        var _ = backend.authenticate(exchange.credentials(), method.fullName());
+      }
+      return callerId;
+    } catch (RuntimeException e) {
+      EtcdException error = asEtcdError(e, method.fullName());
+      meters.recordError(error.code());
+      throw error;
+    }
   }
 
   void setPort(int port) {
@@ -131,6 +149,9 @@ public final class EtcdService {
     try {
       Call call = newCall(method, exchange);
       call.requireLive();
+      while (method.hasOneRequest() && !exchange.hasAllRequests()) {
+        call.await(Long.MAX_VALUE);
+      }
       switch (method) {
         case WATCH -> watch(call);
         case LEASE_KEEP_ALIVE -> keepAlive(call);
@@ -183,12 +204,21 @@ public final class EtcdService {
       caller.admit();
       Message response = work.get();
       caller.countBytes((long) request.getSerializedSize() + response.getSerializedSize());
-      caller.audit(null);
+      caller.audit(null, parametersOf(request));
       return response;
     } catch (EtcdException e) {
-      call.caller().audit(e);
+      call.caller().audit(e, parametersOf(request));
       throw e;
     }
+  }
+
+  private static Map<String, String> parametersOf(Message request) {
+    return switch (request) {
+      case CompactionRequest compaction -> Map.of("revision", "" + compaction.getRevision());
+      case ImportRequest keys ->
+          Map.of("revision", "" + keys.getRevision(), "keys", "" + keys.getKvsCount());
+      default -> Map.of();
+    };
   }
 
   private Message execute(Call call, Message request) {
@@ -238,7 +268,24 @@ public final class EtcdService {
             });
   }
 
+  /** Clients expect the refusal as the response to their first request. The call ends with it. */
+  private static void refuseWatch(Call call) {
+    while (call.exchange().poll() == null && !call.exchange().isExhausted()) {
+      call.await(Long.MAX_VALUE);
+    }
+    try {
+      var _ = call.authenticate();
+    } catch (EtcdException e) {
+      call.sendNow(WatchStream.refusal(call.header(1), e));
+      throw e;
+    }
+    throw EtcdError.RIGHTS_CHANGED.exception();
+  }
+
   private void watch(Call call) {
+    if (call.exchange().isStranger()) {
+      refuseWatch(call);
+    }
     WatchCall channel = new WatchCall(call, backend.node());
     try (var stream =
         new WatchStream(router.localStore(call), channel, watchLimits, meters::recordEvents)) {

@@ -24,6 +24,18 @@ public record EtcdSettings(
   /** etcd receives messages up to so much above its limit, to refuse them in its own words. */
   private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
+  /** What the calls of a connection may hold without valid credentials; a token has up to 32 KB. */
+  static final int STRANGER_BYTES = 64 << 10;
+
+  /** As many as on the HTTP port, so that file descriptors are left for the store. */
+  private static final int MAX_CONNECTIONS = 8192;
+
+  /** With authentication, strangers on all connections may hold a quarter of the heap. */
+  int maxConnections(boolean requiresCredentials) {
+    return Math.clamp(
+        heapBytes / STRANGER_BYTES / (requiresCredentials ? 4 : 1), 1, MAX_CONNECTIONS);
+  }
+
   /** The largest message that is received. */
   int maxMessageBytes() {
     return maxRequestBytes + MESSAGE_OVERHEAD_BYTES;

@@ -10,8 +10,14 @@ import org.jspecify.annotations.Nullable;
 interface Exchange {
   Credentials credentials();
 
-  /** Notes that the credentials are valid. */
-  default void onAuthenticated() {}
+  /** Notes the caller, for its connection and its heap; null if the credentials are refused. */
+  void setCaller(@Nullable String callerId);
+
+  /** Whether the call has begun without valid credentials, and so within small limits. */
+  boolean isStranger();
+
+  /** Whether the client has sent all its requests. */
+  boolean hasAllRequests();
 
   /** Whether the client wants the call to end when this node has no leader. */
   boolean requiresLeader();

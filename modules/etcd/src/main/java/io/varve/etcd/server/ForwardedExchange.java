@@ -10,6 +10,23 @@ import org.jspecify.annotations.Nullable;
 record ForwardedExchange(Credentials credentials, Allocation allocation, Signal signal)
     implements Exchange {
   @Override
+  public void setCaller(@Nullable String callerId) {
+    if (callerId != null) {
+      allocation.chargeTo(callerId);
+    }
+  }
+
+  @Override
+  public boolean isStranger() {
+    return false;
+  }
+
+  @Override
+  public boolean hasAllRequests() {
+    return true;
+  }
+
+  @Override
   public boolean requiresLeader() {
     return false;
   }

@@ -3,8 +3,8 @@ package io.varve.etcd.server;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +37,9 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   /** Requests of a stream that are received before the first is served. */
   private static final int PREFETCH = 64;
 
+  /** The heap of an array beside its content. */
+  private static final int ARRAY_BYTES = 24;
+
   private final EtcdService service;
   private final Method method;
   private final ServerCall<ByteString, InputStream> call;
@@ -53,6 +55,10 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   @GuardedBy("this")
   private boolean hasSentHeaders;
 
+  /** Used only by Netty's thread. */
+  private boolean hasThread;
+
+  private volatile boolean isStranger;
   private volatile boolean isHalfClosed;
   private volatile boolean isCanceled;
 
@@ -73,20 +79,70 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** Asks for the requests. A call with one request is served once the client has sent all. */
+  /**
+   * Asks for the requests, unless it is not known yet whose heap they would take. Without
+   * authentication, a call with one request gets its thread once the client has sent all.
+   */
   GrpcExchange start() {
-    if (service.requiresCredentials() && !hasAuthenticated().get()) {
-      inbound.limitTo(service.allocateUnauthenticated());
+    if (!service.requiresCredentials()) {
+      setCaller("");
+      if (open(0) && !method.hasOneRequest()) {
+        startThread(this::serve);
+      }
+      return this;
     }
-    if (!inbound.open(this::refuse)) {
-      refuse();
-    } else if (method.hasOneRequest()) {
-      call.request(2); // to see a second one, which is an error
+    String callerId =
+        method.hasOneRequest() && !method.isPublic() ? connection().callerOf(credentials()) : null;
+    if (callerId == null) {
+      startThread(this::admitAndServe); // a token may need the keys of its issuer
     } else {
-      call.request(PREFETCH);
-      THREADS.newThread(this::serve).start();
+      setCaller(callerId);
+      if (open(headerBytes())) {
+        startThread(this::serve);
+      }
     }
     return this;
+  }
+
+  private void startThread(Runnable work) {
+    hasThread = true;
+    THREADS.newThread(work).start();
+  }
+
+  private void admitAndServe() {
+    try {
+      String callerId = service.admit(method, this);
+      isStranger = callerId == null;
+      if (callerId != null) {
+        connection().remember(credentials(), callerId);
+      }
+    } catch (EtcdException e) {
+      close(e);
+      return;
+    }
+    if (open(headerBytes())) {
+      serve();
+    }
+  }
+
+  /** Returns the heap of the headers, which stay as long as the call. */
+  private long headerBytes() {
+    long bytes = String.valueOf(call.getAuthority()).length();
+    for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
+      bytes += nameOrValue.length + ARRAY_BYTES;
+    }
+    return bytes;
+  }
+
+  /** Returns whether there is room for the call. */
+  private boolean open(long headerBytes) {
+    if (!inbound.open(isStranger ? connection() : null, headerBytes, this::refuse)) {
+      refuse();
+      return false;
+    }
+    // A second request of a call that takes one is an error.
+    call.request(method.hasOneRequest() ? 2 : isStranger ? 1 : PREFETCH);
+    return true;
   }
 
   private void serve() {
@@ -127,10 +183,10 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   @Override
   public void onHalfClose() {
     isHalfClosed = true;
-    if (!method.hasOneRequest()) {
+    if (hasThread) {
       signal.raise();
     } else if (!isCanceled) {
-      THREADS.newThread(this::serve).start();
+      startThread(this::serve);
     }
   }
 
@@ -154,22 +210,33 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   @Override
   public Credentials credentials() {
     String token = headers.get(TOKEN);
-    Attributes connection = call.getAttributes();
+
     return new Credentials(
         Credentials.tokenOf(token == null ? headers.get(AUTHORIZATION) : token),
-        connection.get(GrpcServer.CERTIFICATE),
-        Objects.requireNonNullElse(connection.get(GrpcServer.CLIENT_ADDRESS), ""));
+        call.getAttributes().get(GrpcServer.CERTIFICATE),
+        connection().address());
   }
 
-  /** Strangers share a small limit, so that they cannot take the heap of known callers. */
   @Override
-  public void onAuthenticated() {
-    hasAuthenticated().set(true);
-    inbound.endLimit();
+  public void setCaller(@Nullable String callerId) {
+    connection().setCaller(callerId);
+    if (callerId != null) {
+      inbound.allocation().chargeTo(callerId);
+    }
   }
 
-  private AtomicBoolean hasAuthenticated() {
-    return Objects.requireNonNull(call.getAttributes().get(GrpcServer.HAS_AUTHENTICATED));
+  private ClientConnection connection() {
+    return Objects.requireNonNull(call.getAttributes().get(GrpcServer.CONNECTION));
+  }
+
+  @Override
+  public boolean isStranger() {
+    return isStranger;
+  }
+
+  @Override
+  public boolean hasAllRequests() {
+    return isHalfClosed;
   }
 
   @Override

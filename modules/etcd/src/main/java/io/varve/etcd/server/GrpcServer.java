@@ -17,7 +17,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -35,8 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -47,14 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServer implements AutoCloseable {
   static final Attributes.Key<Credentials.Certificate> CERTIFICATE =
       Attributes.Key.create("varve-certificate");
-  static final Attributes.Key<String> CLIENT_ADDRESS = Attributes.Key.create("varve-address");
-
-  /** Whether a call of the connection has had valid credentials. */
-  static final Attributes.Key<AtomicBoolean> HAS_AUTHENTICATED =
-      Attributes.Key.create("varve-authenticated");
-
-  /** As many as on the HTTP port, so that file descriptors are left for the store. */
-  private static final int MAX_CONNECTIONS = 8192;
+  static final Attributes.Key<ClientConnection> CONNECTION =
+      Attributes.Key.create("varve-connection");
 
   /** Fits a large JSON Web Token. */
   private static final int MAX_METADATA_BYTES = 32 << 10;
@@ -113,8 +104,9 @@ public final class GrpcServer implements AutoCloseable {
 
   private NettyServerBuilder builder(EtcdService service, InetSocketAddress address) {
     long maxReceivedBytes = OVERSIZE_FACTOR * service.settings().maxMessageBytes();
+    ClientConnections connections = service.newConnections();
     return NettyServerBuilder.forAddress(address)
-        .channelType(NioServerSocketChannel.class)
+        .channelFactory(connections::newChannel)
         .bossEventLoopGroup(threads)
         .workerEventLoopGroup(threads)
         .directExecutor()
@@ -123,7 +115,7 @@ public final class GrpcServer implements AutoCloseable {
         .permitKeepAliveTime(MIN_PING_SECONDS, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)
         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-        .addTransportFilter(new ConnectionFilter())
+        .addTransportFilter(new ConnectionFilter(connections))
         .addStreamTracerFactory(
             new ServerStreamTracer.Factory() {
               @Override
@@ -180,7 +172,7 @@ public final class GrpcServer implements AutoCloseable {
         return UnsafeByteOperations.unsafeWrap(
             message instanceof KnownLength
                 ? message.readNBytes(message.available())
-                : message.readAllBytes());
+                : message.readNBytes(InboundBytes.KEY.get().maxInflatedBytes()));
       } catch (IOException | StatusRuntimeException _) {
         return KeyInterval.ZERO;
       }
@@ -203,21 +195,24 @@ public final class GrpcServer implements AutoCloseable {
     return builder.build();
   }
 
-  /** Bounds the connections, and notes the address and the certificate of each. */
+  /** Notes the connection and the certificate for the calls. */
   private static final class ConnectionFilter extends ServerTransportFilter {
-    private final AtomicInteger connections = new AtomicInteger();
+    private final ClientConnections connections;
+
+    ConnectionFilter(ClientConnections connections) {
+      this.connections = connections;
+    }
 
     @Override
     public Attributes transportReady(Attributes connection) {
-      if (connections.incrementAndGet() > MAX_CONNECTIONS) {
-        connections.decrementAndGet();
-        throw EtcdError.TOO_MANY_REQUESTS.exception();
+      ClientConnection client =
+          connections.between(
+              connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+              connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+      if (client == null) {
+        throw EtcdError.CANCELED.exception();
       }
-      var client = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-      Attributes.Builder noted =
-          connection.toBuilder()
-              .set(HAS_AUTHENTICATED, new AtomicBoolean())
-              .set(CLIENT_ADDRESS, Objects.requireNonNull(client).getAddress().getHostAddress());
+      Attributes.Builder noted = connection.toBuilder().set(CONNECTION, client);
       SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
       try {
         if (session != null && session.getPeerCertificates()[0] instanceof X509Certificate own) {
@@ -227,14 +222,6 @@ public final class GrpcServer implements AutoCloseable {
         // The client has sent no certificate.
       }
       return noted.build();
-    }
-
-    /** Also called for a connection that never became ready. */
-    @Override
-    public void transportTerminated(@Nullable Attributes connection) {
-      if (connection != null && connection.get(CLIENT_ADDRESS) != null) {
-        connections.decrementAndGet();
-      }
     }
   }
 

@@ -17,6 +17,9 @@ public interface HttpCall {
 
   Credentials credentials();
 
+  /** Notes the caller for its connection; null if the credentials are refused. */
+  void setCaller(@Nullable String callerId);
+
   /** The host and port at which the client has reached this node. */
   String authority();
 

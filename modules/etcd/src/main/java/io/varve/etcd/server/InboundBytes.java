@@ -16,17 +16,26 @@ final class InboundBytes extends ServerStreamTracer {
   static final Context.Key<InboundBytes> KEY = Context.key("varve-inbound-bytes");
 
   /** The objects and the thread of a call. */
-  private static final int CALL_BYTES = 4096;
+  private static final int CALL_BYTES = 8192;
+
+  /** A stranger's call does little. Clients make many of them at once when they log in. */
+  private static final int STRANGER_CALL_BYTES = 1024;
 
   private final Allocation allocation;
-  private Runnable refusal = () -> {};
+  private volatile Runnable refusal = () -> {};
 
   /** What has arrived of the next message. */
   private long partialBytes;
 
-  /** Counts the same bytes until the caller is known; null if there is no need. */
+  /** The connection that holds the bytes instead of the allocation; null unless for a stranger. */
   @GuardedBy("this")
-  private @Nullable Allocation unauthenticated;
+  private @Nullable ClientConnection stranger;
+
+  @GuardedBy("this")
+  private long strangerBytes;
+
+  @GuardedBy("this")
+  private boolean isClosed;
 
   InboundBytes(Allocation allocation) {
     this.allocation = allocation;
@@ -36,22 +45,21 @@ final class InboundBytes extends ServerStreamTracer {
     return allocation;
   }
 
-  /** Returns whether there is room for the call. {@code refuse} runs if a request finds none. */
-  boolean open(Runnable refuse) {
+  /**
+   * Returns whether there is room for the call. {@code refuse} runs if a request finds none.
+   *
+   * @param ofStranger the connection of a call without valid credentials, or null
+   */
+  synchronized boolean open(
+      @Nullable ClientConnection ofStranger, long headerBytes, Runnable refuse) {
+    stranger = ofStranger;
     refusal = refuse;
-    return tryAdd(CALL_BYTES);
+    return tryAdd(headerBytes + (ofStranger == null ? CALL_BYTES : STRANGER_CALL_BYTES));
   }
 
-  /** Counts all bytes in {@code share} too, until {@link #endLimit}. To be called first. */
-  synchronized void limitTo(Allocation share) {
-    unauthenticated = share;
-  }
-
-  synchronized void endLimit() {
-    if (unauthenticated != null) {
-      unauthenticated.close();
-      unauthenticated = null;
-    }
+  /** Returns how much of a compressed message is read. A stranger's is refused at that size. */
+  synchronized int maxInflatedBytes() {
+    return stranger == null ? Integer.MAX_VALUE : EtcdSettings.STRANGER_BYTES;
   }
 
   @Override
@@ -74,9 +82,12 @@ final class InboundBytes extends ServerStreamTracer {
   }
 
   synchronized void remove(long bytes) {
-    allocation.remove(bytes);
-    if (unauthenticated != null) {
-      unauthenticated.remove(bytes);
+    if (stranger == null) {
+      allocation.remove(bytes);
+    } else {
+      long held = Math.min(bytes, strangerBytes);
+      strangerBytes -= held;
+      stranger.release(held);
     }
   }
 
@@ -88,14 +99,19 @@ final class InboundBytes extends ServerStreamTracer {
     return hasRoom;
   }
 
-  /** A refusal ends the call, which gives back what one of the two has added. */
   private synchronized boolean tryAdd(long bytes) {
-    return (unauthenticated == null || unauthenticated.tryAdd(bytes)) && allocation.tryAdd(bytes);
+    if (stranger == null) {
+      return allocation.tryAdd(bytes);
+    }
+    boolean hasRoom = !isClosed && stranger.tryHold(bytes);
+    strangerBytes += hasRoom ? bytes : 0;
+    return hasRoom;
   }
 
   @Override
-  public void streamClosed(Status status) {
+  public synchronized void streamClosed(Status status) {
+    isClosed = true;
+    remove(strangerBytes);
     allocation.close();
-    endLimit();
   }
 }

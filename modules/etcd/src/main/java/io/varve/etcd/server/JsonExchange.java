@@ -44,6 +44,7 @@ final class JsonExchange implements Exchange {
   private @Nullable Writer body;
 
   private boolean hasFailed;
+  private boolean isStranger;
 
   JsonExchange(Method method, HttpCall http, Allocation allocation) {
     this.method = method;
@@ -54,17 +55,19 @@ final class JsonExchange implements Exchange {
   /**
    * Reads the requests, which follow each other in the body. An empty body is an empty request.
    *
-   * @param admission runs before more than the first few kilobytes are read, and may throw
+   * @param isKnown whether the call has valid credentials; otherwise its body must be short, and
+   *     takes nothing of the heap that callers share
    */
-  void read(int maxMessageBytes, Runnable admission) throws IOException {
-    String text = readText(2L * maxMessageBytes, admission);
+  void read(int maxMessageBytes, boolean isKnown) throws IOException {
+    isStranger = !isKnown;
+    String text = readText(isStranger ? EtcdSettings.STRANGER_BYTES : 2L * maxMessageBytes);
     try {
       JsonStreamParser values = new JsonStreamParser(text);
       while (!text.isBlank() && values.hasNext()) {
         Message.Builder request = method.newRequest();
         PARSER.merge(values.next().toString(), request);
         requests.add(request.build());
-        if (method.hasOneRequest()) {
+        if (method.hasOneRequest() || isStranger) {
           break; // etcd ignores the rest
         }
       }
@@ -80,7 +83,7 @@ final class JsonExchange implements Exchange {
     if (requests.stream().anyMatch(request -> request.getSerializedSize() > maxMessageBytes)) {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
     }
-    if (!method.hasOneResponse()) { // a stream lasts, and holds only its messages
+    if (!method.hasOneResponse() && !isStranger) { // a stream lasts, and holds only its messages
       long heldBytes =
           requests.stream()
               .mapToLong(request -> HeapMeter.ofEntry(request.getSerializedSize()))
@@ -89,17 +92,15 @@ final class JsonExchange implements Exchange {
     }
   }
 
-  private String readText(long maxBytes, Runnable admission) throws IOException {
+  private String readText(long maxBytes) throws IOException {
     InputStream input = http.body();
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (byte[] part = input.readNBytes(STEP_BYTES); part.length > 0; ) {
-      if (all.size() == STEP_BYTES) {
-        admission.run();
-      }
+
       if (all.size() + part.length > maxBytes) {
         throw EtcdError.REQUEST_TOO_LARGE.exception();
       }
-      if (!allocation.tryAdd((long) HEAP_PER_BYTE * part.length)) {
+      if (!isStranger && !allocation.tryAdd((long) HEAP_PER_BYTE * part.length)) {
         throw EtcdError.TOO_MANY_REQUESTS.exception();
       }
       all.writeBytes(part);
@@ -147,6 +148,24 @@ final class JsonExchange implements Exchange {
   @Override
   public Credentials credentials() {
     return http.credentials();
+  }
+
+  @Override
+  public void setCaller(@Nullable String callerId) {
+    http.setCaller(callerId);
+    if (callerId != null) {
+      allocation.chargeTo(callerId);
+    }
+  }
+
+  @Override
+  public boolean isStranger() {
+    return isStranger;
+  }
+
+  @Override
+  public boolean hasAllRequests() {
+    return true;
   }
 
   @Override

@@ -65,9 +65,7 @@ public final class JsonGateway {
   private void serve(Method method, JsonExchange exchange) throws IOException {
     EtcdException error;
     try {
-      exchange.read(
-          service.settings().maxMessageBytes(),
-          () -> service.admitLargeRequest(method, exchange.credentials()));
+      exchange.read(service.settings().maxMessageBytes(), service.admit(method, exchange) != null);
       error = service.serve(method, exchange);
     } catch (EtcdException e) {
       error = e;

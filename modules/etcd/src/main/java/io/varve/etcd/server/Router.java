@@ -87,7 +87,7 @@ final class Router {
             throw EtcdError.NO_LEADER.exception();
           }
           Keyspace keyspace = initialized(keyspaces.current());
-          return backend.read(() -> work.apply(keyspace));
+          return backend.read(call.caller(), () -> work.apply(keyspace));
         });
   }
 
@@ -106,7 +106,7 @@ final class Router {
     Keyspace keyspace = leading();
     return request instanceof LeaseKeepAliveRequest // leases must outlast a stall of writes
         ? execute(keyspace, call, request)
-        : backend.write(() -> execute(keyspace, call, request));
+        : backend.write(call.caller(), () -> execute(keyspace, call, request));
   }
 
   /** Even a write that changes nothing tells what is stored, so the leadership is confirmed. */

@@ -159,9 +159,8 @@ final class StatusAndAuthCalls {
     }
     String address = call.exchange().credentials().address();
     try {
-      var _ =
-          backend.authenticate(
-              new Credentials(request.getPassword(), null, address), call.method().fullName());
+      Credentials password = new Credentials(request.getPassword(), null, address);
+      call.exchange().setCaller(backend.authenticate(password, call.method().fullName()).id());
     } catch (EtcdException e) {
       throw e.is(EtcdError.INVALID_TOKEN) ? EtcdError.AUTH_FAILED.exception() : e;
     }

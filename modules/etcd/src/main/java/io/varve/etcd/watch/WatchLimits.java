@@ -1,7 +1,11 @@
 package io.varve.etcd.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.etcd.backend.Caller;
 import io.varve.etcd.backend.EtcdError;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -11,6 +15,9 @@ public final class WatchLimits {
   private final long maxBytes;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicInteger watches = new AtomicInteger();
+
+  @GuardedBy("this")
+  private final Map<String, Long> bytesByCaller = new HashMap<>();
 
   /**
    * Creates limits.
@@ -27,16 +34,23 @@ public final class WatchLimits {
     return progressInterval;
   }
 
-  /** Counts a watch that takes so many bytes. Throws {@link EtcdError#TOO_MANY_REQUESTS}. */
-  void add(long watchBytes) {
-    if (bytes.addAndGet(watchBytes) > maxBytes) {
-      bytes.addAndGet(-watchBytes);
+  /**
+   * Counts a watch that takes so many bytes. Throws {@link EtcdError#TOO_MANY_REQUESTS} beyond the
+   * share of its caller.
+   */
+  synchronized void add(Caller caller, long watchBytes) {
+    long own = bytesByCaller.getOrDefault(caller.id(), 0L) + watchBytes;
+    if (!caller.mayAdd(own - 1, bytes.get() + watchBytes - 1, maxBytes)) {
       throw EtcdError.TOO_MANY_REQUESTS.exception();
     }
+    bytesByCaller.put(caller.id(), own);
+    bytes.addAndGet(watchBytes);
     watches.incrementAndGet();
   }
 
-  void remove(long watchBytes) {
+  synchronized void remove(String callerId, long watchBytes) {
+    bytesByCaller.computeIfPresent(
+        callerId, (_, own) -> own == watchBytes ? null : own - watchBytes);
     bytes.addAndGet(-watchBytes);
     watches.decrementAndGet();
   }

@@ -1,6 +1,7 @@
 package io.varve.etcd.watch;
 
 import io.grpc.Status;
+import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -51,6 +53,12 @@ public final class WatchStream implements AutoCloseable {
 
   private final Consumer<Watch> enqueue = this::enqueue;
   private long nextId;
+
+  /** The caller, once a watch was requested. */
+  private @Nullable String callerId;
+
+  /** Whether the audit log has a refusal of this call. */
+  private boolean isAudited;
 
   /** The highest revision that any response has named as a position. */
   private long highestSent;
@@ -130,8 +138,7 @@ public final class WatchStream implements AutoCloseable {
     var response = WatchResponse.newBuilder().setHeader(channel.header(now)).setCreated(true);
     String refusal = refusalOf(request);
     if (refusal != null) {
-      channel.send(
-          response.setWatchId(NO_WATCH).setCanceled(true).setCancelReason(refusal).build());
+      channel.send(refusal(channel.header(now), refusal));
       return;
     }
     long id = request.getWatchId() == 0 ? nextId() : request.getWatchId();
@@ -146,32 +153,59 @@ public final class WatchStream implements AutoCloseable {
   private @Nullable String refusalOf(WatchCreateRequest request) {
     KeyInterval keys = Watch.keysOf(request);
     try {
-      authorize(keys);
+      Caller caller = authorize(keys);
       if (keys.isEmpty()) {
         return "mvcc: watcher range is empty";
       }
       if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
         return "mvcc: duplicate watch ID provided on the WatchStream";
       }
-      limits.add(Watch.heapBytesOf(request));
+      limits.add(caller, Watch.heapBytesOf(request));
       return null;
     } catch (EtcdException e) {
       if (e.code() == Status.Code.UNAVAILABLE) {
         throw e;
       }
-      return "rpc error: code = %s desc = %s".formatted(nameInGo(e.code()), e.text());
+      return reasonOf(e);
     }
   }
 
-  private void authorize(KeyInterval keys) {
+  private Caller authorize(KeyInterval keys) {
     Caller caller = channel.authenticate();
+    if (callerId != null && !callerId.equals(caller.id())) {
+      throw EtcdError.RIGHTS_CHANGED.exception();
+    }
+    callerId = caller.id();
     try {
       caller.admit();
       caller.requireRead(keys);
+      return caller;
     } catch (EtcdException e) {
-      caller.audit(e);
+      if (e.is(EtcdError.PERMISSION_DENIED) && !isAudited) {
+        isAudited = true;
+        caller.audit(e, Map.of());
+      }
       throw e;
     }
+  }
+
+  /** Returns the response to a request for a watch that is refused with {@code error}. */
+  public static WatchResponse refusal(ResponseHeader header, EtcdException error) {
+    return refusal(header, reasonOf(error));
+  }
+
+  private static WatchResponse refusal(ResponseHeader header, String reason) {
+    return WatchResponse.newBuilder()
+        .setHeader(header)
+        .setCreated(true)
+        .setWatchId(NO_WATCH)
+        .setCanceled(true)
+        .setCancelReason(reason)
+        .build();
+  }
+
+  private static String reasonOf(EtcdException error) {
+    return "rpc error: code = %s desc = %s".formatted(nameInGo(error.code()), error.text());
   }
 
   /** Go's client compares a reason with the text of its own errors. */
@@ -295,7 +329,7 @@ public final class WatchStream implements AutoCloseable {
 
   private void close(Watch watch) {
     watch.close();
-    limits.remove(watch.heapBytes());
+    limits.remove(Objects.requireNonNull(callerId), watch.heapBytes());
   }
 
   @Override

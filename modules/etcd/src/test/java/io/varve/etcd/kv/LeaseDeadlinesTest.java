@@ -2,6 +2,7 @@ package io.varve.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.etcd.backend.Lease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ final class LeaseDeadlinesTest {
   @Test
   void lease_endsOnlyAfterItsWholeTtl() {
     pass(Duration.ofNanos(999_999));
-    deadlines.start(1, 5);
+    deadlines.start(new Lease(1, 5, ""));
 
     pass(Duration.ofSeconds(5));
     assertThat(deadlines.overdue(10)).isEmpty();
@@ -30,8 +31,8 @@ final class LeaseDeadlinesTest {
 
   @Test
   void renewal_givesTheWholeTtlAgain() {
-    deadlines.start(1, 5);
-    deadlines.start(2, 6);
+    deadlines.start(new Lease(1, 5, ""));
+    deadlines.start(new Lease(2, 6, ""));
     pass(Duration.ofSeconds(4));
 
     assertThat(deadlines.renew(1)).isEqualTo(5);
@@ -44,7 +45,7 @@ final class LeaseDeadlinesTest {
   /** Its revocation may be under way. */
   @Test
   void overdueLease_isNotRenewed() {
-    deadlines.start(1, 5);
+    deadlines.start(new Lease(1, 5, ""));
     pass(Duration.ofSeconds(6));
 
     assertThat(deadlines.renew(1)).isZero();
@@ -54,7 +55,7 @@ final class LeaseDeadlinesTest {
   @Test
   void longestTtl_doesNotOverflow() {
     pass(Duration.ofDays(3650));
-    deadlines.start(1, 9_000_000_000L);
+    deadlines.start(new Lease(1, 9_000_000_000L, ""));
 
     assertThat(deadlines.overdue(10)).isEmpty();
   }

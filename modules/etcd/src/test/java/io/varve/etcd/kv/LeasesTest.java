@@ -3,6 +3,7 @@ package io.varve.etcd.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.etcd.backend.Lease;
 import io.varve.etcd.backend.Store;
 import io.varve.etcd.backend.Transaction;
 import java.lang.reflect.InvocationHandler;
@@ -28,8 +29,8 @@ final class LeasesTest {
   @Test
   void expireOverdue_boundsTheBytesOfTheCommitsThatShareASync() {
     Store store = fake(Store.class, (_, _, _) -> transactionWithOneKeyPerLease());
-    Leases leases = new Leases(new Writer(store), deadlines, MAX_HEAP_BYTES);
-    LongStream.rangeClosed(1, 10).forEach(id -> deadlines.start(id, 2));
+    Leases leases = new Leases(store, new Writer(store), deadlines, MAX_HEAP_BYTES);
+    LongStream.rangeClosed(1, 10).forEach(id -> deadlines.start(new Lease(id, 2, "")));
     nanos.addAndGet(Duration.ofSeconds(3).toNanos());
 
     while (leases.hasOverdue()) {

@@ -1,0 +1,76 @@
+package io.varve.etcd.kv;
+
+import io.varve.etcd.backend.Caller;
+import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.backend.Lease;
+import io.varve.etcd.backend.Snapshot;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * Decides who may use a lease. Its owner may, in whichever process, and so may a caller that could
+ * do the same to its keys directly. Each {@code require} throws {@code PERMISSION_DENIED}.
+ */
+final class LeaseAccess {
+  private static final int OWNER_BYTES = 16;
+
+  private LeaseAccess() {}
+
+  /** Returns the owner of the leases that {@code caller} grants. Ids may have any length. */
+  static String ownerOf(Caller caller) {
+    try {
+      return caller.id().isEmpty()
+          ? ""
+          : HexFormat.of()
+              .formatHex(
+                  MessageDigest.getInstance("SHA-256")
+                      .digest(caller.id().getBytes(StandardCharsets.UTF_8)),
+                  0,
+                  OWNER_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every Java platform has SHA-256.", e);
+    }
+  }
+
+  /**
+   * Requires the right to revoke a lease, or to attach a key to it: the caller may write all its
+   * keys, and owns it if it has none. A lease that does not exist passes.
+   */
+  static void requireControl(Snapshot snapshot, long id, Caller caller) {
+    Lease lease = id == 0 || caller.mayWrite(KeyInterval.ALL) ? null : snapshot.lease(id);
+    if (lease == null) {
+      return;
+    }
+    boolean[] hasKeys = {false};
+    snapshot.forEachKeyOfLease(
+        id,
+        key -> {
+          caller.requireWrite(KeyInterval.single(key));
+          hasKeys[0] = true;
+          return true;
+        });
+    if (!hasKeys[0] && !lease.owner().isEmpty() && !lease.owner().equals(ownerOf(caller))) {
+      caller.requireWrite(KeyInterval.ALL);
+    }
+  }
+
+  /**
+   * Returns whether a lease exists for the caller: it is its own, or has a key that it may read.
+   */
+  static boolean isVisible(Snapshot snapshot, long id, String owner, Caller caller) {
+    boolean[] isVisible = {
+      owner.isEmpty() || caller.mayRead(KeyInterval.ALL) || owner.equals(ownerOf(caller))
+    };
+    if (!isVisible[0]) {
+      snapshot.forEachKeyOfLease(
+          id,
+          key -> {
+            isVisible[0] = caller.mayRead(KeyInterval.single(key));
+            return !isVisible[0];
+          });
+    }
+    return isVisible[0];
+  }
+}

@@ -1,0 +1,101 @@
+package io.varve.etcd.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.varve.etcd.backend.Connection;
+import io.varve.etcd.backend.Credentials;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** A connection to the gRPC port. Thread-safe. */
+final class ClientConnection implements Connection {
+  /**
+   * A connection without a call for so long loses its caller, whose token may have been revoked.
+   */
+  private static final long IDLE_NANOS = Duration.ofMinutes(5).toNanos();
+
+  private final Channel channel;
+  private final String address;
+
+  /** What its calls without valid credentials hold. */
+  private final AtomicLong strangerBytes = new AtomicLong();
+
+  private volatile @Nullable Verified verified;
+  private volatile @Nullable String callerId;
+  private volatile long usedNanos;
+  private volatile long sinceNanos = System.nanoTime();
+
+  ClientConnection(Channel channel, InetSocketAddress client) {
+    this.channel = channel;
+    this.address = client.getAddress().getHostAddress();
+  }
+
+  private record Verified(Credentials credentials, String callerId) {}
+
+  /** Remembers the credentials of a call that was admitted. */
+  void remember(Credentials credentials, String id) {
+    verified = new Verified(credentials, id);
+  }
+
+  /** Returns the caller that an earlier call with the same credentials had, or null. */
+  @Nullable String callerOf(Credentials credentials) {
+    Verified last = verified;
+    return last != null && last.credentials().equals(credentials) ? last.callerId() : null;
+  }
+
+  /** Notes the caller of a call; null if its credentials are refused. */
+  void setCaller(@Nullable String id) {
+    usedNanos = System.nanoTime();
+    if (!Objects.equals(callerId, id)) {
+      if (id == null) {
+        verified = null;
+        sinceNanos = System.nanoTime();
+      }
+      callerId = id;
+    }
+  }
+
+  /** Adds bytes of a call without valid credentials. Returns false, and adds none, if too many. */
+  boolean tryHold(long bytes) {
+    boolean fits = strangerBytes.addAndGet(bytes) <= EtcdSettings.STRANGER_BYTES;
+    if (!fits) {
+      release(bytes);
+    }
+    return fits;
+  }
+
+  void release(long bytes) {
+    strangerBytes.addAndGet(-bytes);
+  }
+
+  @Override
+  public String address() {
+    return address;
+  }
+
+  @Override
+  public @Nullable String callerId() {
+    String id = callerId;
+    if (id != null && !id.isEmpty() && System.nanoTime() - usedNanos > IDLE_NANOS) {
+      setCaller(null);
+    }
+    return callerId;
+  }
+
+  @Override
+  public long sinceNanos() {
+    return sinceNanos;
+  }
+
+  /** Passes by gRPC's handler, which would wait for the calls to end. */
+  @Override
+  public void close() {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    if (first != null && channel.isRegistered()) {
+      var _ = first.close();
+    }
+  }
+}

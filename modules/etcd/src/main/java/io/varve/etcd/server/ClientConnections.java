@@ -1,0 +1,87 @@
+package io.varve.etcd.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.varve.etcd.backend.Connection;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of the gRPC port, from before their handshakes on. While the port is full, new
+ * ones wait in the queue of the operating system. Thread-safe.
+ */
+final class ClientConnections {
+  private static final long CHECK_INTERVAL_MS = 500;
+
+  private final Map<Endpoints, ClientConnection> open = new ConcurrentHashMap<>();
+  private final int maxConnections;
+  private final Consumer<List<Connection>> shares;
+
+  /** {@code shares} closes those of the connections that exceed a share. */
+  ClientConnections(int maxConnections, Consumer<List<Connection>> shares) {
+    this.maxConnections = maxConnections;
+    this.shares = shares;
+  }
+
+  private record Endpoints(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
+
+  /** Returns the connection between two addresses, or null if it has ended. */
+  @Nullable ClientConnection between(
+      @Nullable SocketAddress local, @Nullable SocketAddress remote) {
+    return open.get(new Endpoints(local, remote));
+  }
+
+  /** Returns the channel that listens. */
+  ServerChannel newChannel() {
+    var listening = new NioServerSocketChannel();
+    listening.pipeline().addLast(new Acceptor());
+    return listening;
+  }
+
+  private final class Acceptor extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      // It ends with the threads of the port.
+      var _ =
+          context
+              .executor()
+              .scheduleWithFixedDelay(
+                  () -> {
+                    shares.accept(List.copyOf(open.values()));
+                    acceptWhileThereIsRoom(context.channel());
+                  },
+                  CHECK_INTERVAL_MS,
+                  CHECK_INTERVAL_MS,
+                  TimeUnit.MILLISECONDS);
+      context.fireChannelActive();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      Channel channel = (Channel) accepted;
+      if (channel.remoteAddress() instanceof InetSocketAddress client) {
+        var connection = new ClientConnection(channel, client);
+        var endpoints = new Endpoints(channel.localAddress(), client);
+        open.put(endpoints, connection);
+        context.fireChannelRead(channel);
+        var _ = channel.closeFuture().addListener(_ -> open.remove(endpoints, connection));
+        acceptWhileThereIsRoom(context.channel());
+      } else {
+        context.fireChannelRead(channel);
+      }
+    }
+
+    private void acceptWhileThereIsRoom(Channel listening) {
+      listening.config().setAutoRead(open.size() < maxConnections);
+    }
+  }
+}

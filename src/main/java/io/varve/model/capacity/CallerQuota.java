@@ -1,0 +1,55 @@
+package io.varve.model.capacity;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts what callers hold of a bounded number of places, of which each caller gets its {@link
+ * CallerShare}. The id of the anonymous caller is empty. Thread-safe.
+ */
+public final class CallerQuota {
+  private final long limit;
+
+  @GuardedBy("this")
+  private final Map<String, Integer> byCaller = new HashMap<>();
+
+  @GuardedBy("this")
+  private int used;
+
+  public CallerQuota(long limit) {
+    this.limit = limit;
+  }
+
+  /** Returns whether the caller may take another place. */
+  public synchronized boolean hasRoomFor(String callerId) {
+    int own = byCaller.getOrDefault(callerId, 0);
+    return CallerShare.allows(callerId.isEmpty(), used, limit, () -> own);
+  }
+
+  /** Takes a place if the caller may, and returns whether it has. */
+  public synchronized boolean tryAdd(String callerId) {
+    boolean hasRoom = hasRoomFor(callerId);
+    if (hasRoom) {
+      add(callerId);
+    }
+    return hasRoom;
+  }
+
+  /** Takes a place, even beyond the limit. */
+  public synchronized void add(String callerId) {
+    byCaller.merge(callerId, 1, Integer::sum);
+    used++;
+  }
+
+  /** Gives back a place that the caller has taken. */
+  public synchronized void remove(String callerId) {
+    byCaller.computeIfPresent(callerId, (_, count) -> count == 1 ? null : count - 1);
+    used--;
+  }
+
+  /** Returns the number of places that all callers hold. */
+  public synchronized int used() {
+    return used;
+  }
+}

@@ -1,0 +1,45 @@
+package io.varve.web.auth;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Bounds the audit lines of refusals in an interval, so that no client can fill the log, or make it
+ * drop its older files. Thread-safe.
+ */
+final class RefusalLimit {
+  private static final int LINES_PER_SOURCE = 100;
+
+  /** Further sources count as one. */
+  private static final int MAX_SOURCES = 20;
+
+  @GuardedBy("this")
+  private final Map<String, Refusals> bySource = new HashMap<>();
+
+  private record Refusals(long count, AuditLine last) {}
+
+  /** Counts a refusal, and returns whether it gets a line of its own. */
+  synchronized boolean admits(AuditLine line) {
+    String source = line.source();
+    if (bySource.size() >= MAX_SOURCES && !bySource.containsKey(source)) {
+      source = "";
+    }
+    Refusals all =
+        bySource.merge(
+            source, new Refusals(1, line), (before, _) -> new Refusals(before.count + 1, line));
+    return all.count <= LINES_PER_SOURCE;
+  }
+
+  /** Ends the interval. Returns the last omitted line of each source, with the number of them. */
+  synchronized List<AuditLine> endInterval() {
+    List<AuditLine> summaries =
+        bySource.values().stream()
+            .filter(refusals -> refusals.count > LINES_PER_SOURCE)
+            .map(refusals -> refusals.last.withCount(refusals.count - LINES_PER_SOURCE))
+            .toList();
+    bySource.clear();
+    return summaries;
+  }
+}

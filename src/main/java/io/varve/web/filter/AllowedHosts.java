@@ -1,0 +1,48 @@
+package io.varve.web.filter;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * The names by which clients may call the service. Without authentication, a web page can have its
+ * own name resolve to the service (DNS rebinding), so a name that an attacker could own is refused.
+ *
+ * @param builtIn the names that need no setting
+ * @param names further names; {@code *.example.com} stands for its subdomains, and {@code *} for
+ *     all
+ */
+public record AllowedHosts(BuiltIn builtIn, List<String> names) {
+  /** An IP address, a name without a dot, or one in a domain that the public DNS does not have. */
+  private static final Pattern PRIVATE_HOST =
+      Pattern.compile("\\[[0-9a-f:.]+]|[0-9.]+|[^.]+|.+\\.(?:localhost|local|internal|svc)");
+
+  private static final Pattern PORT = Pattern.compile("\\.?(?::[0-9]*)?$");
+
+  /** The names that need no setting. */
+  public enum BuiltIn {
+    /** Those of this machine. */
+    LOOPBACK,
+    /** Those of this machine, and those of a private network. */
+    PRIVATE,
+    /** All names, since requests need credentials. */
+    ALL
+  }
+
+  public AllowedHosts {
+    names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+  }
+
+  /** Returns whether a {@code Host} header, with or without a port, has an allowed name. */
+  boolean allows(String header) {
+    if (builtIn == BuiltIn.ALL || LoopbackHosts.isLoopback(header)) {
+      return true;
+    }
+    String host = PORT.matcher(header.toLowerCase(Locale.ROOT)).replaceFirst("");
+    return (builtIn == BuiltIn.PRIVATE && PRIVATE_HOST.matcher(host).matches())
+        || names.stream()
+            .anyMatch(
+                name ->
+                    name.startsWith("*") ? host.endsWith(name.substring(1)) : name.equals(host));
+  }
+}
