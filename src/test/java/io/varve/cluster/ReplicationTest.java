@@ -223,8 +223,9 @@ final class ReplicationTest {
       ReplicatedStore store = only.replicated();
       // An entry each, and too few for a flush: Ratis then asks after every further entry.
       IntStream.range(0, 1_500).forEach(_ -> put(only, "before", "x"));
-      assertThat(index(store.position().applied()) - index(store.position().flushed()))
-          .isGreaterThanOrEqualTo(1_500);
+      await()
+          .until(
+              () -> index(store.position().applied()) - index(store.position().flushed()) >= 1_500);
       AtomicBoolean isOver = new AtomicBoolean();
       AtomicInteger written = new AtomicInteger();
       List<Thread> writers = new ArrayList<>();
