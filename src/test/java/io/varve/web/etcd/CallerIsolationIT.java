@@ -210,7 +210,7 @@ final class CallerIsolationIT {
 
   @Test
   void reader_causesNoCommit() {
-    long before = get("root", "/v1/status").revision();
+    long before = get("root", "/v1/kv/none").revision();
     String dryRun = "{\"prefix\":\"plain/\",\"revision\":" + before + ",\"dryRun\":true}";
 
     String transaction = post("reader", "/v1/transactions", "{}").header("Location");
@@ -222,13 +222,13 @@ final class CallerIsolationIT {
         .extracting(Api.Response::status)
         .containsOnly(200);
 
-    assertThat(get("root", "/v1/status").revision()).isEqualTo(before);
+    assertThat(get("root", "/v1/kv/none").revision()).isEqualTo(before);
   }
 
   @Test
   void commitWithoutWrites_showsItsLabelOnlyToAReaderOfAllKeys() {
     var _ = post("b", "/v1/txn", "{\"label\":\"of-b\"}", "Idempotency-Key", "label");
-    String path = "/v1/revisions/" + get("root", "/v1/status").revision();
+    String path = "/v1/revisions/" + get("root", "/v1/kv/none").revision();
 
     assertThat(get("root", path).body()).contains("of-b");
     assertThat(get("reader", path).body()).contains("\"revision\"").doesNotContain("of-b");

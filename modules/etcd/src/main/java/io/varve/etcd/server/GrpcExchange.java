@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Grpc;
-import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -36,9 +35,6 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
 
   /** Requests of a stream that are received before the first is served. */
   private static final int PREFETCH = 64;
-
-  /** The heap of an array beside its content. */
-  private static final int ARRAY_BYTES = 24;
 
   private final EtcdService service;
   private final Method method;
@@ -125,13 +121,9 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
     }
   }
 
-  /** Returns the heap of the headers, which stay as long as the call. */
+  /** Estimates the heap of the headers, which stay as long as the call. */
   private long headerBytes() {
-    long bytes = String.valueOf(call.getAuthority()).length();
-    for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
-      bytes += nameOrValue.length + ARRAY_BYTES;
-    }
-    return bytes;
+    return (long) String.valueOf(call.getAuthority()).length() + headers.toString().length();
   }
 
   /** Returns whether there is room for the call. */
