@@ -25,9 +25,29 @@ public final class PrivateFiles {
    * umask that already excludes other users stays, so that an operator can admit a group. Does
    * nothing on a system without a umask.
    */
-  @SuppressWarnings("restricted") // The manifest enables native access, as RocksDB needs it too.
   public static void restrictUmask() {
-    Linker linker = Linker.nativeLinker();
+    if (isKnownToBeRestricted()) {
+      return;
+    }
+    try {
+      callUmask(Linker.nativeLinker());
+    } catch (UnsupportedOperationException _) {
+      // Java cannot call C on this platform.
+    }
+  }
+
+  /** The launcher sets the umask, which spares a start the linking of a native call. */
+  private static boolean isKnownToBeRestricted() {
+    try {
+      return Files.readAllLines(Path.of("/proc/self/status")).stream()
+          .anyMatch(line -> line.startsWith("Umask:") && line.endsWith("7"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  @SuppressWarnings("restricted") // The manifest enables native access, as RocksDB needs it too.
+  private static void callUmask(Linker linker) {
     MemorySegment function = linker.defaultLookup().find("umask").orElse(null);
     if (function == null) {
       return;

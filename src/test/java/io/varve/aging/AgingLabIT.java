@@ -66,6 +66,7 @@ final class AgingLabIT {
           Allowance.bounded(".* heap FlushedPrefixes.blocks", 1 << 14),
           Allowance.bounded(".* heap TombstoneRunCache.runs", 1024),
           Allowance.bounded(".* heap AuditLog.recent", 200),
+          Allowance.bounded(".* heap AuditLine.parameters", 200 * 16), // of those lines
           Allowance.bounded(".* block cache bytes", 128 * MIB),
           // These depend on whether a census meets a compaction or an upload.
           Allowance.bounded(".* file (db/#.sst|.*tmp/.*) count", 32),

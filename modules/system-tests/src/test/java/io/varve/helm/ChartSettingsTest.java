@@ -281,7 +281,7 @@ final class ChartSettingsTest {
     assertThat(settings(Chart.render("values-development.yaml")))
         .containsEntry("varve.security.mode", "none")
         .containsEntry("varve.security.allow-anonymous", "true")
-        .containsKey("varve.security.allowed-hosts[0]");
+        .containsEntry("varve.security.allowed-hosts", "[rel-varve.ns, *.ns.svc.cluster.local]");
   }
 
   @Test
