@@ -240,7 +240,7 @@ final class RocksDbOptionsFactory {
 
   private ColumnFamilyOptions versions(Cache cache) {
     // A compaction holds the index of its output in memory. A block of 4 KB has only one long key.
-    ColumnFamilyOptions options = base(cache, hasLittleMemory() ? 16 * KIB : 4 * KIB);
+    ColumnFamilyOptions options = base(cache, hasLittleMemory() ? 6 * KIB : 4 * KIB);
     options
         .setWriteBufferSize(64 * KIB) // never written to
         .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
