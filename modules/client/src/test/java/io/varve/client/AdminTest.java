@@ -94,11 +94,16 @@ final class AdminTest {
     assertThat(server.callIds()).containsExactly("", "", "c1.0.1", "c1.0.1");
   }
 
-  /** The system accepts the connection, and nothing reads from it. */
+  /**
+   * The system accepts the connection, and nothing reads from it. The timeout includes connecting,
+   * so it must leave time for that.
+   */
   @Test
   void status_fromAServerThatIsSilent_fails() throws IOException {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        var impatient = impatient(URI.create("http://127.0.0.1:" + silent.getLocalPort()))) {
+        var impatient =
+            impatient(
+                URI.create("http://127.0.0.1:" + silent.getLocalPort()), Duration.ofSeconds(1))) {
       assertThatThrownBy(() -> impatient.admin().status())
           .hasMessageStartingWith("NO_RESPONSE: GET /v1/status got no response in time");
     }
@@ -107,16 +112,13 @@ final class AdminTest {
   @Test
   void createCheckpoint_hasNoRequestTimeout() {
     server.json(201, "{'id':'c'}");
-    try (var impatient = impatient(server.uri())) {
+    try (var impatient = impatient(server.uri(), Duration.ofNanos(1))) {
       assertThat(impatient.admin().createCheckpoint().id()).isEqualTo("c");
     }
   }
 
-  private static VarveClient impatient(URI uri) {
-    return VarveClient.builder(uri)
-        .requestTimeout(Duration.ofNanos(1))
-        .retry(RetryPolicy.NONE)
-        .build();
+  private static VarveClient impatient(URI uri, Duration requestTimeout) {
+    return VarveClient.builder(uri).requestTimeout(requestTimeout).retry(RetryPolicy.NONE).build();
   }
 
   @Test
