@@ -49,6 +49,7 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <xz.version>1.12</xz.version>
     <codemirror.version>5.65.21</codemirror.version>
+    <lit-html.version>3.3.2</lit-html.version>
     <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>

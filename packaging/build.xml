@@ -11,6 +11,7 @@
   <property name="home" location="${work}/archive/${name}"/>
   <property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar"/>
   <property name="codemirror" value="codemirror-${codemirror.version}.jar"/>
+  <property name="lit-html" value="lit-html-${lit-html.version}.jar"/>
 
   <!-- A zip file has local times. Ant reads this format as a local time, so it writes the same time in every zone. -->
   <loadresource property="zip.time">
@@ -18,7 +19,7 @@
     <filterchain><replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 AM"/></filterchain>
   </loadresource>
 
-  <target name="all" depends="clean, rocksdb, codemirror, jar, archive">
+  <target name="all" depends="clean, rocksdb, codemirror, lit-html, jar, archive">
     <delete dir="${work}"/>
   </target>
 
@@ -73,21 +74,30 @@
     </zip>
   </target>
 
-  <!-- The repackaged jar with these two. Spring Boot reads nested jars in place, so they are not compressed. -->
+  <!-- lit-html without its source maps, type declarations and builds for development and for Node.js. -->
+  <target name="lit-html">
+    <zip destfile="${home}/lib/${lit-html}" zip64Mode="never" modificationtime="${zip.time}">
+      <zipfileset src="${org.webjars.npm:lit-html:jar}" excludes="**/*.map **/*.d.ts **/development/ **/node/"/>
+    </zip>
+  </target>
+
+  <!-- The repackaged jar with these three. Spring Boot reads nested jars in place, so they are not compressed. -->
   <target name="jar">
     <zip destfile="${target}/${name}.jar" compress="false" keepcompression="true" zip64Mode="never"
          modificationtime="${zip.time}">
       <zipfileset src="${repackaged}" includes="META-INF/MANIFEST.MF"/>
-      <zipfileset src="${repackaged}" excludes="META-INF/MANIFEST.MF BOOT-INF/lib/${rocksdb} BOOT-INF/lib/${codemirror}"/>
+      <zipfileset src="${repackaged}" excludes="META-INF/MANIFEST.MF **/${rocksdb} **/${codemirror} **/${lit-html}"/>
       <zipfileset file="${work}/${rocksdb}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${codemirror}" prefix="BOOT-INF/lib"/>
+      <zipfileset file="${home}/lib/${lit-html}" prefix="BOOT-INF/lib"/>
     </zip>
   </target>
 
   <!-- lib/varve.jar is the plain jar, with the libraries beside it on its class path. -->
   <target name="lib">
     <unzip src="${repackaged}" dest="${home}/lib">
-      <patternset includes="BOOT-INF/lib/*.jar" excludes="**/${rocksdb} **/${codemirror} **/spring-boot-jarmode-tools-*"/>
+      <patternset includes="BOOT-INF/lib/*.jar"
+                  excludes="**/${rocksdb} **/${codemirror} **/${lit-html} **/spring-boot-jarmode-tools-*"/>
       <flattenmapper/>
     </unzip>
     <loadresource property="class.path">
