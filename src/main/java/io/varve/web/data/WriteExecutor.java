@@ -206,8 +206,7 @@ public final class WriteExecutor {
     CallId call = CallId.of(request);
     IdempotencyId id =
         call == null ? IdempotencyKey.of(request, callerId) : call.recordId(callerId);
-    // A call that cannot write is safe to repeat, and its record would be a commit.
-    if (id == null || !request.caller().principal().allowsSome(Action.WRITE)) {
+    if (id == null) {
       respond(request, response, responseFactory, write(session, execution, _ -> List.of()));
       return;
     }
@@ -216,7 +215,10 @@ public final class WriteExecutor {
     Executed<T> done = null;
     try (IdempotentRequests.Claim claim = session.idempotentRequests().claim(id)) {
       recorded = call == null ? claim.stored() : recordOf(call, claim.stored(), session);
-      if (recorded == null) {
+      if (recorded == null && !request.caller().principal().allowsSome(Action.WRITE)) {
+        // A call that cannot write is safe to repeat, and its record would be a commit.
+        done = write(session, execution, _ -> List.of());
+      } else if (recorded == null) {
         IdempotencyTable table = session.store().idempotency();
         done =
             call == null
