@@ -35,6 +35,9 @@
 
 # --- Backup ---
 
+# Where to back up continuously: s3://bucket/path or file:/directory. See docs/operate/backup.md.
+#varve.backup.url:
+
 # Time between two scheduled checkpoints; 0s for none.
 #varve.checkpoint.interval: 0s
 

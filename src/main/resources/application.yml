@@ -139,6 +139,14 @@ management:
     health:
       # Health needs no token. Its details contain states and reasons, but no data.
       show-details: always
+      status:
+        # DEGRADED is the verdict of the component "node" when something needs attention. Its HTTP status is 200.
+        # REFUSED is a status of the component "writes" alone.
+        order: down, out-of-service, degraded, up, refused, unknown
+        http-mapping:
+          down: 503
+          out-of-service: 503
+          refused: 503
       group:
         liveness:
           # The process works; the store does not matter here.

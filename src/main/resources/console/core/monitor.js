@@ -6,13 +6,17 @@ import {may, session} from './session.js';
 
 const POLL_INTERVAL_MS = 2000;
 const SAMPLED_SECONDS = 600;
-const SERVING_STATES = ['OPEN', 'FOLLOWING'];
+const VERDICTS = {
+  HEALTHY: {tone: 'good', label: 'Healthy'},
+  DEGRADED: {tone: 'warn', label: 'Degraded'},
+  UNAVAILABLE: {tone: 'bad', label: 'Unavailable'},
+};
 
 /** `status` stays null for a caller who may not observe. A sample has the rates of transactions at a `time`. */
 export const monitor = {health: null, status: null, cluster: null, samples: []};
 
 /** False if the Actuator has a port of its own. */
-let hasWritesProbe = true;
+let hasHealthEndpoint = true;
 
 export async function startMonitor() {
   if (session.isAccepted && (!document.hidden || !monitor.health)) {
@@ -31,18 +35,20 @@ async function poll() {
   if (status) {
     addSample(status.transactions);
   }
-  const forwardsWrites = cluster.leader !== cluster.node;
-  return healthOf(status, cluster, await isUp('/readyz'), forwardsWrites || await acceptsWrites());
+  const verdict = status?.health ?? await readVerdict();
+  if (verdict) {
+    return {...VERDICTS[verdict.state], detail: verdict.problems.join(' ') || 'Serving reads and writes'};
+  }
+  return await call('GET', '/readyz').catch(nullIf(503)) === null
+    ? {tone: 'bad', label: 'Not ready', detail: 'This node does not serve requests now.'}
+    : {tone: 'good', label: 'Ready', detail: 'Its health is shown to the role observer.'};
 }
 
-async function isUp(probe) {
-  return await call('GET', probe).catch(nullIf(503)) !== null;
-}
-
-async function acceptsWrites() {
-  const accepts = hasWritesProbe ? await isUp('/actuator/health/writes').catch(nullIf(404)) : null;
-  hasWritesProbe = accepts !== null;
-  return accepts ?? true;
+/** Reads the server's verdict on its health for a caller who may not read the status. */
+async function readVerdict() {
+  const health = hasHealthEndpoint ? await call('GET', '/actuator/health/node').catch(nullIf(404)) : null;
+  hasHealthEndpoint = health !== null;
+  return health?.details;
 }
 
 function addSample(rates) {
@@ -51,33 +57,6 @@ function addSample(rates) {
   // The rates are averages over a window, so the first ones also describe the time before the page was opened.
   const earlier = recent.length ? recent : [{...rates, time: time - rates.windowSeconds}];
   monitor.samples = [...earlier, {...rates, time}];
-}
-
-function healthOf(status, cluster, isReady, isWritable) {
-  if (status && !SERVING_STATES.includes(status.state)) {
-    return {tone: 'bad', label: 'Unavailable', detail: status.stateReason ?? `The store is ${status.state}.`};
-  }
-  if (cluster.node && !cluster.leader) {
-    return {tone: 'bad', label: 'No leader', detail: 'The cluster takes no writes until a majority elects one.'};
-  }
-  if (!isReady) {
-    return {tone: 'bad', label: 'Not ready', detail: 'This node does not serve requests now.'};
-  }
-  const warning = isWritable ? warningOf(status, cluster) : 'Writes are refused. Check the disk and the cluster.';
-  return warning
-    ? {tone: 'warn', label: 'Degraded', detail: warning}
-    : {tone: 'good', label: 'Healthy', detail: 'Serving reads and writes'};
-}
-
-function warningOf(status, cluster) {
-  const ailing = cluster.members.find(member => !['LEADER', 'FOLLOWER'].includes(member.state));
-  if (ailing) {
-    return `Node ${ailing.id} is ${ailing.state ?? 'unreachable'}.`;
-  }
-  if (status?.retention.shortened) {
-    return 'History is shortened for lack of space.';
-  }
-  return status?.flush.lastError ?? status?.prune.lastError ?? status?.checkpoints.lastError;
 }
 
 function failedHealth(problem) {

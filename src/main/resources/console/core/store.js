@@ -109,12 +109,21 @@ export async function readDifferences(range, from, to, pageToken) {
   if (!page.differences.length && page.nextPageToken) {
     return readDifferences(range, from, to, page.nextPageToken);
   }
-  const differences = page.differences.map(({key, before, after}) => ({
-    key: ofJson(key),
-    before: decode(before),
-    after: decode(after),
-  }));
-  return {...page, differences};
+  return {...page, differences: page.differences.map(decodeDifference)};
+}
+
+const decodeDifference = ({key, before, after}) => ({key: ofJson(key), before: decode(before), after: decode(after)});
+
+/** Returns a page of the keys that one commit changed. `start` is the `next` of the page before. */
+export async function readChanges(revision, start) {
+  const query = {...start && rangeQuery({start}), limit: DIFFERENCES_A_PAGE};
+  const {differences, next} = await call('GET', `/v1/revisions/${encodeURIComponent(revision)}/changes`, {query});
+  return {differences: differences.map(decodeDifference), next: next && ofJson(next)};
+}
+
+/** Takes back one commit. `options` may have `dryRun`. */
+export function revertCommit(revision, options, message) {
+  return call('POST', '/v1/revert', {json: {commit: Number(revision), ...options}, message});
 }
 
 /** Makes the keys with a prefix what they were at a revision. `options` are `dryRun` and `ifUnchangedSince`. */

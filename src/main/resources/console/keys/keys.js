@@ -11,6 +11,7 @@ import {keyRange, prefixRange, readEntry, readTime} from '../core/store.js';
 import {icon} from '../ui/icons.js';
 import {acting, notify, submitting} from '../ui/notice.js';
 import {button, callout, emptyState, iconButton, linkButton, pageHeader} from '../ui/parts.js';
+import {CommitPane} from './commit-pane.js';
 import {ComparePane} from './compare-pane.js';
 import {EntryPane} from './entry-pane.js';
 import {FolderPane} from './folder-pane.js';
@@ -108,7 +109,15 @@ function createPane() {
   if (key) {
     return new EntryPane(key, page);
   }
-  return folder ? new FolderPane(folder, page) : null;
+  if (folder) {
+    return new FolderPane(folder, page);
+  }
+  return at.revision ? new CommitPane(at.revision, backToNow) : null;
+}
+
+function backToNow() {
+  timeline?.reload();
+  move({revision: undefined});
 }
 
 async function revert() {
@@ -118,8 +127,7 @@ async function revert() {
     ? await revertKey(key, revision, await readEntry(key, revision))
     : await revertFolder(prefix, revision);
   if (hasWritten) {
-    timeline?.reload();
-    move({revision: undefined});
+    backToNow();
     notify(`Reverted to revision ${revision}.`);
   }
 }
@@ -144,7 +152,9 @@ function pastBanner() {
   const mayRevert = may('write', key ? keyRange(key) : prefixRange(prefix));
   const text = html`
     <strong>Viewing the past: revision ${at.revision}${time ? `, ${localTime(time)}` : ''}.</strong> Read-only.`;
+  const showCommit = linkButton('Show this commit', linkTo({key: undefined, folder: undefined}), 'history');
   return callout('past', text, html`
+    ${pane instanceof CommitPane ? nothing : showCommit}
     ${at.compare
       ? linkButton('Close comparison', linkTo({}), 'close')
       : linkButton('Compare with now', linkTo({compare: 1}), 'compare')}

@@ -3,7 +3,7 @@
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {Problem} from '../core/api.js';
 import {counted, size, whole} from '../core/format.js';
-import {deleteEntry, prefixRange, readDifferences, readEntry, revertPrefix, writeEntry} from '../core/store.js';
+import {deleteEntry, prefixRange, readDifferences, readEntry, revertCommit, revertPrefix, writeEntry} from '../core/store.js';
 import {ask} from '../ui/dialog.js';
 import {differenceList} from '../ui/diff.js';
 import {keyName, prefixName, textField} from '../ui/parts.js';
@@ -41,8 +41,7 @@ export async function revertFolder(prefix, revision) {
   const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
   const hasExpiredKeys = undone.some(({after}) => Date.parse(after?.expiresAt) < Date.now());
   const summary = html`
-    One new commit reverts ${prefixName(prefix)}:
-    ${whole(plan.added)} added, ${whole(plan.changed)} changed, ${whole(plan.removed)} removed.
+    One new commit reverts ${prefixName(prefix)}: ${counts(plan)} ${leftAlone(plan)}
     ${nextPageToken ? `The first ${undone.length} are shown.` : nothing}
     ${hasExpiredKeys ? 'Expired keys do not come back.' : nothing}`;
   const answer = await preview(revision, summary, undone);
@@ -51,6 +50,29 @@ export async function revertFolder(prefix, revision) {
   }
   return answer !== null;
 }
+
+/** Takes back one commit, of which `differences` are the first changes. Returns whether it wrote. */
+export async function undoCommit(revision, differences) {
+  const plan = await revertCommit(revision, {dryRun: true});
+  if (!(plan.added + plan.changed + plan.removed)) {
+    throw Problem.of(`There is nothing to take back. ${leftAlone(plan)}`);
+  }
+  const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
+  const body = html`
+    <p>One new commit takes it back: ${counts(plan)} Later changes of other keys stay. ${leftAlone(plan)}</p>
+    ${differenceList(undone)}
+    ${textField('Message', 'message', {value: `Undo revision ${revision}`})}`;
+  const answer = await ask({title: `Undo commit ${revision}?`, body, confirm: 'Undo', isWide: true});
+  if (answer) {
+    await revertCommit(revision, {}, answer.message);
+  }
+  return answer !== null;
+}
+
+const counts = plan => `${whole(plan.added)} added, ${whole(plan.changed)} changed, ${whole(plan.removed)} removed.`;
+
+const leftAlone = plan =>
+  plan.leftAlone ? `Left alone, as locks, claims or mere renewals: ${counted(plan.leftAlone, 'key')}.` : '';
 
 /** Brings back the keys with a prefix that the commit of `revision` has deleted. */
 export async function undoDeletion(prefix, revision) {
@@ -63,7 +85,7 @@ export async function undoDeletion(prefix, revision) {
 
 function tooLarge({added, changed, removed, bytes}, revision) {
   return Problem.of(`A revert of ${counted(added + changed + removed, 'key')} (${size(bytes)}) is too large for one `
-    + `commit. Revert shorter ranges, or run varve revert PREFIX --revision ${revision} --in-parts.`);
+    + `commit. Revert shorter ranges, or run varve revert --prefix PREFIX --revision ${revision} --in-parts.`);
 }
 
 const nothingToRevert = revision => Problem.of(`There is nothing to revert: no key differs from revision ${revision}.`);

@@ -81,7 +81,8 @@ async function verifyCheckpoint(checkpoint) {
 async function restoreCheckpoint(checkpoint) {
   const storeId = (await send('GET', '/v1/caller')).headers.get('Varve-Store-Id');
   const body = html`
-    ${callout('bad', `All writes after revision ${checkpoint.revision} will be lost.`)}
+    ${callout('bad', `All writes after revision ${checkpoint.revision} will be undone.`)}
+    <p>They stay in the continuous backup, or else in a new checkpoint.</p>
     <p>To confirm, type the ID of the current store: <code>${storeId}</code></p>
     ${textField('Store ID', 'storeId', {isRequired: true})}`;
   const answer = await ask({title: `Restore ${checkpoint.id}?`, body, confirm: 'Restore'});

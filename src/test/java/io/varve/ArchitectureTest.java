@@ -85,7 +85,17 @@ final class ArchitectureTest {
                   "session.checkpoint",
                   "jobs")),
           Map.entry(
-              "health", Set.of("model", "storage", "mvcc", "txn", "session", "admission", "jobs")),
+              "health",
+              Set.of(
+                  "model",
+                  "storage",
+                  "mvcc",
+                  "txn",
+                  "session",
+                  "admission",
+                  "jobs",
+                  "backup",
+                  "cluster")),
           Map.entry("tracing", Set.of()),
           Map.entry("security.access", Set.of("model")),
           Map.entry("settings", Set.of()),
@@ -248,6 +258,7 @@ final class ArchitectureTest {
               "web.admin",
               Set.of(
                   "model",
+                  "health",
                   "mvcc",
                   "txn",
                   "session",

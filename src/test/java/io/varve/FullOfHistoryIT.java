@@ -92,6 +92,7 @@ final class FullOfHistoryIT {
         assertThat(response.json().get("code").asString()).isEqualTo("DISK_FULL");
         Response health = api().get("/actuator/health/writes");
         assertThat(health.json().get("details").get("alarm").asString()).isIn(limit.name(), "NONE");
+        assertThat(api().get("/actuator/health").status()).isEqualTo(200);
         return;
       }
       assertThat(response.status()).as(response.body()).isIn(200, 201);

@@ -5,6 +5,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.history.CoordinationKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,14 @@ public final class WriteAdmission {
   /** The longest wait for a policy. If no more come, writers proceed slowly. */
   private static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** The most bytes of a commit of locks and claims that may use the reserve. */
+  private static final long MAX_RESERVE_COMMIT_BYTES = 64 << 10;
+
+  /**
+   * What a commit costs the reserve beside its keys and values: its log record and stored response.
+   */
+  private static final long COMMIT_OVERHEAD_BYTES = 512;
+
   private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
 
   /** The ranges that are owned by configuration. They outlast the reopening of the store. */
@@ -34,7 +43,10 @@ public final class WriteAdmission {
   public enum Admitted {
     /** All of them. */
     ALL,
-    /** Commits that only delete, since they free space. */
+    /**
+     * Commits that only delete, since they free space; and from a reserve, those of locks and
+     * queues.
+     */
     DELETES,
     /** None. */
     NONE
@@ -96,6 +108,15 @@ public final class WriteAdmission {
       return all <= capacityBytes || all == more;
     }
 
+    /** Whether {@code more} bytes fit into the reserve. */
+    boolean tryTakeFromReserve(long more) {
+      if (bytes.addAndGet(more) <= capacityBytes) {
+        return true;
+      }
+      bytes.addAndGet(-more); // a smaller commit may still fit
+      return false;
+    }
+
     /** Waits for the end of the period; returns false on timeout. */
     boolean awaitEnd() {
       try {
@@ -111,7 +132,8 @@ public final class WriteAdmission {
    * Sets the policy from now on, with a bound on the bytes admitted.
    *
    * @param capacityBytes how many bytes may be admitted before the next policy; further writes wait
-   *     for it, so that a fast writer cannot fill the disk between two checks
+   *     for it, so that a fast writer cannot fill the disk between two checks. While only deletes
+   *     are admitted, this is the reserve for locks and queues, beyond which they are refused
    */
   public void setPolicy(Policy next, long capacityBytes) {
     Period before = period;
@@ -154,12 +176,25 @@ public final class WriteAdmission {
         yield now.isUnbounded() || now.tryReserve(writes.bytes());
       }
       case DELETES -> {
-        if (!writes.writes().stream().allMatch(write -> write.value() == null)) {
+        boolean onlyDeletes = writes.writes().stream().allMatch(write -> write.value() == null);
+        if (!onlyDeletes
+            && !(mayUseReserve(writes)
+                && now.tryTakeFromReserve(writes.bytes() + COMMIT_OVERHEAD_BYTES))) {
           throw policy.refusal().get();
         }
         yield true;
       }
       case NONE -> throw policy.refusal().get();
     };
+  }
+
+  /** Whether a commit finishes a job, or is small and puts only keys of locks and claims. */
+  private static boolean mayUseReserve(WriteSet writes) {
+    return writes.writes().stream()
+            .anyMatch(write -> write.value() == null && CoordinationKeys.isJob(write.key()))
+        || (writes.bytes() <= MAX_RESERVE_COMMIT_BYTES
+            && writes.writes().stream()
+                .allMatch(
+                    write -> write.value() == null || CoordinationKeys.contains(write.key())));
   }
 }

@@ -135,6 +135,20 @@ public record WriteRules(
     return Math.max(0, left / COPIES);
   }
 
+  /**
+   * Returns how many bytes locks and queues may write before the next check, while other puts are
+   * refused. The data may exceed the limit by a quarter; the log does not count, because it is
+   * trimmed during an alarm. On the disk, an eighth of the reserve is left to deletes alone.
+   */
+  public long coordinationReserveBytes(Reading reading, long logBytes) {
+    long reserve = reserveBytes(reading.diskBytes());
+    long onDisk =
+        (reading.freeBytes() - reading.pendingBytes() - threshold(reserve / 2, true)) / COPIES;
+    long dataBytes = reading.storeBytes() - logBytes + reading.pendingBytes();
+    long inQuota = maxStoreBytes > 0 ? threshold(maxStoreBytes, true) - dataBytes : Long.MAX_VALUE;
+    return Math.max(0, Math.min(onDisk, inQuota));
+  }
+
   /** Returns the bound on history that applies unless one is set, on a disk of this size. */
   public long defaultMaxHistoryBytes(long diskBytes) {
     long space = maxStoreBytes > 0 ? Math.min(maxStoreBytes, diskBytes) : diskBytes;
@@ -230,7 +244,10 @@ public record WriteRules(
         new WriteAdmission.Policy(
             Admitted.DELETES,
             () ->
-                LimitErrors.storeFull(reading.storeBytes() + reading.pendingBytes(), maxStoreBytes),
+                LimitErrors.storeFull(
+                    reading.storeBytes() + reading.pendingBytes(),
+                    maxStoreBytes,
+                    (long) (maxStoreBytes * QUOTA_CLEARED)),
             0));
   }
 

@@ -2,6 +2,7 @@ package io.varve.backup;
 
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
+import io.varve.model.history.ClockError;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.schema.LostRevisionTable;
 import java.time.Instant;
@@ -21,6 +22,9 @@ public final class BackupCatalog {
 
   /** The directory with an empty object for each range of revisions that the store has lost. */
   static final String LOSSES = "lost";
+
+  /** The directory with an empty object for each period whose commits a wrong clock has dated. */
+  static final String CLOCK_ERRORS = "clock-errors";
 
   private final StoreId storeId;
   private final List<BackupCheckpoint> checkpoints;
@@ -42,6 +46,22 @@ public final class BackupCatalog {
     boolean continues(BackupCheckpoint checkpoint) {
       return previous <= checkpoint.revision() && checkpoint.revision() <= last;
     }
+
+    /** The time of the newest records counts: an earlier object may have that of a wrong clock. */
+    private long upToMsWith(LogObject object) {
+      if (object.last() == last) {
+        return Math.max(upToMs, object.upToMs());
+      }
+      return object.last() > last ? object.upToMs() : upToMs;
+    }
+  }
+
+  /** The records after {@code last} up to {@code next}, whose objects are missing. */
+  record Break(long last, long next) {
+    String describe(StoreId storeId) {
+      return "The log in the backup ends at revision %s and continues after %s: objects are missing, from %s/%s/%s-* on."
+          .formatted(last, next, storeId, LogObject.DIRECTORY, ObjectNames.format(last));
+    }
   }
 
   /** Both lists are sorted by name. */
@@ -57,9 +77,7 @@ public final class BackupCatalog {
         Chain chain = found.removeLast();
         found.add(
             new Chain(
-                chain.previous,
-                Math.max(chain.last, object.last()),
-                Math.max(chain.upToMs, object.upToMs())));
+                chain.previous, Math.max(chain.last, object.last()), chain.upToMsWith(object)));
       }
     }
     this.chains = List.copyOf(found);
@@ -67,9 +85,22 @@ public final class BackupCatalog {
 
   static BackupCatalog read(ObjectStore objects, StoreId storeId) {
     // In this order: the log reaches a checkpoint before its manifest is written.
-    List<BackupCheckpoint> checkpoints =
-        BackupCheckpoint.list(objects, storeId, BackupCheckpoint.COMPLETE);
+    List<BackupCheckpoint> checkpoints = BackupCheckpoint.listComplete(objects, storeId);
     return new BackupCatalog(storeId, checkpoints, LogObject.list(objects, storeId, 0));
+  }
+
+  /**
+   * Reads as {@link #read} does, but leaves out most of the log that is older than {@code since}.
+   * That log grows without end if the server may not delete it.
+   */
+  static BackupCatalog readSince(ObjectStore objects, StoreId storeId, Instant since) {
+    List<BackupCheckpoint> all = BackupCheckpoint.listComplete(objects, storeId);
+    int first = BackupCheckpoint.firstNeeded(all, since);
+    long from = first == 0 ? 0 : all.get(first - 1).revision();
+    List<LogObject> log = LogObject.list(objects, storeId, from);
+    boolean isEnough =
+        from == 0 || (!log.isEmpty() && log.getFirst().previous() <= all.get(first).revision());
+    return new BackupCatalog(storeId, all, isEnough ? log : LogObject.list(objects, storeId, 0));
   }
 
   /** Reads the checkpoints and the end of the log again; all of the log if that end is gone. */
@@ -80,6 +111,9 @@ public final class BackupCatalog {
     }
     List<BackupCheckpoint> complete =
         BackupCheckpoint.list(objects, storeId, BackupCheckpoint.COMPLETE);
+    if (!Set.copyOf(complete).containsAll(checkpoints)) {
+      complete = BackupCheckpoint.listComplete(objects, storeId);
+    }
     List<LogObject> end = LogObject.list(objects, storeId, tail.previous());
     if (end.isEmpty() || end.getFirst().previous() != tail.previous()) {
       return read(objects, storeId);
@@ -108,6 +142,10 @@ public final class BackupCatalog {
   /** The complete checkpoints, the oldest first. */
   public List<BackupCheckpoint> checkpoints() {
     return checkpoints;
+  }
+
+  boolean isEmpty() {
+    return checkpoints.isEmpty() && log.isEmpty();
   }
 
   List<LogObject> log() {
@@ -175,21 +213,43 @@ public final class BackupCatalog {
         .toList();
   }
 
-  /**
-   * Throws {@code BACKUP_DAMAGED} if the log has a break after {@code revision} that no writer has
-   * recorded as a gap.
-   */
-  void requireNoBreakAfter(long revision, ObjectStore objects) {
+  /** Reads the periods of wrong commit times that the writer has recorded. */
+  List<ClockError> readClockErrors(ObjectStore objects) {
+    return ObjectNames.parse(objects.list(storeId + "/" + CLOCK_ERRORS, "").keySet(), 2)
+        .map(name -> new ClockError(name[0], name[1]))
+        .toList();
+  }
+
+  /** Returns the breaks in the log after {@code revision} that no writer has recorded as gaps. */
+  List<Break> readBreaksAfter(long revision, ObjectStore objects) {
     Set<Long> resumed =
         ObjectNames.parse(objects.list(storeId + "/" + GAPS, "").keySet(), 2)
             .map(gap -> gap[1])
             .collect(Collectors.toSet());
+    List<Break> breaks = new ArrayList<>();
     long last = revision;
     for (Chain chain : chains) {
       if (chain.previous > last && !resumed.contains(chain.previous)) {
-        throw BackupErrors.brokenChain(last, chain.previous);
+        breaks.add(new Break(last, chain.previous));
       }
       last = Math.max(last, chain.last);
     }
+    if (lastRevision() > last) { // the log had reached each checkpoint
+      breaks.add(new Break(last, lastRevision()));
+    }
+    return breaks;
+  }
+
+  /** Returns a sentence for each fault that the names of the objects show. */
+  List<String> readProblems(ObjectStore objects) {
+    if (checkpoints.isEmpty()) {
+      return List.of(
+          ("Store %s cannot be restored: it has no complete checkpoint. Wait for its first upload,"
+                  + " or delete its directory if the store is no longer in use.")
+              .formatted(storeId));
+    }
+    return readBreaksAfter(checkpoints.getFirst().revision(), objects).stream()
+        .map(missing -> missing.describe(storeId))
+        .toList();
   }
 }

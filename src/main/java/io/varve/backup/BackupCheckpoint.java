@@ -3,9 +3,11 @@ package io.varve.backup;
 import io.varve.model.StoreId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A checkpoint in a backup, as the name of its manifest describes it.
@@ -17,6 +19,9 @@ import java.util.regex.Pattern;
 public record BackupCheckpoint(long revision, Instant createdAt, long bytes, String manifestHash) {
   /** The directory of complete checkpoints. */
   static final String COMPLETE = "checkpoints";
+
+  /** The directory with a second copy of each manifest in {@link #COMPLETE}. */
+  static final String COPIES = "copies";
 
   /** The directory of the manifests whose files are being uploaded. */
   static final String UPLOADING = "uploads";
@@ -39,6 +44,26 @@ public record BackupCheckpoint(long revision, Instant createdAt, long bytes, Str
                     Long.parseLong(name.group(3)),
                     name.group(4)))
         .toList();
+  }
+
+  /** Lists the checkpoints of which at least one copy of the manifest exists, the oldest first. */
+  static List<BackupCheckpoint> listComplete(ObjectStore objects, StoreId storeId) {
+    return Stream.of(COMPLETE, COPIES)
+        .flatMap(directory -> list(objects, storeId, directory).stream())
+        .distinct()
+        .sorted(Comparator.comparing(checkpoint -> checkpoint.path(storeId, COMPLETE)))
+        .toList();
+  }
+
+  /**
+   * Returns the index of the oldest of {@code all} that a restore to {@code since} or later needs.
+   */
+  static int firstNeeded(List<BackupCheckpoint> all, Instant since) {
+    int first = 0;
+    while (first + 1 < all.size() && !all.get(first + 1).createdAt.isAfter(since)) {
+      first++;
+    }
+    return first;
   }
 
   /** A short name for people: its time and revision. */

@@ -4,12 +4,14 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the errors of continuous backups. None of them names a credential. */
 final class BackupErrors {
+  private static final int MAX_LISTED = 20;
+
   private BackupErrors() {}
 
   /** The storage at {@code url} cannot be used; {@code reason} includes the remedy. */
@@ -21,18 +23,28 @@ final class BackupErrors {
   /** The object at {@code path} is not what was written; {@code how} continues the sentence. */
   static StoreException damaged(String path, String how) {
     return StoreErrors.of(
-        ErrorCode.BACKUP_DAMAGED,
-        ("Object %s of the backup %s. Put back an intact copy of it, or restore to a moment that"
-                + " does not need it; varve backup list shows the checkpoints.")
-            .formatted(path, how));
+        ErrorCode.BACKUP_DAMAGED, "Object %s of the backup %s.".formatted(path, how));
   }
 
-  static StoreException brokenChain(long last, long next) {
+  /** Returns the message of {@code BACKUP_DAMAGED}, and throws every other error. */
+  static String damageOf(StoreException e) {
+    if (e.code() != ErrorCode.BACKUP_DAMAGED) {
+      throw e;
+    }
+    return e.detail();
+  }
+
+  /** Each of the {@code problems} is a sentence about one object or store. */
+  static StoreException damaged(Collection<String> problems) {
+    String listed = problems.stream().limit(MAX_LISTED).collect(Collectors.joining(" "));
     return StoreErrors.of(
         ErrorCode.BACKUP_DAMAGED,
-        ("The log in the backup ends at revision %s and continues after %s: objects are missing."
-                + " Put them back, or name revision %s as the target.")
-            .formatted(last, next, last));
+        listed
+            + (problems.size() > MAX_LISTED
+                ? " There are %s more.".formatted(problems.size() - MAX_LISTED)
+                : "")
+            + " A running server uploads again what its store still has. Otherwise put back intact"
+            + " copies, or restore to another moment; see \"Errors\" in docs/operate/backup.md.");
   }
 
   static StoreException forked(long revision, long agreed) {
@@ -43,27 +55,14 @@ final class BackupErrors {
             .formatted(revision, agreed));
   }
 
-  /** The backup of a running store has what that store did not write; {@code what} says which. */
-  static StoreException foreign(StoreId storeId, String what) {
-    return StoreErrors.of(
-        ErrorCode.BACKUP_DAMAGED,
-        ("The backup of store %s has other content than this store: %s. A copy of the store writes"
-                + " there too, this one has lost commits, or the backup is damaged. Restore the"
-                + " backup, or restart with another varve.backup.url.")
-            .formatted(storeId, what));
-  }
-
-  /**
-   * A restore would destroy commits; {@code error} says why the backup lacks them, if that is
-   * known.
-   */
-  static StoreException incomplete(long revision, @Nullable String error) {
+  /** A restore would destroy commits; {@code error} says why the backup lacks them. */
+  static StoreException incomplete(long revision, String error) {
     return StoreErrors.of(
         ErrorCode.BACKUP_UNAVAILABLE,
-        ("The backup cannot restore revision %s yet, so this restore could not be undone. Nothing"
-             + " was changed. %s To give up the commits that it lacks, restart with varve.restore"
-             + " instead.")
-            .formatted(revision, error == null ? "Wait until its checkpoint is uploaded." : error));
+        ("The backup cannot restore revision %s, so this restore could not be undone. Nothing was"
+                + " changed. %s To give up the commits that the backup lacks, add --force"
+                + " (force=true).")
+            .formatted(revision, error));
   }
 
   static StoreException noStore(String url) {
@@ -89,6 +88,20 @@ final class BackupErrors {
             .formatted(
                 target,
                 ranges.stream().map(Object::toString).collect(Collectors.joining(", or "))));
+  }
+
+  static StoreException inOtherStore(RestoreTarget target, StoreId asked, StoreId other) {
+    return notFound(
+        ("The backup of store %s does not cover %s, but the backup of store %s does. Run varve"
+                + " restore --from %s, or end varve.restore with /%s.")
+            .formatted(asked, target, other, other, other));
+  }
+
+  static StoreException wrongClock(RestoreTarget target, long before) {
+    return notFound(
+        ("The state at %s is unknown, because a wrong clock has dated the commits after revision"
+                + " %s. Restore to a revision instead; varve log lists them.")
+            .formatted(target, before));
   }
 
   static StoreException lost(RestoreTarget target, long last) {

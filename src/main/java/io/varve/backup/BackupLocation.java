@@ -1,6 +1,5 @@
 package io.varve.backup;
 
-import io.varve.log.codec.BatchCodec;
 import io.varve.model.StoreId;
 import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.RestoreSource;
@@ -9,12 +8,9 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,9 +30,23 @@ public final class BackupLocation {
   private final String url;
 
   private final @Nullable StoreId storeId;
-  private final Supplier<ObjectStore> connections;
+  private final Connector connections;
 
-  BackupLocation(String url, @Nullable StoreId storeId, Supplier<ObjectStore> connections) {
+  /** Opens a connection to the storage. */
+  interface Connector {
+    /** A patient connection repeats its requests through a short outage. */
+    ObjectStore connect(boolean isPatient);
+  }
+
+  /**
+   * What a backup has, and what is wrong with it as far as the names of its objects show.
+   *
+   * @param stores the store with the lowest revisions first
+   * @param problems a sentence for each fault
+   */
+  public record Listing(List<BackupCatalog> stores, List<String> problems) {}
+
+  BackupLocation(String url, @Nullable StoreId storeId, Connector connections) {
     this.url = url;
     this.storeId = storeId;
     this.connections = connections;
@@ -65,7 +75,7 @@ public final class BackupLocation {
     StoreId storeId = hasStoreId ? new StoreId(whole.substring(slash + 1)) : null;
     if (base.matches("file:(//)?/[^/].*|file:[^/].*")) {
       Path root = Path.of(base.replaceFirst("^file:(//)?", "")).normalize();
-      return new BackupLocation("file:" + root, storeId, () -> new DirectoryObjectStore(root));
+      return new BackupLocation("file:" + root, storeId, _ -> new DirectoryObjectStore(root));
     }
     Matcher s3 = S3_URL.matcher(base);
     if (!s3.matches()) {
@@ -77,7 +87,8 @@ public final class BackupLocation {
     String path = Objects.requireNonNullElse(s3.group(2), "");
     URI server = endpoint == null || endpoint.isBlank() ? null : server(endpoint.strip());
     String named = region == null || region.isBlank() ? null : region.strip();
-    return new BackupLocation(base, storeId, () -> new S3ObjectStore(bucket, path, server, named));
+    return new BackupLocation(
+        base, storeId, isPatient -> new S3ObjectStore(bucket, path, server, named, isPatient));
   }
 
   private static URI server(String endpoint) {
@@ -104,7 +115,11 @@ public final class BackupLocation {
   }
 
   ObjectStore connect() {
-    return connections.get();
+    return connections.connect(false);
+  }
+
+  ObjectStore connectPatiently() {
+    return connections.connect(true);
   }
 
   /**
@@ -117,6 +132,21 @@ public final class BackupLocation {
     }
   }
 
+  /**
+   * Lists as {@link #list} does, and looks for missing checkpoints and missing parts of the log.
+   */
+  public Listing inspect() {
+    List<BackupCatalog> stores = list();
+    try (ObjectStore objects = connect()) {
+      return new Listing(
+          stores,
+          stores.stream()
+              .filter(store -> !store.isEmpty())
+              .flatMap(store -> store.readProblems(objects).stream())
+              .toList());
+    }
+  }
+
   static Stream<StoreId> storeIds(ObjectStore objects) {
     return objects.directories().stream().filter(STORE_ID.asMatchPredicate()).map(StoreId::new);
   }
@@ -124,7 +154,7 @@ public final class BackupLocation {
   static List<BackupCatalog> catalogs(ObjectStore objects) {
     return storeIds(objects)
         .map(store -> BackupCatalog.read(objects, store))
-        .filter(catalog -> !catalog.checkpoints().isEmpty() || !catalog.log().isEmpty())
+        .filter(catalog -> !catalog.isEmpty())
         .sorted(Comparator.comparingLong(BackupCatalog::lastRevision))
         .toList();
   }
@@ -143,44 +173,27 @@ public final class BackupLocation {
 
   /**
    * Downloads every object that a restore of a store here could need, and compares it with its
-   * checksum. Returns what was verified. Throws {@code BACKUP_DAMAGED} at the first fault, {@code
-   * BACKUP_NOT_FOUND} if nothing can be restored, and {@code BACKUP_UNAVAILABLE}.
+   * checksum. Returns what was verified. Throws {@code BACKUP_DAMAGED} with all faults, also for a
+   * store that cannot be restored, {@code BACKUP_NOT_FOUND} if there is no backup, and {@code
+   * BACKUP_UNAVAILABLE}.
    *
    * @param progress is told the bytes of each part that was read
    */
   public List<BackupCatalog> verify(LongConsumer progress) {
-    List<BackupCatalog> restorable =
-        list().stream().filter(catalog -> !catalog.ranges().isEmpty()).toList();
-    if (restorable.isEmpty()) {
+    List<BackupCatalog> stores = list().stream().filter(catalog -> !catalog.isEmpty()).toList();
+    if (stores.isEmpty()) {
       throw BackupErrors.noStore(toString());
     }
-    try (ObjectStore objects = connect()) {
-      restorable.forEach(catalog -> verify(objects, catalog, progress));
-    }
-    return restorable;
-  }
-
-  private static void verify(ObjectStore objects, BackupCatalog catalog, LongConsumer progress) {
-    StoreId store = catalog.storeId();
-    catalog.requireNoBreakAfter(catalog.checkpoints().getFirst().revision(), objects);
-    Set<String> verified = new HashSet<>();
-    long replayed = -1;
-    for (BackupCheckpoint checkpoint : catalog.checkpoints()) {
-      for (var file :
-          BackupManifest.read(objects, store, checkpoint, BackupCheckpoint.COMPLETE).files()) {
-        if (verified.add(file.sha256())) {
-          file.read(objects, store, () -> part -> progress.accept(part.remaining()));
-        }
-      }
-      if (checkpoint.revision() > replayed) {
-        replayed =
-            new LogReader(objects, catalog)
-                .replay(
-                    checkpoint,
-                    new RestoreTarget.Newest(),
-                    logged -> progress.accept(BatchCodec.recordBytes(logged)));
+    try (ObjectStore objects = connectPatiently()) {
+      List<String> problems =
+          stores.reversed().stream()
+              .flatMap(catalog -> new BackupVerifier(objects, progress).verify(catalog).stream())
+              .toList();
+      if (!problems.isEmpty()) {
+        throw BackupErrors.damaged(problems);
       }
     }
+    return stores;
   }
 
   /** Returns the source of a restore of the named store, or of the only one. Reads nothing yet. */

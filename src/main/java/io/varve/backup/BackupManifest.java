@@ -1,24 +1,35 @@
 package io.varve.backup;
 
+import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The files of a checkpoint in a backup. Stored as JSON; later versions may add fields.
  *
  * @param ceiling the highest revision that the store had reserved
  * @param formatVersion the version of the on-disk format
+ * @param hasCopy whether it was also written to {@link BackupCheckpoint#COPIES}, which version
+ *     0.3.0 did not do
  */
 record BackupManifest(
-    String storeId, long revision, long ceiling, int formatVersion, List<File> files) {
+    String storeId,
+    long revision,
+    long ceiling,
+    int formatVersion,
+    List<File> files,
+    boolean hasCopy) {
   /** The directory of the files, which are named by their hashes. */
   static final String FILES = "files";
 
@@ -82,7 +93,9 @@ record BackupManifest(
     }
     BackupManifest manifest;
     try {
-      manifest = JSON.readValue(json, BackupManifest.class);
+      ObjectNode fields = JSON.readValue(json, ObjectNode.class);
+      var _ = fields.putIfAbsent("hasCopy", BooleanNode.FALSE);
+      manifest = JSON.treeToValue(fields, BackupManifest.class);
     } catch (JacksonException _) {
       throw BackupErrors.damaged(path, "is not a valid manifest");
     }
@@ -90,6 +103,36 @@ record BackupManifest(
       throw BackupErrors.damaged(path, "is from another backup");
     }
     return manifest;
+  }
+
+  /**
+   * Downloads either copy of a complete checkpoint's manifest. Throws the damage of the first copy.
+   */
+  static BackupManifest readEither(
+      ObjectStore objects, StoreId storeId, BackupCheckpoint checkpoint) {
+    try {
+      return read(objects, storeId, checkpoint, BackupCheckpoint.COMPLETE);
+    } catch (StoreException first) {
+      var _ = BackupErrors.damageOf(first);
+      try {
+        return read(objects, storeId, checkpoint, BackupCheckpoint.COPIES);
+      } catch (StoreException second) {
+        var _ = BackupErrors.damageOf(second);
+        throw first;
+      }
+    }
+  }
+
+  /** Returns the content of a file that is empty, or that names RocksDB's only MANIFEST. */
+  Optional<String> derive(File file) {
+    if (file.bytes() == 0) {
+      return Optional.of("");
+    }
+    List<String> named =
+        files.stream().map(File::name).filter(name -> name.startsWith("MANIFEST-")).toList();
+    return file.name().equals("CURRENT") && named.size() == 1
+        ? Optional.of(named.getFirst() + "\n")
+        : Optional.empty();
   }
 
   long totalBytes() {

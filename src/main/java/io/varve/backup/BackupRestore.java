@@ -6,7 +6,9 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.history.ClockError;
 import io.varve.mvcc.LogImport;
+import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.session.checkpoint.CheckpointEngine;
@@ -20,10 +22,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
@@ -40,6 +44,12 @@ record BackupRestore(
 
   private static final int DOWNLOADS = 4;
 
+  /** How far the clock that has dated a commit may rightly be ahead of the clock here. */
+  private static final long MAX_CLOCK_SKEW_MS = 10_000;
+
+  /** A checkpoint whose files are in the copy. */
+  private record Base(BackupCheckpoint checkpoint, BackupManifest manifest) {}
+
   @Override
   public String name() {
     return location + " at " + target;
@@ -47,52 +57,71 @@ record BackupRestore(
 
   @Override
   public Copy copyTo(Path database) {
-    try (ObjectStore objects = location.connect()) {
+    try (ObjectStore objects = location.connectPatiently()) {
       List<BackupCatalog> all = BackupLocation.catalogs(objects);
       BackupCatalog catalog = location.select(all);
-      BackupCatalog.Range range = rangeOf(catalog, objects);
-      BackupCheckpoint checkpoint = checkpointOf(catalog, range);
-      var manifest =
-          BackupManifest.read(objects, catalog.storeId(), checkpoint, BackupCheckpoint.COMPLETE);
-      log.info(
-          "Restoring store {} from {}: checkpoint {} of {} bytes, then the log up to {}",
-          catalog.storeId(),
-          location,
-          checkpoint.id(),
-          checkpoint.bytes(),
-          target);
-      download(objects, catalog.storeId(), manifest, database);
-      long revision = replay(new LogReader(objects, catalog), checkpoint, database);
+      BackupCatalog.Range range = rangeOf(catalog, all);
+      List<String> warnings = new ArrayList<>();
+      Base base = downloadCheckpoint(objects, catalog, range, database, warnings);
+      LogReader.Result replayed =
+          replay(new LogReader(objects, catalog), base.checkpoint, database);
+      long revision = replayed.revision();
+      warnings.addAll(replayed.damage());
       List<LostRevisionTable.Loss> losses = catalog.readLosses(objects);
+      List<ClockError> clockErrors = catalog.readClockErrors(objects);
+      requireReached(catalog, replayed, warnings);
+      requireRightClock(replayed, clockErrors);
       requireExact(revision, losses);
-      copyLosses(
-          losses.stream().filter(loss -> isBetween(loss, checkpoint, revision)).toList(), database);
+      try (StorageService copy = engine.open(database)) {
+        losses.stream()
+            .filter(loss -> isBetween(loss, base.checkpoint, revision))
+            .forEach(new LostRevisionTable(copy, clock)::copy);
+        clockErrors.forEach(new ClockErrorTable(copy)::add);
+      }
+      if (target instanceof RestoreTarget.Newest && revision < catalog.lastRevision()) {
+        warnOfOlderState(catalog, objects, revision, warnings);
+      }
       // Clients may also have seen the revisions of a store that was restored from the same one.
       long ceiling =
-          all.stream().mapToLong(BackupCatalog::lastRevision).reduce(manifest.ceiling(), Math::max);
-      return new Copy(checkpoint.id(), new Revision(revision), ceiling, completeUpTo(range));
+          all.stream()
+              .mapToLong(BackupCatalog::lastRevision)
+              .reduce(base.manifest.ceiling(), Math::max);
+      return new Copy(
+          base.checkpoint.id(),
+          new Revision(revision),
+          ceiling,
+          completeUpTo(range, revision),
+          warnings);
     }
   }
 
-  private BackupCatalog.Range rangeOf(BackupCatalog catalog, ObjectStore objects) {
+  private static void warnOfOlderState(
+      BackupCatalog catalog, ObjectStore objects, long revision, List<String> warnings) {
+    warnings.addFirst(
+        ("This is not the newest state: the store had reached revision %s, but its backup can"
+                + " restore only revision %s.")
+            .formatted(catalog.lastRevision(), revision));
+    catalog
+        .readBreaksAfter(revision, objects)
+        .forEach(missing -> warnings.add(missing.describe(catalog.storeId())));
+  }
+
+  private BackupCatalog.Range rangeOf(BackupCatalog catalog, List<BackupCatalog> all) {
     List<BackupCatalog.Range> ranges = catalog.ranges();
-    if (ranges.isEmpty()) {
-      throw BackupErrors.noCheckpoint(catalog.storeId());
-    }
-    if (target instanceof RestoreTarget.Newest) {
-      catalog.requireNoBreakAfter(ranges.getLast().toRevision(), objects);
-      if (catalog.lastRevision() > ranges.getLast().toRevision()) {
-        log.warn(
-            "The store had reached revision {}, but its backup has a gap and no checkpoint after"
-                + " it; restoring revision {}",
-            catalog.lastRevision(),
-            ranges.getLast().toRevision());
+    for (BackupCatalog.Range range : ranges.reversed()) {
+      if (covers(range)) {
+        return range;
       }
     }
-    return ranges.reversed().stream()
-        .filter(this::covers)
-        .findFirst()
-        .orElseThrow(() -> BackupErrors.notCovered(target, ranges));
+    for (BackupCatalog other : all.reversed()) {
+      if (!(target instanceof RestoreTarget.Newest)
+          && other.ranges().stream().anyMatch(this::covers)) {
+        throw BackupErrors.inOtherStore(target, catalog.storeId(), other.storeId());
+      }
+    }
+    throw ranges.isEmpty()
+        ? BackupErrors.noCheckpoint(catalog.storeId())
+        : BackupErrors.notCovered(target, ranges);
   }
 
   private boolean covers(BackupCatalog.Range range) {
@@ -107,19 +136,56 @@ record BackupRestore(
         };
   }
 
-  private BackupCheckpoint checkpointOf(BackupCatalog catalog, BackupCatalog.Range range) {
-    return catalog.checkpoints().reversed().stream()
-        .filter(checkpoint -> checkpoint.revision() <= range.toRevision())
-        .filter(
-            checkpoint ->
-                target.includes(checkpoint.revision(), checkpoint.createdAt().toEpochMilli()))
-        .findFirst()
-        .orElseThrow();
+  /**
+   * Downloads the newest intact checkpoint before the target. Adds the damage of later ones to
+   * {@code damage}.
+   */
+  private Base downloadCheckpoint(
+      ObjectStore objects,
+      BackupCatalog catalog,
+      BackupCatalog.Range range,
+      Path database,
+      List<String> damage) {
+    for (BackupCheckpoint checkpoint : catalog.checkpoints().reversed()) {
+      if (checkpoint.revision() > range.toRevision()
+          || !target.includes(checkpoint.revision(), checkpoint.createdAt().toEpochMilli())) {
+        continue;
+      }
+      log.info(
+          "Restoring store {} from {}: checkpoint {} of {} bytes, then the log up to {}",
+          catalog.storeId(),
+          location,
+          checkpoint.id(),
+          checkpoint.bytes(),
+          target);
+      try {
+        var manifest = BackupManifest.readEither(objects, catalog.storeId(), checkpoint);
+        download(objects, catalog.storeId(), manifest, database);
+        return new Base(checkpoint, manifest);
+      } catch (StoreException e) {
+        damage.add(
+            "Checkpoint %s cannot be used. %s"
+                .formatted(checkpoint.id(), BackupErrors.damageOf(e)));
+        deleteFiles(database);
+      }
+    }
+    throw BackupErrors.damaged(damage);
   }
 
-  private Instant completeUpTo(BackupCatalog.Range range) {
+  private static void deleteFiles(Path database) {
+    try (Stream<Path> files = Files.list(database)) {
+      for (Path file : files.toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+  }
+
+  private Instant completeUpTo(BackupCatalog.Range range, long revision) {
     return switch (target) {
-      case RestoreTarget.Newest _ -> range.toTime();
+      case RestoreTarget.Newest _ ->
+          revision == range.toRevision() ? range.toTime() : Instant.EPOCH;
       case RestoreTarget.AtRevision _ -> Instant.EPOCH; // only up to its last commit
       case RestoreTarget.AtTime at -> Instant.ofEpochMilli(at.timeMs());
     };
@@ -135,8 +201,44 @@ record BackupRestore(
         manifest.files().stream()
             .gather(
                 Gatherers.mapConcurrent(
-                    DOWNLOADS, file -> download(objects, storeId, file, database)))
+                    DOWNLOADS,
+                    file -> downloadOrRebuild(objects, storeId, manifest, file, database)))
             .toList();
+  }
+
+  /**
+   * All checkpoints share RocksDB's small files, so their damage must not end the restore. They
+   * hold no data.
+   */
+  private static Path downloadOrRebuild(
+      ObjectStore objects,
+      StoreId storeId,
+      BackupManifest manifest,
+      BackupManifest.File file,
+      Path database) {
+    try {
+      return download(objects, storeId, file, database);
+    } catch (StoreException e) {
+      String damage = BackupErrors.damageOf(e);
+      Path path = database.resolve(file.name());
+      try {
+        if (file.name().startsWith("OPTIONS-")) {
+          Files.delete(path); // RocksDB writes it at each start
+        } else {
+          String content = manifest.derive(file).orElseThrow(() -> e);
+          Files.writeString(
+              path,
+              content,
+              StandardOpenOption.TRUNCATE_EXISTING,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.SYNC);
+        }
+      } catch (IOException failed) {
+        throw cannotWrite(failed);
+      }
+      log.warn("{} The restore does not need it", damage);
+      return path;
+    }
   }
 
   private static Path download(
@@ -170,18 +272,18 @@ record BackupRestore(
         "write the restored copy; check its disk and the free space", e.toString(), e);
   }
 
-  /** Returns the revision that the database has afterwards. */
-  private long replay(LogReader reader, BackupCheckpoint checkpoint, Path database) {
+  private LogReader.Result replay(LogReader reader, BackupCheckpoint checkpoint, Path database) {
     Path scratch = database.resolve("replay");
     try {
       Files.createDirectory(scratch);
-      long revision;
+      LogReader.Result result;
       try (LogImport copy = new LogImport(engine.open(database), scratch, clock)) {
         SpaceCheck space = new SpaceCheck(database);
-        revision = reader.replay(checkpoint, target, space.andThen(copy::apply));
+        result = reader.replay(checkpoint, target, space.andThen(copy::apply));
+        copy.removeErasedVersions();
       }
       FileSystemUtils.deleteRecursively(scratch);
-      return revision;
+      return result;
     } catch (IOException e) {
       throw cannotWrite(e);
     }
@@ -211,6 +313,33 @@ record BackupRestore(
     }
   }
 
+  /** Refuses a named target if damage has ended the replay before it, or may have. */
+  private void requireReached(
+      BackupCatalog catalog, LogReader.Result replayed, List<String> damage) {
+    long revision = replayed.revision();
+    boolean isReached =
+        switch (target) {
+          case RestoreTarget.Newest _ -> true;
+          case RestoreTarget.AtRevision at -> at.revision() == revision;
+          case RestoreTarget.AtTime at ->
+              catalog.log().stream()
+                  .anyMatch(object -> object.last() == revision && object.upToMs() >= at.timeMs());
+        };
+    if (!isReached && replayed.next() == null && !damage.isEmpty()) {
+      throw BackupErrors.damaged(damage);
+    }
+  }
+
+  /** Refuses a time at which commits may have been made that a wrong clock has dated otherwise. */
+  private void requireRightClock(LogReader.Result replayed, List<ClockError> clockErrors) {
+    LogRecord next = replayed.next();
+    if (target instanceof RestoreTarget.AtTime at
+        && (clockErrors.stream().anyMatch(error -> error.contains(at.timeMs()))
+            || (next != null && next.timeMs() > clock.millis() + MAX_CLOCK_SKEW_MS))) {
+      throw BackupErrors.wrongClock(target, replayed.revision());
+    }
+  }
+
   /** Refuses a target whose state is not that of {@code revision}, or may not be. */
   private void requireExact(long revision, List<LostRevisionTable.Loss> losses) {
     for (LostRevisionTable.Loss loss : losses) {
@@ -234,13 +363,5 @@ record BackupRestore(
       LostRevisionTable.Loss loss, BackupCheckpoint checkpoint, long revision) {
     long above = loss.range().above().value();
     return checkpoint.revision() <= above && above < revision;
-  }
-
-  private void copyLosses(List<LostRevisionTable.Loss> losses, Path database) {
-    if (!losses.isEmpty()) {
-      try (StorageService copy = engine.open(database)) {
-        losses.forEach(new LostRevisionTable(copy, clock)::copy);
-      }
-    }
   }
 }

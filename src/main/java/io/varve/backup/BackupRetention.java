@@ -12,7 +12,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Deletes what a restore within {@code keepAge} does not need. Manifests go before the objects that
- * they name, so a run may stop anywhere. The newest checkpoint always stays.
+ * they name, so a run may stop anywhere. The newest checkpoint always stays. If a manifest cannot
+ * be read, nothing is deleted, because it may name any file.
  */
 record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
   /** An upload that began this long ago was given up. */
@@ -30,7 +31,8 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
       if (upload.createdAt().isBefore(now.minus(ABANDONED_AFTER))) {
         obsolete.add(upload.path(storeId, BackupCheckpoint.UPLOADING));
       } else {
-        keepFiles(upload, BackupCheckpoint.UPLOADING, unused);
+        keepFiles(
+            BackupManifest.read(objects, storeId, upload, BackupCheckpoint.UPLOADING), unused);
       }
     }
     BackupCatalog catalog = BackupCatalog.read(objects, storeId);
@@ -38,12 +40,13 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     if (all.isEmpty()) {
       return;
     }
-    int first = 0;
-    while (first + 1 < all.size() && isOld(all.get(first + 1), now)) {
-      obsolete.add(all.get(first++).path(storeId, BackupCheckpoint.COMPLETE));
+    int first = BackupCheckpoint.firstNeeded(all, now.minus(keepAge));
+    for (BackupCheckpoint old : all.subList(0, first)) {
+      obsolete.add(old.path(storeId, BackupCheckpoint.COPIES));
+      obsolete.add(old.path(storeId, BackupCheckpoint.COMPLETE));
     }
     all.subList(first, all.size())
-        .forEach(kept -> keepFiles(kept, BackupCheckpoint.COMPLETE, unused));
+        .forEach(kept -> keepFiles(BackupManifest.readEither(objects, storeId, kept), unused));
     unused.stream()
         .filter(name -> name.matches("[0-9a-f]{64}"))
         .forEach(name -> obsolete.add(storeId + "/" + BackupManifest.FILES + "/" + name));
@@ -51,15 +54,8 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     obsolete.stream().takeWhile(_ -> mayDelete.getAsBoolean()).forEachOrdered(objects::delete);
   }
 
-  private boolean isOld(BackupCheckpoint checkpoint, Instant now) {
-    return Duration.between(checkpoint.createdAt(), now).compareTo(keepAge) >= 0;
-  }
-
-  /** Throws if the manifest cannot be read, so that nothing is deleted that it may name. */
-  private void keepFiles(BackupCheckpoint checkpoint, String directory, Set<String> unused) {
-    BackupManifest.read(objects, storeId, checkpoint, directory)
-        .files()
-        .forEach(file -> unused.remove(file.sha256()));
+  private static void keepFiles(BackupManifest manifest, Set<String> unused) {
+    manifest.files().forEach(file -> unused.remove(file.sha256()));
   }
 
   /** The log objects, gaps and losses that end before {@code revision}. */

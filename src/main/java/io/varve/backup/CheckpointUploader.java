@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,10 +80,13 @@ final class CheckpointUploader {
   }
 
   /**
-   * Returns whether the checkpoint is complete. Throws {@code BACKUP_DAMAGED} if the backup has
-   * other content.
+   * Returns the checkpoint, or null if it was not completed. Its manifest stays in {@link
+   * BackupCheckpoint#UPLOADING} too.
+   *
+   * @param damaged the hashes of files that are to be replaced; loses those that were
    */
-  boolean upload(MvccStore store, Completion completion) throws InterruptedException {
+  @Nullable BackupCheckpoint upload(MvccStore store, Set<String> damaged, Completion completion)
+      throws InterruptedException {
     deleteDirectory();
     isDropped = false;
     progressAt = clock.instant();
@@ -98,8 +102,9 @@ final class CheckpointUploader {
               created.revision().value(),
               created.ceiling().value(),
               created.formatVersion(),
-              hash(database));
-      return upload(store, manifest, createdAt, database, completion);
+              hash(database),
+              true);
+      return upload(store, manifest, createdAt, database, damaged, completion);
     } catch (IOException e) {
       throw isDropped
           ? dropped()
@@ -116,11 +121,12 @@ final class CheckpointUploader {
     }
   }
 
-  private boolean upload(
+  private @Nullable BackupCheckpoint upload(
       MvccStore store,
       BackupManifest manifest,
       Instant createdAt,
       Path database,
+      Set<String> damaged,
       Completion completion)
       throws InterruptedException {
     StoreId storeId = store.storeId();
@@ -128,20 +134,21 @@ final class CheckpointUploader {
     var content = ObjectStore.Content.of(manifest.encode());
     // First, so that retention on another node leaves the files alone.
     objects.create(checkpoint.path(storeId, BackupCheckpoint.UPLOADING), content);
-    long bytes = uploadMissing(storeId, manifest, database);
+    long bytes = uploadMissing(storeId, manifest, database, damaged);
     if (!completion.prepare()) {
-      return false;
+      return null;
     }
-    bytes += uploadMissing(storeId, manifest, database); // a deletion may have been under way
+    bytes +=
+        uploadMissing(storeId, manifest, database, damaged); // a deletion may have been under way
     objects.create(checkpoint.path(storeId, BackupCheckpoint.COMPLETE), content);
-    objects.delete(checkpoint.path(storeId, BackupCheckpoint.UPLOADING));
+    objects.create(checkpoint.path(storeId, BackupCheckpoint.COPIES), content);
     log.info(
         "Backed up checkpoint {} of store {}: uploaded {} of its {} bytes",
         checkpoint.id(),
         storeId,
         bytes,
         checkpoint.bytes());
-    return true;
+    return checkpoint;
   }
 
   private List<BackupManifest.File> hash(Path database) throws IOException {
@@ -168,30 +175,35 @@ final class CheckpointUploader {
     return files;
   }
 
-  /** Returns the bytes that it has uploaded. */
-  private long uploadMissing(StoreId storeId, BackupManifest manifest, Path database) {
-    Map<String, Long> stored = objects.list(storeId + "/" + BackupManifest.FILES, "");
-    List<BackupManifest.File> missing = new ArrayList<>();
+  /** Uploads the files that are missing or damaged in the backup. Returns their bytes. */
+  private long uploadMissing(
+      StoreId storeId, BackupManifest manifest, Path database, Set<String> damaged) {
+    Map<String, ObjectStore.Metadata> stored =
+        objects.list(storeId + "/" + BackupManifest.FILES, "");
+    Map<String, BackupManifest.File> missing = new LinkedHashMap<>();
     for (BackupManifest.File file : manifest.files()) {
-      Long bytes = stored.putIfAbsent(file.sha256(), file.bytes());
-      if (bytes == null) {
-        missing.add(file);
-      } else if (bytes != file.bytes()) {
-        throw BackupErrors.foreign(
-            storeId,
-            "object %s has %s bytes, not %s".formatted(file.path(storeId), bytes, file.bytes()));
+      ObjectStore.Metadata found = stored.get(file.sha256());
+      if (found == null || found.bytes() != file.bytes() || damaged.contains(file.sha256())) {
+        missing.put(file.sha256(), file);
       }
     }
-    verify(database, missing.stream().map(BackupManifest.File::name).collect(Collectors.toSet()));
-    for (BackupManifest.File file : missing) {
+    verify(
+        database,
+        missing.values().stream().map(BackupManifest.File::name).collect(Collectors.toSet()));
+    for (BackupManifest.File file : missing.values()) {
       advance();
       Path path = database.resolve(file.name());
-      objects.create(
-          file.path(storeId),
-          new ObjectStore.Content(() -> Files.newInputStream(path), file.bytes(), file.sha256()));
+      var content =
+          new ObjectStore.Content(() -> Files.newInputStream(path), file.bytes(), file.sha256());
+      if (stored.containsKey(file.sha256())) {
+        objects.replace(file.path(storeId), content);
+      } else {
+        objects.create(file.path(storeId), content);
+      }
+      damaged.remove(file.sha256());
       counters.uploadedBytes.add(file.bytes());
     }
-    return missing.stream().mapToLong(BackupManifest.File::bytes).sum();
+    return missing.values().stream().mapToLong(BackupManifest.File::bytes).sum();
   }
 
   /** Reads every block of some files: a corrupt checkpoint must not displace the intact ones. */

@@ -2,7 +2,6 @@ package io.varve.backup;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.log.BackupPin;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.status.StoreState;
@@ -68,6 +67,11 @@ public final class ContinuousBackup implements AutoCloseable {
   private final class StoreBackup {
     final StoreId storeId;
     final LogUploader uploader;
+    final BackupHealer healer;
+
+    /** The full listing after which the healer last ran. Used by the thread of checkpoints. */
+    long healedListing;
+
     final Instant begunAt = clock.instant();
 
     /** Whether the last round of the log has reached the bucket, as the leader. */
@@ -84,7 +88,9 @@ public final class ContinuousBackup implements AutoCloseable {
 
     StoreBackup(StoreId storeId) {
       this.storeId = storeId;
-      this.uploader = new LogUploader(objects, storeId, pin, counters);
+      this.uploader =
+          new LogUploader(objects, storeId, pin, counters, ContinuousBackup.this::keptSince);
+      this.healer = new BackupHealer(objects, storeId, uploader);
     }
   }
 
@@ -135,17 +141,21 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Uploads a checkpoint and applies the retention, if the newest one is too old or the log does
-   * not continue it. Costs nothing otherwise. Called by one thread at a time.
+   * Uploads a checkpoint and applies the retention, if the newest one is too old, is damaged, or is
+   * not continued by the log. After each full listing of the log, it first heals the backup. Costs
+   * nothing otherwise. Called by one thread at a time.
    */
   public void uploadCheckpointIfDue() {
     StoreBackup backup = current;
     Instant now = clock.instant();
     boolean isPaused = !now.isBefore(failedAt) && now.isBefore(failedAt.plus(pause));
-    if (backup == null || !backup.isWriting || isPaused || !isDue(backup, now)) {
+    if (backup == null
+        || !backup.isWriting
+        || isPaused
+        || !(isDue(backup, now) || isHealingDue(backup))) {
       return;
     }
-    if (checkpointStep.run(this::uploadCheckpoint)) {
+    if (checkpointStep.run(this::healAndUploadCheckpoint)) {
       pause = Duration.ZERO;
     } else {
       pause = Collections.min(List.of(pause.multipliedBy(2).plus(MIN_PAUSE), MAX_PAUSE));
@@ -160,6 +170,7 @@ public final class ContinuousBackup implements AutoCloseable {
     }
     BackupCheckpoint newest = catalog.checkpoints().getLast();
     return !catalog.chains().getLast().continues(newest)
+        || backup.healer.isUnusable(newest)
         || (fullSince == null
             && isIntervalOver(newest.createdAt(), now)
             && isIntervalOver(backup.checkpointedAt, now));
@@ -170,20 +181,49 @@ public final class ContinuousBackup implements AutoCloseable {
     return Duration.between(since, now).abs().compareTo(settings.interval()) >= 0;
   }
 
+  private Instant keptSince() {
+    return clock.instant().minus(settings.keepAge());
+  }
+
+  private static boolean isHealingDue(StoreBackup backup) {
+    return backup.uploader.fullListings() != backup.healedListing;
+  }
+
+  private void healAndUploadCheckpoint(MvccStore store, StoreBackup backup)
+      throws InterruptedException {
+    if (isHealingDue(backup)) {
+      // A pass that fails is repeated after the next listing, so that it cannot hold up
+      // checkpoints.
+      backup.healedListing = backup.uploader.fullListings();
+      backup.healer.heal(store.logExport(), clock.instant(), keptSince());
+    }
+    if (store.state() == StoreState.OPEN && isDue(backup, clock.instant())) {
+      uploadCheckpoint(store, backup);
+    }
+  }
+
   private void uploadCheckpoint(MvccStore store, StoreBackup backup) throws InterruptedException {
     // The log goes first, so that it reaches every complete checkpoint, and shows other content.
-    if (store.state() == StoreState.OPEN
-        && checkpoints.upload(
-            store, () -> backup.stopReason == null && backup.uploader.upload(store, leadership))) {
-      backup.checkpointedAt = clock.instant();
-      backup.uploader.refresh();
-      try {
-        new BackupRetention(objects, backup.storeId, settings.keepAge())
-            .apply(clock.instant(), () -> isLeader(store));
-      } catch (StoreException e) {
-        counters.failures.increment();
-        log.warn("Cannot delete old backups; the next checkpoint tries again. {}", e.getMessage());
-      }
+    BackupCheckpoint uploaded =
+        checkpoints.upload(
+            store,
+            backup.healer.damagedFiles(),
+            () -> backup.stopReason == null && backup.uploader.upload(store, leadership));
+    if (uploaded == null) {
+      return;
+    }
+    backup.checkpointedAt = clock.instant();
+    backup.uploader.refresh();
+    try {
+      objects.delete(uploaded.path(backup.storeId, BackupCheckpoint.UPLOADING));
+      new BackupRetention(objects, backup.storeId, settings.keepAge())
+          .apply(clock.instant(), () -> isLeader(store));
+    } catch (StoreException e) {
+      counters.failures.increment();
+      log.warn(
+          "The checkpoint is complete, but old objects cannot be deleted; the next checkpoint tries"
+              + " again. {}",
+          e.getMessage());
     }
   }
 
@@ -249,15 +289,16 @@ public final class ContinuousBackup implements AutoCloseable {
 
     private void failed(RuntimeException e, StoreBackup backup) {
       counters.failures.increment();
-      if (!(e instanceof StoreException ours)) {
+      if (e instanceof ForeignContentException) {
+        backup.stopReason = e.getMessage();
+        log.error("The backup has stopped. {}", e.getMessage());
+      } else if (!(e instanceof StoreException ours)) {
         failure =
             "The upload failed with "
                 + e.getClass().getSimpleName()
                 + "; see the log of the server.";
         log.error("The backup of the {} failed unexpectedly; retrying", name, e);
-      } else if (ours.code() == ErrorCode.BACKUP_DAMAGED) {
-        backup.stopReason = ours.detail();
-        log.error("The backup has stopped. {}", ours.getMessage());
+
       } else if (!ours.detail().equals(failure)) {
         failure = ours.detail();
         log.warn("The backup of the {} failed; retrying. {}", name, ours.getMessage());
@@ -295,18 +336,40 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Uploads the log. Throws {@code BACKUP_UNAVAILABLE} unless the backup can then restore every
-   * commit that was acknowledged before this call; of a failed store, every durable one.
+   * Uploads the log, and returns whether the backup can then restore every commit that was
+   * acknowledged before this call; of a failed store, every durable one. It cannot while the
+   * checkpoint that it needs is being uploaded. Throws {@code BACKUP_UNAVAILABLE} if it cannot
+   * because uploads fail.
    */
-  public void requireComplete() {
+  public boolean catchUp() {
     MvccStore store = stores.get();
     long newest =
         store.state() == StoreState.OPEN ? store.visible().value() : store.logExport().newest();
     uploadLog();
     List<BackupCatalog.Range> ranges = backupOf(store).uploader.catalog().ranges();
-    if (ranges.isEmpty() || ranges.getLast().toRevision() < newest) {
-      throw BackupErrors.incomplete(newest, error());
+    boolean isComplete = !ranges.isEmpty() && ranges.getLast().toRevision() >= newest;
+    String error = error();
+    if (!isComplete && error != null) {
+      throw BackupErrors.incomplete(newest, error);
     }
+    return isComplete;
+  }
+
+  /**
+   * Downloads what a restore of the open store's newest state needs, and returns whether it is
+   * intact. Throws {@code BACKUP_UNAVAILABLE}.
+   */
+  public boolean isIntact() {
+    BackupCatalog catalog = BackupCatalog.readSince(objects, stores.get().storeId(), keptSince());
+    return new BackupVerifier(objects, _ -> {}).restoresNewest(catalog);
+  }
+
+  /**
+   * Returns the time by which the retention deletes the last object with data that was erased at
+   * {@code time}.
+   */
+  public Instant forgetsBy(Instant time) {
+    return time.plus(settings.interval().multipliedBy(2)).plus(settings.keepAge());
   }
 
   public BackupLocation location() {
@@ -325,7 +388,13 @@ public final class ContinuousBackup implements AutoCloseable {
     StoreBackup backup = current;
     List<BackupCatalog.Range> ranges =
         backup == null ? List.of() : backup.uploader.catalog().ranges();
-    return ageOf(ranges.isEmpty() ? null : ranges.getLast().toTime(), backup);
+    if (backup == null || ranges.isEmpty()) {
+      return ageOf(null, backup);
+    }
+    // A quiet store does not write a heartbeat in each round if it cannot delete them.
+    boolean isComplete = ranges.getLast().toRevision() == backup.uploader.catalog().lastRevision();
+    Instant checked = isComplete ? backup.uploader.completeUpTo() : Instant.MIN;
+    return ageOf(Collections.max(List.of(ranges.getLast().toTime(), checked)), backup);
   }
 
   /** The age of the newest complete checkpoint; without one, as for {@link #age}. */

@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.grpc.Metadata;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.varve.model.StoreException;
 import java.io.IOException;
@@ -11,7 +12,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,12 +41,15 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
   }
 
   @Override
-  public SortedMap<String, Long> list(String directory, String after) {
-    SortedMap<String, Long> sizes = new TreeMap<>();
+  public SortedMap<String, Metadata> list(String directory, String after) {
+    SortedMap<String, Metadata> found = new TreeMap<>();
     for (Path file : entries(root.resolve(directory))) {
       try {
         if (name(file).compareTo(after) > 0) {
-          sizes.put(name(file), Files.size(file));
+          var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+          found.put(
+              name(file),
+              new Metadata(attributes.size(), attributes.lastModifiedTime().toInstant()));
         }
       } catch (NoSuchFileException _) {
         // It was deleted meanwhile.
@@ -51,7 +57,7 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
         throw unavailable(e);
       }
     }
-    return sizes;
+    return found;
   }
 
   private List<Path> entries(Path directory) {
@@ -70,6 +76,15 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
 
   @Override
   public void create(String path, Content content) {
+    store(path, content, false);
+  }
+
+  @Override
+  public void replace(String path, Content content) {
+    store(path, content, true);
+  }
+
+  private void store(String path, Content content, boolean replaces) {
     Path target = root.resolve(path);
     Path directory = Objects.requireNonNull(target.getParent());
     try {
@@ -79,8 +94,8 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
       try {
         deleteAbandoned(Files.getLastModifiedTime(unfinished).toInstant().minus(ABANDONED_AFTER));
         write(content, unfinished);
-        if (!Files.exists(target)) {
-          Files.move(unfinished, target);
+        if (replaces || !Files.exists(target)) {
+          Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
         }
       } finally {
         Files.deleteIfExists(unfinished);

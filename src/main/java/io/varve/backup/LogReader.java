@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import io.varve.log.LogRecord;
+import io.varve.model.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -8,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the records of a backup in order, each once. Objects may overlap, because a deposed leader
@@ -17,45 +19,43 @@ record LogReader(ObjectStore objects, BackupCatalog catalog) {
   /** Objects that are downloaded ahead, each of some megabytes. */
   private static final int DOWNLOADS = 2;
 
-  private record Downloaded(LogObject object, List<LogRecord> records) {}
+  /** An object with its records; with none if it has {@code damage}. */
+  private record Downloaded(LogObject object, List<LogRecord> records, @Nullable String damage) {}
 
   /**
-   * Passes on the records after {@code from} up to {@code target}, or to the end of their chain.
-   * Returns the revision of the last one, or else that of {@code from}. Throws {@code
-   * BACKUP_DAMAGED}.
+   * How far a replay has come.
+   *
+   * @param revision that of the last record, or else that of the checkpoint
+   * @param next the first record beyond the target; null if the log ends or is damaged before it
+   * @param damage a sentence for each object that could not be read
+   * @param intact the objects that were read
    */
-  long replay(BackupCheckpoint from, RestoreTarget target, Consumer<LogRecord> sink) {
+  record Result(
+      long revision, @Nullable LogRecord next, List<String> damage, List<LogObject> intact) {}
+
+  /**
+   * Passes on the records after {@code from} up to {@code target}, or as far as intact objects
+   * reach. Throws {@code BACKUP_DAMAGED} if the log has two histories.
+   */
+  Result replay(BackupCheckpoint from, RestoreTarget target, Consumer<LogRecord> sink) {
     Replay replay = new Replay(from.revision(), target, sink);
+    // The time in a name does not end the replay, because it may be that of a wrong clock.
     try (Stream<Downloaded> downloads =
-        needed(from, target).stream().gather(Gatherers.mapConcurrent(DOWNLOADS, this::download))) {
-      downloads.forEachOrdered(replay::add);
+        catalog.log().stream()
+            .filter(object -> !object.isHeartbeat() && object.last() > from.revision())
+            .takeWhile(object -> target.includes(object.previous() + 1, Long.MIN_VALUE))
+            .gather(Gatherers.mapConcurrent(DOWNLOADS, this::download))) {
+      downloads.takeWhile(next -> replay.needs(next.object)).forEachOrdered(replay::add);
     }
-    return replay.last;
+    return new Result(replay.last, replay.beyond, replay.damage, replay.intact);
   }
 
   private Downloaded download(LogObject object) {
-    return new Downloaded(object, object.read(objects, catalog.storeId()));
-  }
-
-  /**
-   * The objects that may have a record of the target. A later one is not read, and may be damaged.
-   */
-  private List<LogObject> needed(BackupCheckpoint from, RestoreTarget target) {
-    BackupCatalog.Chain chain = catalog.chainOf(from);
-    long end = chain == null ? from.revision() : chain.last();
-    List<LogObject> needed = new ArrayList<>();
-    for (LogObject object : catalog.log()) {
-      if (object.previous() >= end || !target.includes(object.previous() + 1, Long.MIN_VALUE)) {
-        break;
-      }
-      if (!object.isHeartbeat() && object.last() > from.revision()) {
-        needed.add(object);
-      }
-      if (!object.isHeartbeat() && !target.includes(0, object.upToMs() + 1)) {
-        end = Math.min(end, object.last());
-      }
+    try {
+      return new Downloaded(object, object.read(objects, catalog.storeId()), null);
+    } catch (StoreException e) {
+      return new Downloaded(object, List.of(), BackupErrors.damageOf(e));
     }
-    return needed;
   }
 
   /** The progress of one replay. */
@@ -63,11 +63,14 @@ record LogReader(ObjectStore objects, BackupCatalog catalog) {
     private final long start;
     private final RestoreTarget target;
     private final Consumer<LogRecord> sink;
+    private final List<String> damage = new ArrayList<>();
+    private final List<LogObject> intact = new ArrayList<>();
 
     /** The records that were passed on and that a later object may have again. */
     private final NavigableMap<Long, LogRecord> recent = new TreeMap<>();
 
     private long last;
+    private @Nullable LogRecord beyond;
 
     Replay(long start, RestoreTarget target, Consumer<LogRecord> sink) {
       this.start = start;
@@ -76,24 +79,36 @@ record LogReader(ObjectStore objects, BackupCatalog catalog) {
       this.sink = sink;
     }
 
+    /** Whether an object continues the replay, or repeats records that must be compared. */
+    boolean needs(LogObject object) {
+      return object.previous() < last || (object.previous() == last && beyond == null);
+    }
+
     void add(Downloaded next) {
-      long previous = next.object.previous();
-      recent.headMap(previous, true).clear();
+      if (next.damage != null) {
+        damage.add(next.damage);
+        return;
+      }
+      intact.add(next.object);
+      recent.headMap(next.object.previous(), true).clear();
       for (LogRecord logged : next.records) {
-        if (logged.revision() <= start) {
-          continue;
-        }
         if (!target.includes(logged.revision(), logged.timeMs())) {
+          beyond = logged;
           return;
+        } else if (logged.revision() > start) {
+          add(logged);
         }
-        LogRecord known = recent.get(logged.revision());
-        if (known == null && logged.previous() == last) {
-          sink.accept(logged);
-          recent.put(logged.revision(), logged);
-          last = logged.revision();
-        } else if (known == null || !LogObject.isSame(known, logged)) {
-          throw BackupErrors.forked(logged.revision(), Math.min(last, logged.previous()));
-        }
+      }
+    }
+
+    private void add(LogRecord logged) {
+      LogRecord known = recent.get(logged.revision());
+      if (known == null && logged.previous() == last) {
+        sink.accept(logged);
+        recent.put(logged.revision(), logged);
+        last = logged.revision();
+      } else if (known == null || !LogObject.isSame(known, logged)) {
+        throw BackupErrors.forked(logged.revision(), Math.min(last, logged.previous()));
       }
     }
   }

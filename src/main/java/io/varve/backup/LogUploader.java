@@ -9,17 +9,20 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.history.ClockError;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.LogExport;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.LostRevisionTable;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +42,14 @@ final class LogUploader {
    */
   static final int ROUNDS_PER_FULL_LISTING = 60;
 
+  /**
+   * While heartbeats cannot be deleted, the next one waits for one part in this many of the idle
+   * time.
+   */
+  private static final int IDLE_TIME_PARTS = 8;
+
   private final ObjectStore objects;
+  private final Supplier<Instant> keptSince;
   private final StoreId storeId;
   private final BackupPin pin;
   private final BackupCounters counters;
@@ -51,16 +61,27 @@ final class LogUploader {
   @GuardedBy("this")
   private final NavigableSet<LogObject> agreed = new TreeSet<>();
 
+  /** The losses and clock errors that were seen in the backup since its last full listing. */
   @GuardedBy("this")
-  private final Set<LostRevisions> recordedLosses = new HashSet<>();
+  private final Set<Record> recorded = new HashSet<>();
+
+  /** The time up to which the last round has left no commit out, in ms since 1970. */
+  private volatile long completeUpToMs;
 
   @GuardedBy("this")
   private boolean hasWarned;
 
-  @GuardedBy("this")
-  private long rounds;
+  /** Written under the lock, read without it. */
+  private volatile long rounds;
 
-  LogUploader(ObjectStore objects, StoreId storeId, BackupPin pin, BackupCounters counters) {
+  /** Creates an uploader; {@code keptSince} returns the oldest time that a restore must reach. */
+  LogUploader(
+      ObjectStore objects,
+      StoreId storeId,
+      BackupPin pin,
+      BackupCounters counters,
+      Supplier<Instant> keptSince) {
+    this.keptSince = keptSince;
     this.objects = objects;
     this.storeId = storeId;
     this.pin = pin;
@@ -73,24 +94,38 @@ final class LogUploader {
     return catalog;
   }
 
+  /** Returns the time up to which the last round has left no commit out. */
+  Instant completeUpTo() {
+    return Instant.ofEpochMilli(completeUpToMs);
+  }
+
+  /** Returns how often all of the log was listed. */
+  long fullListings() {
+    return rounds / ROUNDS_PER_FULL_LISTING;
+  }
+
   /** Learns where the backup ends, and writes nothing. */
   synchronized void refresh() {
-    use(
-        ++rounds % ROUNDS_PER_FULL_LISTING == 0
-            ? BackupCatalog.read(objects, storeId)
-            : catalog.refresh(objects));
+    long round = rounds + 1;
+    if (round % ROUNDS_PER_FULL_LISTING == 0 || catalog.isEmpty()) {
+      use(BackupCatalog.readSince(objects, storeId, keptSince.get()));
+      recorded.clear();
+    } else {
+      use(catalog.refresh(objects));
+    }
+    rounds = round;
   }
 
   private void use(BackupCatalog now) {
     catalog = now;
     LogObject tail = now.tail();
     // The records of the last object stay too, so that a later start or leader can compare them.
-    pin.moveTo(storeId, tail == null ? 0 : tail.previous());
+    pin.moveTo(storeId, tail == null ? 0 : tail.previous(), tail == null ? 0 : tail.last());
   }
 
   /**
    * Uploads the durable records that the backup lacks, or else a heartbeat. Returns false if this
-   * node is no longer the leader. Throws {@code BACKUP_DAMAGED} if the backup has other content.
+   * node is no longer the leader. Throws {@link ForeignContentException}.
    */
   synchronized boolean upload(MvccStore store, Leadership leadership) throws InterruptedException {
     refresh();
@@ -102,6 +137,7 @@ final class LogUploader {
     }
     long newest = source.newest();
     requireOwnContent(source, newest);
+    recordClockErrors(source);
     List<LogObject> heartbeats = catalog.log().stream().filter(LogObject::isHeartbeat).toList();
     if (catalog.chains().isEmpty() && store.restoredRevision() == null) {
       warnOfOtherStores();
@@ -109,9 +145,8 @@ final class LogUploader {
     if (catalog.chains().isEmpty() || !append(source, newest, upToMs)) {
       beginChain(source, newest, upToMs);
     }
-    for (LogObject heartbeat : heartbeats) {
-      deleteIfSuperseded(heartbeat);
-    }
+    completeUpToMs = upToMs;
+    deleteSuperseded(heartbeats);
     return true;
   }
 
@@ -133,7 +168,7 @@ final class LogUploader {
   @GuardedBy("this")
   private void requireOwnContent(LogExport source, long newest) {
     if (catalog.lastRevision() > newest) {
-      throw BackupErrors.foreign(
+      throw new ForeignContentException(
           storeId,
           "it reaches revision %s, and this store only %s"
               .formatted(catalog.lastRevision(), newest));
@@ -154,13 +189,19 @@ final class LogUploader {
   /** Compares the records that the log still has. */
   private void compare(LogObject object, LogExport source) {
     long from = Math.max(object.previous(), source.base());
-    List<LogRecord> uploaded = object.read(objects, storeId);
+    List<LogRecord> uploaded;
+    try {
+      uploaded = object.read(objects, storeId);
+    } catch (StoreException e) {
+      var _ = heal(object, BackupErrors.damageOf(e), source);
+      return;
+    }
     try (LogCursor own = source.readAfter(from)) {
       for (LogRecord logged :
           uploaded.stream().filter(logged -> logged.revision() > from).toList()) {
         LogRecord next = own.next();
         if (next == null || !LogObject.isSame(next, logged)) {
-          throw BackupErrors.foreign(storeId, "revision " + logged.revision() + " differs");
+          throw new ForeignContentException(storeId, "revision " + logged.revision() + " differs");
         }
       }
     } catch (StoreException e) {
@@ -183,13 +224,59 @@ final class LogUploader {
     }
     recordLosses(source, chain);
     if (chain.last() == newest) {
-      if (upToMs > chain.upToMs()) {
+      if (isHeartbeatDue(chain, upToMs)) {
         create(new LogObject(newest, newest, upToMs), source, List.of());
       }
       return true;
     }
-    try (LogCursor cursor = source.readAfter(chain.last())) {
-      for (long previous = chain.last(); previous < newest; ) {
+    return uploadRecords(source, chain.last(), newest, upToMs);
+  }
+
+  /** Heartbeats that cannot be deleted follow at growing distances, so that few pile up. */
+  private boolean isHeartbeatDue(BackupCatalog.Chain chain, long upToMs) {
+    long idleSinceMs =
+        catalog.log().stream()
+            .filter(object -> object.isHeartbeat() && object.last() == chain.last())
+            .mapToLong(LogObject::upToMs)
+            .reduce(chain.upToMs(), Math::min);
+    return upToMs - chain.upToMs() > (chain.upToMs() - idleSinceMs) / IDLE_TIME_PARTS;
+  }
+
+  /** Uploads the records of a break. Returns false if the log no longer has them. */
+  synchronized boolean fill(BackupCatalog.Break missing, LogExport source) {
+    return missing.last() >= source.base()
+        && uploadRecords(source, missing.last(), missing.next(), 0);
+  }
+
+  /** Replaces a damaged object. Returns false if the log no longer has its records. */
+  synchronized boolean heal(LogObject object, String damage, LogExport source) {
+    List<LogRecord> records = new ArrayList<>();
+    try (LogCursor cursor = object.isHeartbeat() ? null : source.readAfter(object.previous())) {
+      for (long at = object.previous();
+          cursor != null && at < object.last();
+          at = records.getLast().revision()) {
+        records.addAll(read(cursor, at, object.last()));
+      }
+    } catch (StoreException e) {
+      requireTrimmed(e);
+      log.warn("{} The commit log no longer has its records", damage);
+      return false;
+    }
+    byte[] content = object.encode(storeId, source.formatVersion(), records);
+    objects.replace(object.path(storeId), ObjectStore.Content.of(content));
+    counters.uploadedBytes.add(content.length);
+    log.warn("{} It was uploaded again", damage);
+    return true;
+  }
+
+  /**
+   * Uploads the records after {@code after} up to {@code newest}. Returns false if they are
+   * trimmed.
+   */
+  @GuardedBy("this")
+  private boolean uploadRecords(LogExport source, long after, long newest, long upToMs) {
+    try (LogCursor cursor = source.readAfter(after)) {
+      for (long previous = after; previous < newest; ) {
         List<LogRecord> records = read(cursor, previous, newest);
         LogRecord last = records.getLast();
         long completeMs = Math.max(last.timeMs() - 1, last.revision() == newest ? upToMs : 0);
@@ -212,7 +299,7 @@ final class LogUploader {
         throw StoreErrors.unavailable(
             "The log ends at revision %s, before %s.".formatted(previous, newest));
       } else if (next.previous() != previous) {
-        throw BackupErrors.foreign(
+        throw new ForeignContentException(
             storeId, "it has revision " + previous + ", which this store skipped");
       }
       records.add(next);
@@ -225,12 +312,17 @@ final class LogUploader {
   /** Records what a crash took back, before a later object claims that nothing happened then. */
   @GuardedBy("this")
   private void recordLosses(LogExport source, BackupCatalog.Chain chain) {
+    long oldest =
+        catalog.checkpoints().isEmpty()
+            ? chain.last()
+            : Math.min(chain.last(), catalog.checkpoints().getFirst().revision());
     for (LostRevisionTable.Loss loss : source.losses()) {
       LostRevisions range = loss.range();
-      if (range.above().value() >= chain.last() && !recordedLosses.contains(range)) {
+      if (range.above().value() >= oldest && !recorded.contains(range)) {
         if (catalog.readLosses(objects).stream().noneMatch(known -> known.range().equals(range))) {
           // What the backup has covered so far was durable.
-          long sinceMs = Math.max(loss.sinceMs(), chain.upToMs());
+          long sinceMs =
+              Math.max(loss.sinceMs(), range.above().value() >= chain.last() ? chain.upToMs() : 0);
           mark(
               BackupCatalog.LOSSES,
               range.above().value(),
@@ -238,8 +330,19 @@ final class LogUploader {
               sinceMs,
               loss.untilMs());
         }
-        recordedLosses.add(range);
+        recorded.add(range);
       }
+    }
+  }
+
+  /** Records the periods whose commits have wrong times, before any of those commits. */
+  @GuardedBy("this")
+  private void recordClockErrors(LogExport source) {
+    for (ClockError error : source.clockErrors()) {
+      if (!recorded.contains(error) && !catalog.readClockErrors(objects).contains(error)) {
+        mark(BackupCatalog.CLOCK_ERRORS, error.sinceMs(), error.untilMs());
+      }
+      recorded.add(error);
     }
   }
 
@@ -276,19 +379,27 @@ final class LogUploader {
     use(catalog.with(object));
   }
 
-  /** Otherwise a quiet store would add an object with each round. */
+  /** Otherwise a quiet store would add an object with each round. Stops at the first refusal. */
   @GuardedBy("this")
-  private void deleteIfSuperseded(LogObject heartbeat) {
-    boolean isSuperseded =
-        catalog.log().stream()
-            .anyMatch(
-                other ->
-                    other.previous() == heartbeat.previous()
-                        && other.upToMs() > heartbeat.upToMs());
-    if (isSuperseded) {
-      objects.delete(heartbeat.path(storeId));
-      agreed.remove(heartbeat);
-      use(catalog.without(heartbeat));
+  private void deleteSuperseded(List<LogObject> heartbeats) {
+    for (LogObject heartbeat : heartbeats.reversed()) {
+      if (isSuperseded(heartbeat)) {
+        try {
+          objects.delete(heartbeat.path(storeId));
+        } catch (StoreException e) {
+          log.debug("Cannot delete a heartbeat; the next round tries again", e);
+          return;
+        }
+        agreed.remove(heartbeat);
+        use(catalog.without(heartbeat));
+      }
     }
+  }
+
+  private boolean isSuperseded(LogObject heartbeat) {
+    return catalog.log().stream()
+        .anyMatch(
+            other ->
+                other.previous() == heartbeat.previous() && other.upToMs() > heartbeat.upToMs());
   }
 }

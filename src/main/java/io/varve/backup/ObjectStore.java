@@ -3,22 +3,30 @@ package io.varve.backup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Objects that are written once, under paths with slashes. A reader sees an object whole or not at
- * all. Thread-safe. Every call may throw {@code BACKUP_UNAVAILABLE}.
+ * Objects that are written once, under paths with slashes. Some servers show an object whose upload
+ * is incomplete, so a reader must check what it gets. Thread-safe. Every call may throw {@code
+ * BACKUP_UNAVAILABLE}.
  */
 interface ObjectStore extends AutoCloseable {
   /** The names of the directories at the top, sorted. */
   List<String> directories();
 
-  /** The sizes in bytes of the objects in {@code directory} whose names are above {@code after}. */
-  SortedMap<String, Long> list(String directory, String after);
+  /** Lists the objects in {@code directory} whose names are above {@code after}. */
+  SortedMap<String, Metadata> list(String directory, String after);
 
-  /** Stores an object durably, unless there is one at {@code path}. */
+  /**
+   * Stores an object durably. An object that is already at {@code path} stays, except on a server
+   * without conditional writes.
+   */
   void create(String path, Content content);
+
+  /** Stores an object durably, in place of a damaged one. */
+  void replace(String path, Content content);
 
   /**
    * Passes an object to {@code reader}, again from its start if the transfer fails. Throws {@code
@@ -32,6 +40,9 @@ interface ObjectStore extends AutoCloseable {
   /** Ends running transfers, as far as that is possible. */
   @Override
   void close();
+
+  /** The size of an object, and when it was last written by the clock of its storage. */
+  record Metadata(long bytes, Instant modified) {}
 
   /** Opens the bytes of an object, any number of times. */
   interface Source {

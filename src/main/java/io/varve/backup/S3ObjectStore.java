@@ -1,22 +1,28 @@
 package io.varve.backup;
 
+import io.grpc.Metadata;
+import io.swagger.v3.oas.annotations.media.Content;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -28,8 +34,11 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -44,7 +53,35 @@ final class S3ObjectStore implements ObjectStore {
   /** A socket has no timeout for writes, so an upload that is slower than this is given up. */
   private static final long MIN_BYTES_PER_SECOND = 128 << 10;
 
+  private static final int BAD_REQUEST = 400;
   private static final int PRECONDITION_FAILED = 412;
+  private static final int NOT_IMPLEMENTED = 501;
+
+  /** The codes with which servers refuse a header that they do not know, beside status 501. */
+  private static final Set<String> UNSUPPORTED =
+      Set.of("InvalidArgument", "InvalidRequest", "NotImplemented", "UnsupportedHeader");
+
+  /** With these pauses, a patient client repeats a request for half a minute. */
+  private static final BackoffStrategy PATIENT_BACKOFF =
+      BackoffStrategy.exponentialDelayWithoutJitter(Duration.ofMillis(250), Duration.ofSeconds(8));
+
+  private static final int PATIENT_ATTEMPTS = 9;
+
+  /** The optional headers of an upload, from the most to the fewest. */
+  private enum PutHeaders {
+    CONDITION_AND_CHECKSUM(true, true),
+    CHECKSUM(false, true),
+    CONDITION(true, false),
+    NONE(false, false);
+
+    private final boolean hasCondition;
+    private final boolean hasChecksum;
+
+    PutHeaders(boolean hasCondition, boolean hasChecksum) {
+      this.hasCondition = hasCondition;
+      this.hasChecksum = hasChecksum;
+    }
+  }
 
   private final String url;
   private final String bucket;
@@ -54,13 +91,22 @@ final class S3ObjectStore implements ObjectStore {
 
   private final S3Client s3;
 
+  /** The headers with which the last upload has succeeded. */
+  private volatile PutHeaders accepted = PutHeaders.CONDITION_AND_CHECKSUM;
+
   /**
    * Creates a client, and sends no request.
    *
    * @param endpoint the server, or null for AWS
    * @param region null for that of the environment, or else us-east-1
+   * @param isPatient whether a request outlasts a short outage of the server
    */
-  S3ObjectStore(String bucket, String path, @Nullable URI endpoint, @Nullable String region) {
+  S3ObjectStore(
+      String bucket,
+      String path,
+      @Nullable URI endpoint,
+      @Nullable String region,
+      boolean isPatient) {
     this.url = "s3://" + bucket + (path.isEmpty() ? "" : "/" + path);
     this.bucket = bucket;
     this.prefix = path.isEmpty() ? "" : path + "/";
@@ -76,11 +122,23 @@ final class S3ObjectStore implements ObjectStore {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
+    if (isPatient) {
+      client.overrideConfiguration(options -> options.retryStrategy(patientRetries()));
+    }
     this.s3 =
         (endpoint == null
                 ? client.crossRegionAccessEnabled(true)
                 : client.endpointOverride(endpoint).forcePathStyle(true))
             .build();
+  }
+
+  private static RetryStrategy patientRetries() {
+    return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+        .maxAttempts(PATIENT_ATTEMPTS)
+        .backoffStrategy(PATIENT_BACKOFF)
+        .throttlingBackoffStrategy(PATIENT_BACKOFF)
+        .circuitBreakerEnabled(false)
+        .build();
   }
 
   /**
@@ -110,7 +168,7 @@ final class S3ObjectStore implements ObjectStore {
   }
 
   @Override
-  public SortedMap<String, Long> list(String directory, String after) {
+  public SortedMap<String, Metadata> list(String directory, String after) {
     String start = prefix + directory + "/";
     var request =
         ListObjectsV2Request.builder()
@@ -120,43 +178,74 @@ final class S3ObjectStore implements ObjectStore {
             .build();
     return call(
         () -> {
-          SortedMap<String, Long> sizes = new TreeMap<>();
+          SortedMap<String, Metadata> objects = new TreeMap<>();
           for (S3Object found : s3.listObjectsV2Paginator(request).contents()) {
-            sizes.put(found.key().substring(start.length()), found.size());
+            String name = found.key().substring(start.length());
+            if (name.compareTo(after) > 0) { // some servers ignore start-after
+              objects.put(name, new Metadata(found.size(), found.lastModified()));
+            }
           }
-          return sizes;
+          return objects;
         });
   }
 
   @Override
   public void create(String path, Content content) {
+    accepted = call(() -> putWithFallback(path, content, true));
+  }
+
+  @Override
+  public void replace(String path, Content content) {
+    var _ = call(() -> putWithFallback(path, content, false));
+  }
+
+  /**
+   * Leaves out optional headers until the server accepts the upload. Returns those that are left.
+   */
+  private PutHeaders putWithFallback(String path, Content content, boolean onlyIfAbsent) {
+    for (PutHeaders headers : EnumSet.range(accepted, PutHeaders.NONE)) {
+      try {
+        put(path, content, onlyIfAbsent && headers.hasCondition, headers.hasChecksum);
+        return headers;
+      } catch (S3Exception e) {
+        if (headers == PutHeaders.NONE || !isUnsupported(e)) {
+          throw e;
+        }
+      }
+    }
+    throw new AssertionError("The last attempt returns or throws.");
+  }
+
+  private static boolean isUnsupported(S3Exception e) {
+    return e.statusCode() == NOT_IMPLEMENTED
+        || (e.statusCode() == BAD_REQUEST && UNSUPPORTED.contains(String.valueOf(codeOf(e))));
+  }
+
+  private static @Nullable String codeOf(AwsServiceException e) {
+    return e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
+  }
+
+  private void put(String path, Content content, boolean onlyIfAbsent, boolean hasChecksum) {
     Duration timeout = SILENCE_TIMEOUT.plusSeconds(content.bytes() / MIN_BYTES_PER_SECOND);
+    String checksum = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(content.sha256()));
     var request =
         PutObjectRequest.builder()
             .bucket(bucket)
             .key(prefix + path)
-            .ifNoneMatch("*")
-            .checksumSHA256(
-                Base64.getEncoder().encodeToString(HexFormat.of().parseHex(content.sha256())))
+            .ifNoneMatch(onlyIfAbsent ? "*" : null)
+            .checksumSHA256(hasChecksum ? checksum : null)
             .overrideConfiguration(options -> options.apiCallAttemptTimeout(timeout))
             .build();
     try (Streams streams = new Streams(content.source())) {
-      var body =
-          RequestBody.fromContentProvider(
-              streams::next, content.bytes(), "application/octet-stream");
-      var _ = call(() -> putIfAbsent(request, body));
-    }
-  }
-
-  private boolean putIfAbsent(PutObjectRequest request, RequestBody body) {
-    try {
-      var _ = s3.putObject(request, body);
-      return true;
+      var _ =
+          s3.putObject(
+              request,
+              RequestBody.fromContentProvider(
+                  streams::next, content.bytes(), "application/octet-stream"));
     } catch (S3Exception e) {
       if (e.statusCode() != PRECONDITION_FAILED) {
         throw e;
       }
-      return false;
     }
   }
 
@@ -209,6 +298,9 @@ final class S3ObjectStore implements ObjectStore {
                 });
           } catch (NoSuchKeyException _) {
             throw BackupErrors.damaged(path, "is missing");
+          } catch (InvalidObjectStateException _) {
+            throw BackupErrors.damaged(
+                path, "is archived, and must be restored in the bucket before it can be read");
           }
         });
   }
@@ -223,11 +315,11 @@ final class S3ObjectStore implements ObjectStore {
     try {
       return request.get();
     } catch (AwsServiceException e) {
-      String code = e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
+
       throw BackupErrors.unavailable(
           url,
           "The server responded with %s (%s). %s"
-              .formatted(e.statusCode(), code, remedy(e.statusCode())));
+              .formatted(e.statusCode(), codeOf(e), remedy(e.statusCode())));
     } catch (SdkException | UncheckedIOException | IllegalStateException e) {
       Throwable root = NestedExceptionUtils.getMostSpecificCause(e);
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -254,8 +346,7 @@ final class S3ObjectStore implements ObjectStore {
 
   private String remedy(int status) {
     return switch (status) {
-      case 401, 403 ->
-          "Check the credentials, and that they may list, get, put and delete objects there.";
+      case 401, 403 -> "Check the credentials, and that they may list, get and put objects there.";
       case 404 -> "Create the bucket " + bucket + ", or correct the URL.";
       case 301, 307, 400 -> "Check varve.backup.region, varve.backup.endpoint and the credentials.";
       default -> "Check the health and the free space of the server.";

@@ -1,5 +1,6 @@
 package io.varve.check;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.varve.backup.BackupCatalog;
 import io.varve.backup.BackupLocation;
 import io.varve.backup.archive.ArchiveFile;
@@ -19,7 +20,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** Reads backups for the command line, and changes nothing. Thread-safe. */
 public final class OfflineBackups implements BackupCheck {
 
-  private record Listing(String url, List<Store> stores) {}
+  private record Listing(
+      String url, @JsonInclude(JsonInclude.Include.NON_EMPTY) String error, List<Store> stores) {}
 
   private record Store(
       String storeId, List<Checkpoint> checkpoints, List<BackupCatalog.Range> ranges) {
@@ -37,21 +39,24 @@ public final class OfflineBackups implements BackupCheck {
 
   @Override
   public JsonNode list(Location location) {
-    return read(location, BackupLocation::list);
+    return read(location, BackupLocation::inspect);
   }
 
   @Override
   public JsonNode verify(Location location, LongConsumer bytesRead) {
-    return read(location, backup -> backup.verify(bytesRead));
+    return read(
+        location, backup -> new BackupLocation.Listing(backup.verify(bytesRead), List.of()));
   }
 
   private static JsonNode read(
-      Location location, Function<BackupLocation, List<BackupCatalog>> reading) {
+      Location location, Function<BackupLocation, BackupLocation.Listing> reading) {
     BackupLocation backup =
         BackupLocation.of(location.url(), location.endpoint(), location.region());
     try {
-      List<Store> stores = reading.apply(backup).stream().map(Store::of).toList();
-      return JsonMapper.shared().valueToTree(new Listing(backup.toString(), stores));
+      BackupLocation.Listing found = reading.apply(backup);
+      List<Store> stores = found.stores().stream().map(Store::of).toList();
+      return JsonMapper.shared()
+          .valueToTree(new Listing(backup.toString(), String.join(" ", found.problems()), stores));
     } catch (StoreException e) {
       throw failed(e);
     }

@@ -98,7 +98,8 @@ public final class ClusterNode implements AutoCloseable {
       MemberStateMonitor stateMonitor,
       ConsistencyChecker consistency,
       MemberReconciler reconciler,
-      ShutdownQuorumGuard guard) {}
+      ShutdownQuorumGuard guard,
+      RaftLogEraser eraser) {}
 
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
@@ -147,7 +148,8 @@ public final class ClusterNode implements AutoCloseable {
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
     var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
     var failover = new FailoverCheck(settings.nodeId(), monitor, peers);
-    servePeers(node, peerClient, peers, reads, failover);
+    var eraser = new RaftLogEraser(node, peers, store);
+    servePeers(node, peerClient, peers, reads, failover, eraser);
     var bootstrap = new ClusterBootstrap(settings, node, peerClient, store);
     var selfCheck = new MembershipAndClockCheck(settings, node, peers, peerClient, clock);
     var transfer = new LeaderTransfer(settings, node, peers, monitor);
@@ -165,7 +167,8 @@ public final class ClusterNode implements AutoCloseable {
             settings, node, peers, monitor, selfCheck, transfer, store, lifecycle, isDiskFull),
         new ConsistencyChecker(settings, store, peerClient, host, engine),
         new MemberReconciler(settings, this, node, peers, bootstrap, lifecycle),
-        new ShutdownQuorumGuard(settings, node, peers, peerClient, monitor, transfer, lifecycle));
+        new ShutdownQuorumGuard(settings, node, peers, peerClient, monitor, transfer, lifecycle),
+        eraser);
   }
 
   /** Responds to handshakes and to each {@link PeerCall} from now on. */
@@ -174,13 +177,16 @@ public final class ClusterNode implements AutoCloseable {
       PeerClient peerClient,
       PeerRegistry peers,
       ReadIndex reads,
-      FailoverCheck failover) {
+      FailoverCheck failover,
+      RaftLogEraser eraser) {
     node.serve(
         PeerStream.service(
             node.id(),
             Map.of(
                 PeerCall.TERM,
                 _ -> CompletableFuture.completedFuture(node.term()),
+                PeerCall.ERASED_TO,
+                _ -> CompletableFuture.completedFuture(eraser.reported()),
                 PeerCall.READ_INDEX,
                 _ -> reads.asLeader(),
                 PeerCall.CAMPAIGN,
@@ -528,6 +534,11 @@ public final class ClusterNode implements AutoCloseable {
    */
   public DigestComparison compareStores() {
     return running().consistency.compare();
+  }
+
+  /** The cluster's part of erasures. Throws {@code STORE_UNAVAILABLE} before {@link #start}. */
+  public RaftLogEraser eraser() {
+    return running().eraser;
   }
 
   /** The state of the cluster, as far as this node knows. */

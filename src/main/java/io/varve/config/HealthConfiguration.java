@@ -1,13 +1,23 @@
 package io.varve.config;
 
+import io.varve.backup.ContinuousBackup;
+import io.varve.cluster.ClusterNode;
+import io.varve.config.properties.BackupProperties;
 import io.varve.health.AllocatorInfoContributor;
+import io.varve.health.NodeHealth;
 import io.varve.health.StorageHealthIndicator;
 import io.varve.health.StoreHealthEndpoint;
 import io.varve.health.WritesHealthIndicator;
+import io.varve.jobs.CheckpointJob;
+import io.varve.jobs.FlushJob;
+import io.varve.jobs.PruneJob;
 import io.varve.jobs.WriteMonitor;
 import io.varve.session.StoreManager;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointProperties;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
@@ -42,5 +52,25 @@ final class HealthConfiguration {
   @Bean
   WritesHealthIndicator writesHealthIndicator(StoreManager storeManager, WriteMonitor monitor) {
     return new WritesHealthIndicator(storeManager, monitor);
+  }
+
+  /** The name of this bean makes it the component {@code node} of the health endpoint. */
+  @Bean
+  NodeHealth nodeHealthIndicator(
+      StoreManager storeManager,
+      WritesHealthIndicator writes,
+      FlushJob flush,
+      PruneJob prune,
+      CheckpointJob checkpoint,
+      @Nullable ClusterNode cluster,
+      @Nullable ContinuousBackup backup,
+      BackupProperties backupSettings) {
+    Map<String, Supplier<@Nullable String>> jobErrors =
+        Map.of(
+            flush.name(), () -> flush.stats().lastError(),
+            prune.name(), () -> prune.stats().lastError(),
+            checkpoint.name(), () -> checkpoint.stats().lastError());
+    return new NodeHealth(
+        storeManager, writes, jobErrors, cluster, backup, backupSettings.logInterval());
   }
 }

@@ -75,8 +75,13 @@ final class JobsConfiguration {
   }
 
   @Bean
-  JobRunner<Integer> expireRunner(StoreManager storeManager, JobListener listener) {
-    return new JobRunner<>(new ExpiryJob(storeManager), System::nanoTime, listener);
+  ExpiryJob expiryJob(StoreManager storeManager) {
+    return new ExpiryJob(storeManager);
+  }
+
+  @Bean
+  JobRunner<Integer> expireRunner(ExpiryJob job, JobListener listener) {
+    return new JobRunner<>(job, System::nanoTime, listener);
   }
 
   @Bean

@@ -82,13 +82,22 @@ final class MetricsConfiguration {
       StoreClock clock) {
     return new JobMeters(
         Map.of(
-            "flush", intervals.flush(),
-            "prune", intervals.prune(),
-            "expire", intervals.expire(),
-            "monitor", intervals.monitor(),
-            "checkpoint", checkpoint.interval(),
-            "scrub", ScrubJob.TICK,
-            "compact", Duration.ZERO),
+            "flush",
+            intervals.flush(),
+            "prune",
+            intervals.prune(),
+            "expire",
+            intervals.expire(),
+            "monitor",
+            intervals.monitor(),
+            "checkpoint",
+            checkpoint.interval(),
+            "scrub",
+            ScrubJob.TICK,
+            "erase",
+            Duration.ZERO, // a run may rightly take hours, so it is never overdue
+            "compact",
+            Duration.ZERO),
         registry,
         clock.system());
   }

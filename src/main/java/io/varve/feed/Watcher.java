@@ -259,6 +259,10 @@ public final class Watcher implements AutoCloseable {
    * again.
    */
   private synchronized @Nullable List<EventGroup> drainMailbox(long maxRevision) {
+    if (!mailbox.isEmpty()
+        && reader.isWithheld(mailbox.getFirst().events().getFirst().revision())) {
+      overflow();
+    }
     if (isOverflowed) {
       isOverflowed = false;
       return null;

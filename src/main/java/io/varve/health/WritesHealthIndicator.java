@@ -13,6 +13,9 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  * than none, and a restart frees no disk space.
  */
 public final class WritesHealthIndicator implements HealthIndicator {
+  /** Responds with 503 like {@code DOWN}, but leaves the overall status to {@link NodeHealth}. */
+  private static final String REFUSED = "REFUSED";
+
   private final StoreManager sessions;
   private final WriteMonitor monitor;
 
@@ -28,7 +31,7 @@ public final class WritesHealthIndicator implements HealthIndicator {
     boolean stuck = sessions.latest().transactions().isStuck();
     Admitted admitted = seen.verdict().policy().admitted();
     boolean up = state == StoreState.OPEN && admitted == Admitted.ALL && !stuck;
-    Health.Builder health = up ? Health.up() : Health.down();
+    Health.Builder health = up ? Health.up() : Health.status(REFUSED);
     health
         .withDetail("state", state.name())
         .withDetail("admitted", admitted.name())

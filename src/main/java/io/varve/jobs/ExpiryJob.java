@@ -28,7 +28,7 @@ public final class ExpiryJob implements Job<Integer> {
 
   /** Returns how many it ended. If a part fails, the others still run before it throws. */
   @Override
-  public Integer runOnce() {
+  public synchronized Integer runOnce() {
     StoreSession now = sessions.current();
     ExpiredKeyDeleter keys = new ExpiredKeyDeleter(now.store(), now.transactions());
     List<IntSupplier> parts =

@@ -1,6 +1,6 @@
 package io.varve.jobs;
 
-import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.history.RangeMap;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
@@ -48,13 +48,17 @@ public final class PruneJob implements Job<PruneResult> {
   /**
    * Prunes on request. Also trims the flushed log, whatever its settings say.
    *
-   * @param retention the rule, or null for the retention in force
-   * @param prefix the keys that {@code retention} applies to, or null for those without a rule
+   * @param retention the rule, or null for the retention in force. A rule also reaches the versions
+   *     that are not flushed yet
+   * @param keys the key or the prefix that {@code retention} applies to; all keys stand for those
+   *     without a rule
    * @param dryRun whether to only count what would be removed
    */
-  public PruneResult runOnce(@Nullable Retention retention, @Nullable Key prefix, boolean dryRun) {
-    PruneRequest request = new PruneRequest(retention, dryRun, budget);
-    return run(prefix == null ? request : request.withPrefix(prefix));
+  public PruneResult runOnce(@Nullable Retention retention, KeyRange keys, boolean dryRun) {
+    if (retention != null) {
+      var _ = store.get().flush();
+    }
+    return run(new PruneRequest(retention, dryRun, budget).withKeys(keys));
   }
 
   /**

@@ -81,7 +81,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     WriteRules.Reading reading = read(Collections.min(disks, comparingLong(Space::freeBytes)));
     WriteMonitorStats before = stats;
     WriteRules.Verdict now = rules.evaluate(before.verdict(), reading);
-    admission.setPolicy(now.policy(), rules.capacityBytes(reading));
+    admission.setPolicy(now.policy(), capacityBytes(now.policy(), reading));
     MvccStore store = sessions.latest().store();
     store.setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(ofStore.totalBytes()));
     // Giving up history frees nothing on a separate disk of the log.
@@ -106,6 +106,13 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
       reclaimSpace(excessBytes == 0 || before.excessBytes() == 0, Revision.ZERO);
     }
     return stats;
+  }
+
+  private long capacityBytes(WriteAdmission.Policy policy, WriteRules.Reading reading) {
+    StoreStatus status = lastStatus;
+    return policy.admitted() == WriteAdmission.Admitted.DELETES
+        ? rules.coordinationReserveBytes(reading, status == null ? 0 : status.logBytes())
+        : rules.capacityBytes(reading);
   }
 
   /** The space of a disk. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * as missing there. Thread-safe.
  */
 public final class BackupPin {
-  private record Position(StoreId storeId, long revision) {}
+  private record Position(StoreId storeId, long revision, long uploaded) {}
 
   private final long maxBytes;
   private volatile @Nullable Position position;
@@ -20,9 +20,19 @@ public final class BackupPin {
     this.maxBytes = maxBytes;
   }
 
-  /** Lets the log of a store be trimmed up to {@code revision}. */
-  public void moveTo(StoreId storeId, long revision) {
-    position = new Position(storeId, revision);
+  /**
+   * Lets the log of a store be trimmed up to {@code revision}.
+   *
+   * @param uploaded the newest revision in the backup, which is {@code revision} or a later one
+   */
+  public void moveTo(StoreId storeId, long revision, long uploaded) {
+    position = new Position(storeId, revision, uploaded);
+  }
+
+  /** Whether the backup is known to have the log of a store up to {@code revision}. */
+  public boolean isUploaded(StoreId storeId, long revision) {
+    Position now = position;
+    return now != null && now.storeId.equals(storeId) && now.uploaded >= revision;
   }
 
   /** Sets whether the pin keeps nothing for now, as when space is short and the backup fails. */

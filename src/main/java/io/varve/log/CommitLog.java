@@ -81,6 +81,22 @@ public interface CommitLog extends AutoCloseable {
    */
   long trimBelow(long revision, LogRetention keep);
 
+  /**
+   * Continues the log in a new file, and never uses the files so far again. Returns the last
+   * revision in those files: once the log is trimmed up to it, no file has an earlier record.
+   * Throws {@code STORAGE_IO}.
+   */
+  default long seal() {
+    return bounds().last();
+  }
+
+  /**
+   * Whether a file that was trimmed is still on the disk, for instance because a cursor reads it.
+   */
+  default boolean hasTrimmedFiles() {
+    return false;
+  }
+
   /** Bytes that the log takes on disk, including files that are prepared for later records. */
   long bytes();
 

@@ -213,6 +213,16 @@ public final class DeferredCommitLog implements CommitLog {
   }
 
   @Override
+  public long seal() {
+    return delegate.seal();
+  }
+
+  @Override
+  public boolean hasTrimmedFiles() {
+    return delegate.hasTrimmedFiles();
+  }
+
+  @Override
   public List<String> segments() {
     return delegate.segments();
   }

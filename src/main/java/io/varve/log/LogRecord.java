@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface LogRecord
     permits Commit,
+        LogRecord.ErasureOrder,
         LogRecord.HoldChange,
         LogRecord.PageTokenSecret,
         LogRecord.RetentionChange,
@@ -114,6 +115,13 @@ public sealed interface LogRecord
       return resetMirror == null ? List.of() : List.of(MirrorPosition.cleared(resetMirror));
     }
   }
+
+  /**
+   * Orders an {@link Erasure} of the versions of {@code range} that were superseded up to {@code
+   * upTo}.
+   */
+  record ErasureOrder(long revision, long previous, long timeMs, KeyRange range, long upTo)
+      implements LogRecord {}
 
   /** The state of retention from here on. */
   record RetentionStateChange(long revision, long previous, long timeMs, RetentionState state)

@@ -25,6 +25,15 @@ public final class HistoryErrors {
         context("oldestRevision", oldest.value(), "oldestTime", oldestTime.toString()));
   }
 
+  /** The commits around {@code time} have the times of a wrong clock. */
+  public static StoreException wrongClock(Instant time, Instant since, Instant until) {
+    return StoreErrors.of(
+        ErrorCode.REVISION_LOST,
+        ("The state at %s is unknown, because a wrong clock has dated the commits between %s and"
+                + " %s. Name a revision instead; varve log lists them.")
+            .formatted(time, since, until));
+  }
+
   /** A revert names a time before {@code first}, which is null if the store has no commit. */
   public static StoreException revertBeforeFirstCommit(Instant time, @Nullable Instant first) {
     return StoreErrors.malformed(
@@ -41,6 +50,28 @@ public final class HistoryErrors {
         ("The range has changed since revision %s: key %s was written at revision %s. Nothing was"
                 + " reverted. Repeat the dry run, and pass its revision as ifUnchangedSince.")
             .formatted(since, key, written),
+        context("key", key.toString()));
+  }
+
+  /** Returns the error of reading the states around a commit as that of taking it back. */
+  public static StoreException ofCommitToTakeBack(StoreException read) {
+    return read.code() == ErrorCode.REVISION_PRUNED
+        ? error(
+            read.code(),
+            "The history of some keys is pruned or erased at this commit, and the commit may have"
+                + " changed them. Nothing was reverted. To take back the rest, also name its key or"
+                + " prefix; varve show lists the keys.",
+            read.context())
+        : ofRevertTarget(read);
+  }
+
+  /** A key no longer has the value that {@code commit} gave it. */
+  public static StoreException changedAfterCommit(Key key, Revision commit) {
+    return error(
+        ErrorCode.PRECONDITION_FAILED,
+        ("Commit %s cannot be taken back, because key %s has changed since. Nothing was reverted."
+                + " Take back the later commits of that key first, or revert it to a revision.")
+            .formatted(commit, key),
         context("key", key.toString()));
   }
 

@@ -40,6 +40,14 @@ public record KeyRange(@Nullable Key start, @Nullable Key end) {
     return new KeyRange(key, key.successor());
   }
 
+  /** Whether this range holds one key alone, which is its {@link #first}. */
+  public boolean isSingle() {
+    return start != null
+        && end != null
+        && end.length() == start.length() + 1
+        && end.equals(start.successor());
+  }
+
   public boolean contains(Key key) {
     return (start == null || start.compareTo(key) <= 0) && (end == null || key.compareTo(end) < 0);
   }

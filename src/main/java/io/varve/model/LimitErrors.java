@@ -80,13 +80,15 @@ public final class LimitErrors {
         context("freeBytes", freeBytes, "pendingBytes", pendingBytes, "limit", reserveBytes));
   }
 
-  public static StoreException storeFull(long storeBytes, long maxBytes) {
+  /** The store has reached {@code maxBytes}, and takes puts again below {@code resumeBytes}. */
+  public static StoreException storeFull(long storeBytes, long maxBytes, long resumeBytes) {
     return error(
         ErrorCode.DISK_FULL,
-        ("The store has %s bytes; varve.disk.max-store-bytes allows %s. Raise it, or delete keys,"
+        ("The store has reached varve.disk.max-store-bytes, which allows %s bytes. It has %s bytes"
+                + " now, and writes resume automatically below %s. Raise the limit, or delete keys,"
                 + " prune with keepVersions 1 and keepAge PT0S, which also removes their history,"
-                + " and compact. Writes resume automatically.")
-            .formatted(storeBytes, maxBytes),
+                + " and compact.")
+            .formatted(maxBytes, storeBytes, resumeBytes),
         context("actual", storeBytes, "limit", maxBytes));
   }
 

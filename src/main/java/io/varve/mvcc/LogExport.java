@@ -3,6 +3,7 @@ package io.varve.mvcc;
 import io.varve.log.LogCursor;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.ClockError;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreFormat;
 import java.time.Duration;
@@ -19,9 +20,16 @@ public final class LogExport {
   private final MvccStore store;
   private final ReentrantLock commitLock;
   private final LostRevisionTable lost;
+  private final List<ClockError> clockErrors;
   private final StoreFormat format;
 
-  LogExport(MvccStore store, ReentrantLock commitLock, LostRevisionTable lost, StoreFormat format) {
+  LogExport(
+      MvccStore store,
+      ReentrantLock commitLock,
+      LostRevisionTable lost,
+      List<ClockError> clockErrors,
+      StoreFormat format) {
+    this.clockErrors = clockErrors;
     this.store = store;
     this.commitLock = commitLock;
     this.lost = lost;
@@ -72,6 +80,11 @@ public final class LogExport {
   /** The revisions that a crash or a restore has taken back; no record tells of them. */
   public List<LostRevisionTable.Loss> losses() {
     return lost.losses();
+  }
+
+  /** The periods whose commits a wrong clock has dated. */
+  public List<ClockError> clockErrors() {
+    return clockErrors;
   }
 
   /** The version of the on-disk format that a reader of the records so far must know. */

@@ -55,6 +55,14 @@ public final class LogImport implements AutoCloseable {
     replica.apply(List.of(logged));
   }
 
+  /**
+   * Removes the versions that erasures among the records name, so that the restored store never
+   * serves them.
+   */
+  public void removeErasedVersions() {
+    store.eraser().removePendingVersions();
+  }
+
   /** Flushes all records, and closes the copy. */
   @Override
   public void close() {

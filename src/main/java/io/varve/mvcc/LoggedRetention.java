@@ -20,6 +20,7 @@ final class LoggedRetention {
   private final NavigableMap<Long, RetentionState> states = new TreeMap<>();
 
   private volatile long lastCommit;
+  private volatile long lastErasure;
 
   /** Begins with the state that is stored with the {@code flushed} revision. */
   LoggedRetention(RetentionState stored, long flushed, Watermarks watermarks) {
@@ -32,6 +33,7 @@ final class LoggedRetention {
   void apply(LogRecord logged) {
     switch (logged) {
       case Commit _ -> lastCommit = logged.revision();
+      case LogRecord.ErasureOrder _ -> lastErasure = logged.revision();
       case LogRecord.RetentionStateChange change -> put(logged, change.state());
       case LogRecord.RetentionChange change ->
           put(logged, newest().with(RetentionState.policyOf(change.retention())));
@@ -66,5 +68,12 @@ final class LoggedRetention {
   /** No key was changed above this revision. */
   long lastCommit() {
     return lastCommit;
+  }
+
+  /**
+   * The revision of the last erasure that was ordered or applied since the start; 0 if none was.
+   */
+  long lastErasure() {
+    return lastErasure;
   }
 }

@@ -6,6 +6,7 @@ import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.model.Invariant;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.Erasure;
 import io.varve.model.history.PruneOrder;
 import io.varve.mvcc.gc.GarbageCollector;
 import io.varve.mvcc.gc.PruneRequest;
@@ -125,6 +126,21 @@ final class MaintenanceCoordinator {
           request, retention.plan(request, order, flushed()), this::yieldToFlush);
     } finally {
       stepLock.unlock();
+    }
+  }
+
+  /**
+   * Removes the versions that an erasure names, as a prune does. Returns false if some are held.
+   */
+  boolean erase(Erasure erasure) {
+    pruneLock.lock();
+    stepLock.lock();
+    try {
+      state.requireLive();
+      return collector.erase(erasure, this::yieldToFlush);
+    } finally {
+      stepLock.unlock();
+      pruneLock.unlock();
     }
   }
 

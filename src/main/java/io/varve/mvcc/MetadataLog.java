@@ -9,6 +9,7 @@ import io.varve.log.codec.MirroredRangeCodec;
 import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
+import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
@@ -108,6 +109,25 @@ final class MetadataLog {
           }
         };
     awaitDurable(order(change));
+  }
+
+  /** Logs an erasure, and returns its revision once it is durable. */
+  long writeErasure(KeyRange range, long upTo) {
+    CommitTicket ordered =
+        order(
+            new MetadataChange() {
+              @Override
+              public LogRecord at(long revision, long previous, long timeMs) {
+                return new LogRecord.ErasureOrder(revision, previous, timeMs, range, upTo);
+              }
+
+              @Override
+              public int extraBytes() {
+                return Math.toIntExact(range.heapBytes());
+              }
+            });
+    awaitDurable(ordered);
+    return ordered.logged().revision();
   }
 
   /** The secret of page tokens, or null if there is none yet. */

@@ -124,6 +124,7 @@ public final class MvccStore implements AutoCloseable {
   private final RetentionManager retention;
   private final GarbageCompactor garbage;
   private final MaintenanceCoordinator maintenance;
+  private final Eraser eraser;
 
   /** Returns the {@link #reopenState}. Set by {@link #recover}, before the store is shared. */
   private volatile Supplier<@Nullable ReopenState> reopenState = this::currentReopenState;
@@ -258,6 +259,9 @@ public final class MvccStore implements AutoCloseable {
             logSync,
             commits,
             new CompactionPostponement(storage));
+    eraser =
+        new Eraser(
+            this, storage, logged, retention, maintenance, registry, settings.logs().backup());
   }
 
   private static LongConsumer reservation(StoreMeta meta, MvccSettings settings) {
@@ -315,6 +319,11 @@ public final class MvccStore implements AutoCloseable {
             idempotency);
     if (unwritable == null) {
       recovery.recover();
+      if (state.isLive()) {
+        // The clocks of a cluster's nodes may differ by ten seconds.
+        snapshots.checkClock(
+            commitLog().bounds().lastTimeMs(), Duration.ofSeconds(settings.isReplica() ? 10 : 1));
+      }
     } else {
       recovery.recoverReadOnly(unwritable, listener);
       reopenState = () -> before;
@@ -479,7 +488,7 @@ public final class MvccStore implements AutoCloseable {
 
   /** The durable records of all kinds, for a backup. */
   public LogExport logExport() {
-    return new LogExport(this, commitLock, lost, format);
+    return new LogExport(this, commitLock, lost, snapshots.clockErrors(), format);
   }
 
   /** The newest revision that can be read. */
@@ -735,6 +744,13 @@ public final class MvccStore implements AutoCloseable {
     return retention.status();
   }
 
+  /**
+   * Whether the last {@link #retention} has found history shortened for its size. Reads nothing.
+   */
+  public boolean wasHistoryShortened() {
+    return retention.wasShortened();
+  }
+
   /** For each key, the oldest revision that can be read without a hold. */
   public SafePoints safePoints() {
     return registry.safePoints();
@@ -760,6 +776,11 @@ public final class MvccStore implements AutoCloseable {
    */
   public PruneResult prune(PruneRequest request) {
     return maintenance.prune(request);
+  }
+
+  /** Removes old versions from every file. */
+  public Eraser eraser() {
+    return eraser;
   }
 
   /**

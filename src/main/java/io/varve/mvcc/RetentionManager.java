@@ -56,6 +56,7 @@ final class RetentionManager {
   private final InstantSource clock;
 
   private final AtomicLong giveUpBytes = new AtomicLong();
+  private volatile boolean wasShortened;
   private volatile long defaultMaxBytes = RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES;
 
   /**
@@ -198,7 +199,7 @@ final class RetentionManager {
     if (rule == null) {
       return null;
     }
-    KeyRanges keys = policy().keysPrunedFor(request.prefix());
+    KeyRanges keys = KeyRanges.of(policy().keysPrunedFor(request.prefix()).within(request.keys()));
     long cutoff = Math.min(flushed, olderThan(rule.keepAge()));
     if (settings.isReplica() && !safePoint.format().allowsHistoryRecords()) {
       long ofAll = logged.inForce().safePoints().lowest(KeyRange.ALL);
@@ -220,6 +221,28 @@ final class RetentionManager {
                           number, request.prefix(), keys, rule.keepVersions(), cutoff, flushed)));
         });
     return null;
+  }
+
+  /**
+   * Logs an erasure of what is superseded in {@code range} up to {@code upTo}, and returns its
+   * revision once it is durable. A cluster first learns that no later hold can keep these versions.
+   */
+  long orderErasure(KeyRange range, long upTo) {
+    AtomicLong ordered = new AtomicLong();
+    holds.betweenChanges(
+        () -> {
+          if (settings.isReplica()) {
+            RetentionState state = logged.newest();
+            log(
+                new RetentionState(
+                    state.policy(),
+                    cutoffs(state, state.policy().byKey()),
+                    state.safePoints().raise(range, upTo),
+                    state.orders()));
+          }
+          ordered.set(metadataLog.writeErasure(range, upTo));
+        });
+    return ordered.get();
   }
 
   /** Decides what a prune applies. One thread at a time; {@code order} is that of the request. */
@@ -300,7 +323,12 @@ final class RetentionManager {
           new RetentionStatus.Range(
               part.range(), part.value(), new Revision(oldest), time, size.bytes(), isShortened));
     }
+    wasShortened = ranges.stream().anyMatch(RetentionStatus.Range::isShortened);
     return new RetentionStatus(policy, maxBytes(policy), ranges);
+  }
+
+  boolean wasShortened() {
+    return wasShortened;
   }
 
   private static <V, T> List<T> values(RangeMap<V> ranges, Function<V, T> of) {

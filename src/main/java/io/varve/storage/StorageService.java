@@ -5,6 +5,7 @@ import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,14 @@ public interface StorageService extends AutoCloseable {
   /** Returns the manifest, and then the SST files of all column families, oldest first. */
   default List<StorageFile> files() {
     return List.of();
+  }
+
+  /**
+   * Returns the names of the files with rows that are on the disk but not part of the database:
+   * those that a cursor keeps after they were replaced, and those that are being written.
+   */
+  default Set<String> unlistedFiles() {
+    return Set.of();
   }
 
   /**

@@ -66,6 +66,9 @@ final class Committer implements AutoCloseable {
   /** The error for commits that arrive after closing has begun; null before. */
   private volatile @Nullable Supplier<StoreException> refusal;
 
+  /** Why commits are refused for now, or null. */
+  private volatile @Nullable String pauseReason;
+
   Committer(
       MvccStore store,
       TransactionSettings settings,
@@ -459,6 +462,15 @@ final class Committer implements AutoCloseable {
     if (refuse != null) {
       throw refuse.get();
     }
+    String paused = pauseReason;
+    if (paused != null) {
+      throw StoreErrors.unavailable(paused);
+    }
+  }
+
+  /** Refuses commits with {@code reason} from now on; null admits them again. */
+  void pause(@Nullable String reason) {
+    pauseReason = reason;
   }
 
   private void requireOpen() {

@@ -7,7 +7,9 @@ import io.varve.mvcc.read.Snapshot;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
@@ -72,6 +74,15 @@ public final class PageSnapshots implements AutoCloseable {
       ended++;
     }
     return ended;
+  }
+
+  /** Ends the leases of the revisions below {@code revision} early. */
+  public synchronized void endBefore(long revision) {
+    for (Revision leased : List.copyOf(leases.keySet())) {
+      if (leased.value() < revision) {
+        Objects.requireNonNull(leases.remove(leased)).snapshot().close();
+      }
+    }
   }
 
   /** Age of the oldest lease, renewals included; 0 if there is none. */

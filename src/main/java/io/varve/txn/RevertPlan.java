@@ -3,11 +3,14 @@ package io.varve.txn;
 import io.varve.log.Write;
 import io.varve.model.Entry;
 import io.varve.model.HistoryErrors;
+import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.model.history.Change;
+import io.varve.model.history.ChangePage;
+import io.varve.model.history.CoordinationKeys;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
 import io.varve.model.history.RevertSummary;
@@ -16,70 +19,165 @@ import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that bring a range back to an earlier state. Once they exceed the limits of a
- * transaction, they are only counted. Used by one thread.
+ * The writes that bring keys back to an earlier state. A revert changes data, not who holds what:
+ * it leaves the keys of locks and claims alone, and those that were only renewed. Once they exceed
+ * the limits of a transaction, they are only counted. Used by one thread.
  */
 final class RevertPlan {
   private static final int PAGE_KEYS = 10_000;
   private static final long PAGE_BYTES = 4 << 20;
 
+  private static final int LISTED_KEYS = 20;
+
   private final TransactionLimits limits;
+  private final LongConsumer meter;
+  private final List<Key> firstKeys = new ArrayList<>();
   private final long nowMs;
   private final List<Write> writes = new ArrayList<>();
   private long added;
   private long changed;
   private long removed;
+  private long leftAlone;
   private long bytes;
 
-  /** Creates an empty plan, in which a key that has expired at {@code nowMs} counts as absent. */
-  RevertPlan(TransactionLimits limits, long nowMs) {
+  /**
+   * Creates an empty plan, in which a key that has expired at {@code nowMs} counts as absent.
+   *
+   * @param meter receives the heap bytes of each write that is kept, and may throw
+   */
+  RevertPlan(TransactionLimits limits, long nowMs, LongConsumer meter) {
+    this.meter = meter;
     this.limits = limits;
     this.nowMs = nowMs;
   }
 
-  /** Throws PRECONDITION_FAILED if a key of {@code range} was written after {@code since}. */
-  static void requireUnchanged(Snapshot current, KeyRange range, Revision since) {
-    ScanOptions oneKey = new ScanOptions(1, Long.MAX_VALUE, false, true);
-    List<Change> found = current.changes(range, since, oneKey).changes();
-    if (!found.isEmpty()) {
-      throw HistoryErrors.changedSince(found.getFirst().key(), found.getFirst().revision(), since);
+  /**
+   * Throws PRECONDITION_FAILED if a key of {@code range} was written after {@code since}, unless a
+   * revert would leave it alone.
+   */
+  static void requireUnchanged(Snapshot since, Snapshot current, KeyRange range) {
+    for (KeyRange rest = range; rest != null; ) {
+      ChangePage page =
+          current.changes(
+              rest, since.revision(), new ScanOptions(PAGE_KEYS, PAGE_BYTES, false, true));
+      for (Change change : page.changes()) {
+        Key key = change.key();
+        if (!CoordinationKeys.contains(key)
+            && !isRenewal(valueOf(since.get(key)), valueOf(current.get(key)))) {
+          throw HistoryErrors.changedSince(key, change.revision(), since.revision());
+        }
+      }
+      rest = page.rest();
+    }
+  }
+
+  /** Plans the writes that make {@code range} in {@code current} what it is in {@code target}. */
+  void revertTo(Snapshot target, Snapshot current, KeyRange range) {
+    long targetMs = Math.max(target.commitTimeMs(), target.readTimeMs());
+    forEach(
+        new SnapshotDiff(target, current),
+        range,
+        difference ->
+            undo(
+                difference.key(),
+                valueOf(difference.before()),
+                unexpired(difference.after()),
+                targetMs));
+  }
+
+  /**
+   * Plans the writes that take back what the commit between two snapshots did to {@code range}.
+   * Throws PRECONDITION_FAILED if {@code current} has another value for one of its keys.
+   */
+  void undoCommit(Snapshot before, Snapshot after, Snapshot current, KeyRange range) {
+    long commitMs = after.commitTimeMs();
+    forEach(
+        new SnapshotDiff(before, after),
+        range,
+        difference -> {
+          Key key = difference.key();
+          Value earlier = valueOf(difference.before());
+          Value written = valueOf(difference.after());
+          if (CoordinationKeys.contains(key) || isRenewal(earlier, written)) {
+            leftAlone++;
+            return;
+          }
+          Value now = valueOf(current.get(key));
+          if (!Objects.equals(written, now) && !isRenewal(written, now)) {
+            throw HistoryErrors.changedAfterCommit(key, after.revision());
+          }
+          undo(key, earlier, now, commitMs);
+        });
+  }
+
+  private static void forEach(SnapshotDiff diff, KeyRange range, Consumer<Difference> action) {
+    for (KeyRange rest = range; rest != null; ) {
+      DiffPage page = diff.page(rest, PAGE_KEYS, PAGE_BYTES);
+      page.differences().forEach(action);
+      rest = page.rest();
     }
   }
 
   /**
-   * Plans the writes that undo {@code diff} in {@code range}.
-   *
-   * @param meter receives the heap bytes of each write that is kept, and may throw
+   * Plans the write that replaces {@code now} with {@code earlier}, the value at {@code earlierMs}.
    */
-  RevertSummary undo(SnapshotDiff diff, KeyRange range, LongConsumer meter) {
-    KeyRange rest = range;
-    while (rest != null) {
-      DiffPage page = diff.page(rest, PAGE_KEYS, PAGE_BYTES);
-      page.differences().forEach(difference -> undo(difference, meter));
-      rest = page.rest();
+  private void undo(Key key, @Nullable Value earlier, @Nullable Value now, long earlierMs) {
+    Value wanted = earlier == null || earlier.isExpiredAt(nowMs) ? null : earlier;
+    if (wanted == null
+        && earlier != null
+        && !earlier.isExpiredAt(earlierMs)
+        && now != null
+        && now.expiresAtMs() != Value.NEVER) {
+      wanted = earlier.expiringAt(now.expiresAtMs()); // a session that lives on keeps its expiry
     }
-    return new RevertSummary(diff.from(), added, changed, removed, bytes, isTooLarge());
-  }
-
-  private void undo(Difference difference, LongConsumer meter) {
-    Value wanted = unexpired(difference.before());
-    boolean exists = unexpired(difference.after()) != null;
-    if (wanted == null && !exists) {
+    if (wanted == null && now == null) {
+      return;
+    } else if (CoordinationKeys.contains(key)
+        || isRenewal(wanted, now)
+        || Objects.equals(wanted, now)) {
+      leftAlone++;
       return;
     }
-    added += exists ? 0 : 1;
-    changed += exists && wanted != null ? 1 : 0;
+    added += now == null ? 1 : 0;
+    changed += now != null && wanted != null ? 1 : 0;
     removed += wanted == null ? 1 : 0;
-    Write write = new Write(difference.key(), wanted);
+    add(new Write(key, wanted));
+  }
+
+  private void add(Write write) {
     bytes += write.bytes();
+    if (firstKeys.size() < LISTED_KEYS) {
+      firstKeys.add(write.key());
+    }
     if (!isTooLarge()) {
-      meter.accept(Entry.heapBytes(write.key(), wanted));
+      meter.accept(Entry.heapBytes(write.key(), write.value()));
       writes.add(write);
     }
+  }
+
+  /** Whether the later value is the earlier one with a later expiry. */
+  private static boolean isRenewal(@Nullable Value earlier, @Nullable Value later) {
+    return earlier != null
+        && later != null
+        && earlier.expiresAtMs() != Value.NEVER
+        && later.expiresAtMs() != Value.NEVER
+        && later.expiresAtMs() > earlier.expiresAtMs()
+        && earlier.expiringAt(later.expiresAtMs()).equals(later);
+  }
+
+  private static @Nullable Value valueOf(@Nullable Entry entry) {
+    return entry == null ? null : entry.value();
+  }
+
+  RevertSummary summary(Revision target) {
+    return new RevertSummary(
+        target, added, changed, removed, leftAlone, bytes, isTooLarge(), List.copyOf(firstKeys));
   }
 
   private @Nullable Value unexpired(@Nullable Entry entry) {

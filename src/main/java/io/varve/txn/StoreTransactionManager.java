@@ -375,6 +375,19 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /**
+   * Runs {@code work} while no commit is ordered: commits throw {@code STORE_UNAVAILABLE} with
+   * {@code reason}. Reads continue. Called by one thread at a time.
+   */
+  public <T> T withoutCommits(String reason, Supplier<T> work) {
+    committer.pause(reason);
+    try {
+      return work.get();
+    } finally {
+      committer.pause(null);
+    }
+  }
+
+  /**
    * Whether a write to the log has taken longer than the commit timeout, as on a disk that hangs.
    */
   public boolean isStuck() {

@@ -21,7 +21,6 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.event.PhaseTimes;
@@ -290,29 +289,58 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   @Override
   public RevertSummary revert(RevertRequest request, LongConsumer meter) {
-    KeyRange range = request.range();
-    limits.check(range);
     requireWritable();
-    if (buffer.touches(range)) {
+    if (request.keys().ranges().stream().anyMatch(buffer::touches)) {
       throw new IllegalStateException("Cannot revert a range that this transaction has written.");
     }
-    committer.requireUnowned(range);
-    if (request.ifUnchangedSince() != null) {
-      RevertPlan.requireUnchanged(snapshot, range, request.ifUnchangedSince());
+    RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs(), meter);
+    Revision target =
+        switch (request) {
+          case RevertRequest.ToState toState -> plan(toState, plan);
+          case RevertRequest.OfCommit ofCommit -> plan(ofCommit, plan);
+        };
+    for (KeyRange range : request.keys().ranges()) {
+      if (range.isSingle()) {
+        buffer.read(range.first());
+      } else {
+        buffer.read(range);
+      }
     }
-    RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs());
-    RevertSummary summary;
-    try (Snapshot target = committer.snapshot(request.target())) {
-      target.requireRevertTarget();
-      summary = plan.undo(new SnapshotDiff(target, snapshot), range, meter);
-    } catch (StoreException e) {
-      throw HistoryErrors.ofRevertTarget(e);
-    }
-    buffer.read(range);
     if (!request.isDryRun()) {
       plan.writeTo(this);
     }
-    return summary;
+    return plan.summary(target);
+  }
+
+  /** Returns the revision whose state is brought back. */
+  private Revision plan(RevertRequest.ToState request, RevertPlan plan) {
+    KeyRange range = request.range();
+    limits.check(range);
+    committer.requireUnowned(range);
+    Revision unchangedSince = request.ifUnchangedSince();
+    if (unchangedSince != null) {
+      try (Snapshot since = committer.snapshot(new ReadPoint.AtRevision(unchangedSince))) {
+        RevertPlan.requireUnchanged(since, snapshot, range);
+      }
+    }
+    try (Snapshot target = committer.snapshot(request.target())) {
+      target.requireRevertTarget();
+      plan.revertTo(target, snapshot, range);
+      return target.revision();
+    } catch (StoreException e) {
+      throw HistoryErrors.ofRevertTarget(e);
+    }
+  }
+
+  /** Returns the revision before the commit. */
+  private Revision plan(RevertRequest.OfCommit request, RevertPlan plan) {
+    try (Snapshot after = committer.snapshot(new ReadPoint.AtRevision(request.commit()));
+        Snapshot before = after.previous()) {
+      request.keys().ranges().forEach(range -> plan.undoCommit(before, after, snapshot, range));
+      return before.revision();
+    } catch (StoreException e) {
+      throw HistoryErrors.ofCommitToTakeBack(e);
+    }
   }
 
   /**

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.admission.WriteAdmission.Admitted;
 import io.varve.admission.WriteAdmission.Policy;
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
@@ -162,5 +164,25 @@ final class WriteAdmissionTest {
     write(view -> view.delete(KEY));
     admission.setPolicy(Policy.OPEN, 1);
     write(view -> view.put(Key.of("second"), VALUE));
+  }
+
+  @Test
+  void whileOnlyDeletesAreAdmitted_locksAndQueuesWriteFromABoundedReserve() {
+    var full = new WriteAdmission();
+    full.setPolicy(
+        new WriteAdmission.Policy(
+            WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8), 0),
+        1_200);
+    Write claim = new Write(Key.of("q/_claims/1"), Value.of("me"));
+    Write data = new Write(Key.of("result"), Value.of("v"));
+
+    assertThatThrownBy(() -> full.admit(WriteSet.of(List.of(claim, data))))
+        .hasMessageContaining("max-store-bytes");
+    full.admit(WriteSet.of(List.of(claim)));
+    full.admit(WriteSet.of(List.of(data, new Write(Key.of("q/_jobs/1"), null))));
+
+    assertThatThrownBy(() -> full.admit(WriteSet.of(List.of(claim))))
+        .hasMessageContaining("max-store-bytes");
+    full.admit(WriteSet.of(List.of(new Write(claim.key(), null))));
   }
 }

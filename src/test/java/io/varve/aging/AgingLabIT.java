@@ -128,7 +128,7 @@ final class AgingLabIT {
 
       http.assertIntact(24 * DAYS);
       etcd.assertIntact();
-      backup().requireComplete();
+      assertThat(backup().catchUp()).isTrue();
       assertThat(List.of(source, mirror))
           .as("logs are trimmed")
           .allMatch(server -> server.store().commitReader().base() > 0);

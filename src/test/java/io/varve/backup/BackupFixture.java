@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.grpc.Metadata;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.varve.bootstrap.DataDirectory;
 import io.varve.log.BackupPin;
@@ -55,6 +56,9 @@ final class BackupFixture implements AutoCloseable {
   /** Gets the name and the path of each call before it is made, and "created" after an upload. */
   BiConsumer<String, String> onCall = (_, _) -> {};
 
+  /** The warnings of the last restore. */
+  List<String> warnings = List.of();
+
   Leadership leadership = Leadership.STANDALONE;
   Durability durability = Durability.SYNC_ON_COMMIT;
   long maxLogBytes = 1 << 30;
@@ -86,7 +90,7 @@ final class BackupFixture implements AutoCloseable {
             clock,
             StoreId.of(IDS.incrementAndGet()),
             MvccListener.NONE);
-    var location = new BackupLocation("file:" + bucket, null, ObservedObjects::new);
+    var location = new BackupLocation("file:" + bucket, null, _ -> new ObservedObjects());
     backup =
         new ContinuousBackup(
             new BackupSettings(
@@ -168,6 +172,7 @@ final class BackupFixture implements AutoCloseable {
       var restored =
           checkpoints.restoreAtStart(
               from.at(RestoreTarget.parse(Objects.toString(target, null)), ENGINE, clock));
+      warnings = restored == null ? List.of() : restored.warnings();
       return restored == null ? new Revision(0) : restored.revision();
     } finally {
       start();
@@ -198,7 +203,7 @@ final class BackupFixture implements AutoCloseable {
     }
 
     @Override
-    public SortedMap<String, Long> list(String path, String after) {
+    public SortedMap<String, Metadata> list(String path, String after) {
       onCall.accept("list", path);
       return files.list(path, after);
     }
@@ -209,6 +214,12 @@ final class BackupFixture implements AutoCloseable {
       files.create(path, content);
       created.add(path);
       onCall.accept("created", path);
+    }
+
+    @Override
+    public void replace(String path, Content content) {
+      onCall.accept("replace", path);
+      files.replace(path, content);
     }
 
     @Override

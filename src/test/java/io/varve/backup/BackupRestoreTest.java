@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -183,14 +184,19 @@ final class BackupRestoreTest {
     backUpFourRevisions();
     Files.delete(source.objects("log").get(1));
 
-    assertRefused(null, ErrorCode.BACKUP_DAMAGED, "ends at revision 2 and continues after 3");
+    assertThat(target.restore(source.location(), null).value()).isEqualTo(2);
+    assertThat(target.warnings)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("not the newest state", "reached revision 4"),
+            second -> assertThat(second).contains("ends at revision 2 and continues after 3"));
+    assertThat(target.restore(source.location(), 1).value()).isOne();
     assertRefused(4, ErrorCode.BACKUP_NOT_FOUND, "revisions 1 to 2");
     assertThatThrownBy(() -> source.location().verify(_ -> {}))
         .hasMessageContaining("objects are missing");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"log", "files", "checkpoints"})
+  @ValueSource(strings = {"log", "files"})
   void cutChangedOrLongerObject_isRefused(String directory) throws IOException {
     backUpFourRevisions();
     Path object =
@@ -208,7 +214,7 @@ final class BackupRestoreTest {
             Arrays.copyOf(intact, intact.length - 1),
             Arrays.copyOf(intact, intact.length + 1))) {
       Files.write(object, content);
-      assertRefused(null, ErrorCode.BACKUP_DAMAGED, object.getFileName().toString());
+      assertRefused(4, ErrorCode.BACKUP_DAMAGED, object.getFileName().toString());
       assertThatThrownBy(() -> source.location().verify(_ -> {}))
           .hasMessageContaining(object.getFileName().toString());
     }
@@ -278,6 +284,123 @@ final class BackupRestoreTest {
     target.restore(
         BackupLocation.of("file:" + source.bucket + "/" + source.store().storeId(), null, null), 2);
     assertThat(target.store().visible().value()).isEqualTo(2);
+  }
+
+  @Test
+  void secondRestoreOfABackup_startsAboveAllThatTheFirstHasGivenOut() {
+    backUpFourRevisions();
+    target.restore(source.location(), null);
+    target.kill(); // the next start skips a block of revisions
+    target.start();
+    long givenOut = target.put("a", "first life");
+
+    try (var second = new BackupFixture(temp.resolve("second"), source.bucket, clock)) {
+      second.restore(source.location(), null);
+
+      assertThat(second.put("a", "second life")).isGreaterThan(givenOut);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-50, 7000})
+  void restoreUnderAWrongClock_leavesRevisionsForLaterRestores(long years) {
+    backUpFourRevisions();
+    clock.advance(Duration.ofDays(365 * years));
+    target.restore(source.location(), null);
+    long first = target.put("a", "first life");
+    clock.advance(Duration.ofDays(-365 * years));
+
+    target.restore(source.location(), 3);
+
+    assertThat(first).isGreaterThan(1L << 32);
+    assertThat(target.put("a", "second life")).isBetween(first + 1, (1L << 52) + (1L << 33));
+  }
+
+  @Test
+  void timeWhoseCommitsAWrongClockHasDated_isRefused_alsoOnceItIsLongPast() {
+    backUpFourRevisions();
+    source.close();
+    clock.advance(Duration.ofHours(2));
+    source.start();
+    var _ = source.put("other", "dated in the future");
+    source.close();
+    clock.advance(Duration.ofHours(-2));
+    source.start();
+    long good = source.put("a", "good");
+    Instant time = clock.instant();
+    var _ = source.put("a", "bad");
+    source.upload();
+    clock.advance(Duration.ofHours(3));
+    source.close();
+    source.start();
+    source.upload();
+
+    assertRefused(
+        time, ErrorCode.BACKUP_NOT_FOUND, "a wrong clock has dated the commits after revision 4");
+    assertThatThrownBy(() -> source.store().snapshotAt(time)).hasMessageContaining("wrong clock");
+    assertThat(target.restore(source.location(), good).value()).isEqualTo(good);
+    assertThat(target.restore(source.location(), clock.instant().minusSeconds(60)).value())
+        .isEqualTo(good + 1);
+  }
+
+  @Test
+  void uploadUnderAWrongClock_hidesNoLaterCommit() {
+    backUpFourRevisions();
+    var _ = source.put("a", "5");
+    clock.advance(Duration.ofMinutes(30));
+    source.upload();
+    clock.advance(Duration.ofMinutes(-30));
+    long good = source.put("a", "good");
+    Instant time = clock.instant();
+    var _ = source.put("a", "bad");
+    source.upload();
+
+    assertThat(target.restore(source.location(), time).value()).isEqualTo(good);
+  }
+
+  @Test
+  void momentOfAnEarlierStore_namesThatStore() {
+    backUpFourRevisions();
+    Instant time = clock.instant().minusSeconds(2);
+    target.restore(source.location(), null);
+    target.upload();
+    BackupLocation ofNewStore = source.location().ofStore(target.store().storeId());
+
+    assertThatThrownBy(() -> target.restore(ofNewStore, time))
+        .hasMessageContaining("--from " + source.store().storeId());
+  }
+
+  @Test
+  void storeWithoutACheckpoint_failsTheVerificationOfAll() {
+    backUpFourRevisions();
+    target.restore(source.location(), null);
+    target.backup().uploadLog();
+    String problem = "Store " + target.store().storeId() + " cannot be restored";
+
+    assertThatThrownBy(() -> source.location().verify(_ -> {})).hasMessageStartingWith(problem);
+    assertThat(source.location().inspect().problems())
+        .singleElement()
+        .asString()
+        .startsWith(problem);
+  }
+
+  @Test
+  void restoreAtAStart_keepsTheStoreThatItReplaces() throws IOException {
+    backUpFourRevisions();
+    target.start();
+    var _ = target.put("paid", "in no backup");
+    StateDigest replaced = target.digest();
+    target.kill();
+
+    target.restore(source.location(), null);
+
+    target.close();
+    try (Stream<Path> kept = Files.list(target.directory.resolve("replaced"));
+        var old = new BackupFixture(kept.findAny().orElseThrow(), temp.resolve("unused"), clock)) {
+      CheckpointFixture.copy(target.directory.resolve("log"), old.directory.resolve("log"));
+      old.start();
+      assertThat(old.digest()).isEqualTo(replaced);
+    }
   }
 
   @ParameterizedTest

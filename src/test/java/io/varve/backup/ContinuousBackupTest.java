@@ -340,18 +340,17 @@ final class ContinuousBackupTest {
   }
 
   @Test
-  void requireComplete_failsWhileTheBackupLacksACommit() {
+  void catchUp_tellsWhetherTheBackupHasEveryCommit_andThrowsIfUploadsFail() {
     source.start();
-    assertThatThrownBy(source.backup()::requireComplete)
-        .hasMessageContaining("Wait until its checkpoint");
+    assertThat(source.backup().catchUp()).isFalse();
     source.upload();
     long last = source.put("a", "1");
     source.onCall = once("create", "/log/", () -> fail("create", "log"));
 
-    assertThatThrownBy(source.backup()::requireComplete)
-        .hasMessageContainingAll("cannot restore revision " + last, "cut it off");
-    source.backup().requireComplete();
+    assertThatThrownBy(source.backup()::catchUp)
+        .hasMessageContainingAll("cannot restore revision " + last, "cut it off", "--force");
 
+    assertThat(source.backup().catchUp()).isTrue();
     assertNewestIsRestored();
   }
 
@@ -495,6 +494,36 @@ final class ContinuousBackupTest {
   }
 
   @Test
+  void refusedDeletes_costOnlyTheCleanup_andAnIdleStoreAddsFewObjects() {
+    source.start();
+    source.onCall =
+        (call, path) -> {
+          if (call.equals("delete")) {
+            fail(call, path);
+          }
+        };
+    for (int hour = 0; hour < 13; hour++) {
+      var _ = source.put("a", "" + hour);
+      source.upload();
+      source.upload();
+      clock.advance(BackupFixture.INTERVAL);
+    }
+    var _ = source.put("a", "last");
+    source.upload();
+    int before = source.objects("log").size();
+    for (int round = 0; round < 300; round++) {
+      source.upload();
+    }
+
+    assertThat(source.backup().error()).isNull();
+    assertThat(source.backup().age()).isEqualTo(Duration.ofMillis(1));
+    assertThat(source.objects("checkpoints")).hasSize(14);
+    assertThat(source.objects("log")).hasSizeBetween(before + 1, before + 50);
+    assertThat(source.location().verify(_ -> {}).getFirst().ranges()).hasSize(1);
+    assertNewestIsRestored();
+  }
+
+  @Test
   void emptiedBucket_isFilledAgain() throws IOException {
     source.start();
     var _ = source.put("a", "1");
@@ -540,6 +569,8 @@ final class ContinuousBackupTest {
     assertThat(source.backup().isStopped()).isFalse();
     assertThat(source.catalog().ranges()).hasSize(1);
     for (int i = 0; i < 6; i++) {
+      FileSystemUtils.deleteRecursively(
+          target.directory.resolve("db/RESTORED").toFile()); // a target may come twice
       Instant time = List.copyOf(byTime.keySet()).get(1 + random.nextInt(byTime.size() - 1));
       long revision = Objects.requireNonNull(byTime.get(time));
       try {

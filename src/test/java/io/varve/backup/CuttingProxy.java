@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -8,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** Passes HTTP requests to a server on loopback, and cuts the connections of chosen ones. */
@@ -31,6 +33,9 @@ final class CuttingProxy implements AutoCloseable {
 
   /** Gets the first line of each request. */
   volatile Function<String, Cut> plan = _ -> Cut.NONE;
+
+  /** Gets the head of each request, and returns the status with which to refuse it, or 0. */
+  volatile ToIntFunction<String> refusal = _ -> 0;
 
   /** Gets the first line of each request whose response arrives. */
   volatile Consumer<String> onResponse = _ -> {};
@@ -91,6 +96,11 @@ final class CuttingProxy implements AutoCloseable {
         if (line.endsWith(" HTTP/1.1")) {
           request = line;
           lastRequest = new String(buffer, 0, read, StandardCharsets.ISO_8859_1);
+          int status = refusal.applyAsInt(lastRequest);
+          if (status != 0) {
+            refuse(status);
+            return;
+          }
           cut = plan.apply(line);
           passed = 0;
           responseBytes = 0;
@@ -103,6 +113,17 @@ final class CuttingProxy implements AutoCloseable {
         }
         server.getOutputStream().write(buffer, 0, read);
       }
+    }
+
+    /**
+     * Responds in place of the server, and reads the rest of the request, so that no reset
+     * overtakes the response.
+     */
+    private void refuse(int status) throws IOException {
+      String response =
+          "HTTP/1.1 " + status + " Refused\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+      client.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
+      client.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
 
     private void passResponses(Socket server) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.FreePorts;
 import io.varve.S3Server;
 import io.varve.ServerProcess;
 import io.varve.model.ErrorCode;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -80,7 +82,7 @@ final class S3BackupIT {
   }
 
   private static ObjectStore objects(String path, String endpoint) {
-    return new S3ObjectStore(S3Server.BUCKET, path, URI.create(endpoint), null);
+    return new S3ObjectStore(S3Server.BUCKET, path, URI.create(endpoint), null, false);
   }
 
   @Test
@@ -96,7 +98,10 @@ final class S3BackupIT {
       assertThat(proxy.lastRequest)
           .contains("x-amz-checksum-sha256: 47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=");
       assertThat(objects.read("a/first", InputStream::readAllBytes)).containsExactly(1);
-      assertThat(objects.list("a", "")).isEqualTo(Map.of("empty", 0L, "first", 1L));
+      assertThat(objects.list("a", "")).containsOnlyKeys("empty", "first");
+      assertThat(objects.list("a", "").values())
+          .map(ObjectStore.Metadata::bytes)
+          .containsExactly(0L, 1L);
       assertThat(objects.directories()).containsExactly("a");
 
       objects.delete("a/first");
@@ -138,6 +143,128 @@ final class S3BackupIT {
 
       assertThat(objects.read(cut.name(), InputStream::readAllBytes)).isEqualTo(bytes);
       assertThat(proxy.cuts).hasPositiveValue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "if-none-match:",
+        "x-amz-checksum-sha256:",
+        "if-none-match:|x-amz-checksum-sha256:"
+      })
+  @Tag("system")
+  void objects_areStoredWithoutTheHeadersThatAServerRefuses(String headers) throws IOException {
+    var refused = new AtomicInteger();
+    try (var proxy = new CuttingProxy(s3().port());
+        ObjectStore objects = objects("core-" + headers.length(), proxy.endpoint())) {
+      proxy.refusal =
+          head ->
+              head.matches("(?is).*\n(" + headers + ").*") && refused.incrementAndGet() > 0
+                  ? 501
+                  : 0;
+      objects.create("a/first", ObjectStore.Content.of(new byte[] {1}));
+      int learning = refused.get();
+
+      objects.create("a/second", ObjectStore.Content.of(new byte[] {2}));
+      objects.replace("a/first", ObjectStore.Content.of(new byte[] {3}));
+
+      assertThat(refused.get()).isPositive().isEqualTo(learning);
+      assertThat(objects.read("a/first", InputStream::readAllBytes)).containsExactly(3);
+      assertThat(objects.read("a/second", InputStream::readAllBytes)).containsExactly(2);
+    }
+  }
+
+  @Test
+  @Tag("system")
+  void
+      server_thatMayNotDelete_isBackedUp_refusesARestoreWhileItIsBehind_andRestoresThroughAnOutage()
+          throws Exception {
+    try (var proxy = new CuttingProxy(s3().port());
+        var source =
+            start(
+                "source",
+                S3Server.SECRET_KEY,
+                proxy.endpoint(),
+                backupTo("s3://backups/append-only"))) {
+      proxy.refusal = head -> head.startsWith("DELETE") ? 403 : 0;
+      Api api = source.awaitStarted().api();
+      String first = api.put("/v1/kv/a", "wanted").storeId();
+      awaitLog(source, "Backed up checkpoint");
+      var downloads = new AtomicInteger();
+      proxy.refusal =
+          head ->
+              head.matches("(?s)GET [^ ?]*/checkpoints/.*") && downloads.incrementAndGet() <= 5
+                  ? 503
+                  : 0;
+      String second = restore(api, "", first, first).json().path("storeId").asString();
+      assertThat(api.get("/v1/kv/a").body()).isEqualTo("wanted");
+
+      proxy.refusal = head -> head.startsWith("PUT") ? 403 : 0;
+      assertThat(api.put("/v1/kv/paid", "yes").status()).isEqualTo(201);
+
+      assertThat(restore(api, "", second, first).body()).contains("could not be undone", "--force");
+      assertThat(api.get("/v1/kv/paid").body()).isEqualTo("yes");
+      assertThat(api.get("/v1/status").json().at("/health/problems/0").asString())
+          .startsWith("The backup fails");
+      assertThat(api.get("/actuator/health").json().path("status").asString())
+          .isEqualTo("DEGRADED");
+      assertThat(restore(api, "?force=true", second, first).status()).isEqualTo(200);
+      assertThat(api.get("/v1/kv/paid").status()).isEqualTo(404);
+    }
+  }
+
+  private static Api.Response restore(Api api, String query, String replaced, String from) {
+    return api.post(
+        "/v1/admin/backups/restore" + query,
+        "{\"storeId\":\"%s\",\"from\":\"%s\"}".formatted(replaced, from));
+  }
+
+  /** Its S3 server lists by the time of upload, and ignores a start-after that is no object. */
+  @Test
+  @Tag("system")
+  void server_isBackedUpToRcloneHealedAndRestored() throws Exception {
+    Path root = directory.resolve("rclone");
+    Files.createDirectories(root.resolve("backups"));
+    int port = FreePorts.find(1).getFirst();
+    String endpoint = "http://127.0.0.1:" + port;
+    Process rclone =
+        new ProcessBuilder(
+                "timeout",
+                "10m",
+                "target/rclone/bin/rclone",
+                "serve",
+                "s3",
+                root.toString(),
+                "--addr=127.0.0.1:" + port,
+                "--auth-key=" + S3Server.ACCESS_KEY + "," + S3Server.SECRET_KEY,
+                "--dir-cache-time=0")
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("rclone.log").toFile())
+            .start();
+    try (var source =
+        start("source", S3Server.SECRET_KEY, endpoint, backupTo("s3://backups/store"))) {
+      Api api = source.awaitStarted().api();
+      awaitLog(source, "Backed up checkpoint");
+      BackupLocation location = BackupLocation.of("s3://backups/store", endpoint, null);
+      for (int i = 0; i < 3; i++) {
+        long revision = api.put("/v1/kv/k" + i, "v").revision();
+        await()
+            .atMost(ServerProcess.PATIENCE)
+            .until(() -> location.list().getFirst().lastRevision() == revision);
+      }
+      BackupCatalog catalog = location.list().getFirst();
+      LogObject written =
+          catalog.log().stream().filter(object -> !object.isHeartbeat()).findFirst().orElseThrow();
+      Files.write(
+          root.resolve("backups/store").resolve(written.path(catalog.storeId())), new byte[] {1});
+
+      awaitLog(source, "It was uploaded again");
+
+      assertThat(location.verify(_ -> {})).hasSize(1);
+      assertThat(RestoredState.of(location, null, directory).keys()).hasSize(3);
+    } finally {
+      rclone.destroy();
     }
   }
 

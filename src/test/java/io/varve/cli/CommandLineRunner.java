@@ -8,7 +8,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Runs commands in this process, as a shell would see them. */
+/**
+ * Runs commands in this process, as a shell would see them. On a terminal, a person types the
+ * input, if there is any.
+ */
 record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
   /** How a command ended, and what it printed. */
   record Ended(int code, String out, String err) {}
@@ -28,6 +31,7 @@ record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 isTerminal,
                 isTerminal,
+                isTerminal && !input.isEmpty(),
                 environment),
             new CheckCommand(),
             new OfflineBackups(),

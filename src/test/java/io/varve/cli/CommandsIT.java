@@ -85,7 +85,7 @@ final class CommandsIT {
     client = VarveClient.builder(URI.create(url)).token(ALL).build();
   }
 
-  private static List<String> token(String name, String token, String roles) throws Exception {
+  static List<String> token(String name, String token, String roles) throws Exception {
     byte[] hash =
         MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
     String setting = "--varve.security.tokens." + name;
@@ -136,14 +136,14 @@ final class CommandsIT {
           ls shop                              | 0 | shop/fruit/;shop/x;
           ls shop/fruit/                       | 0 | shop/fruit/fig;shop/fruit/kiwi;
           ls nothing                           | 1 | ''
-          scan users/                          | 0 | users/1_value of users/1;users/2_value of users/2;
-          scan users/ --keys-only --reverse    | 0 | users/2;users/1;
+          scan --prefix users/                 | 0 | users/1_value of users/1;users/2_value of users/2;
+          scan --prefix users/ --keys-only --reverse    | 0 | users/2;users/1;
           scan --start shop/x --end users/2 --keys-only --output json | 0 | [;{"key":"shop/x"},;{"key":"users/1"};];
-          scan users/ --limit 1 --keys-only    | 0 | users/1;
+          scan --prefix users/ --limit 1 --keys-only    | 0 | users/1;
           scan nothing --output json           | 0 | [;];
           history users/9                      | 1 | ''
-          diff shop/ --from 3 --to 4           | 0 | + shop/fruit/kiwi_value of shop/fruit/kiwi;
-          watch --after 1 --limit 1 users/     | 0 | 2_users/2_value of users/2;
+          diff --prefix shop/ --from 3 --to 4  | 0 | + shop/fruit/kiwi_value of shop/fruit/kiwi;
+          watch --after 1 --limit 1 --prefix users/     | 0 | 2_users/2_value of users/2;
           checkpoint rm nothing                | 1 | ''
           checkpoint rm                        | 2 | ''
           verify nothing                       | 1 | ''
@@ -210,8 +210,8 @@ final class CommandsIT {
 
   @Test
   void prune_asksFirst() {
-    assertThat(shell.runWith("n\n", "prune", "none/").code()).isEqualTo(2);
-    assertThat(shell.runWith("y\n", "prune", "none/").out()).contains("dryRun: false");
+    assertThat(shell.runWith("n\n", "prune", "--prefix", "none/").code()).isEqualTo(2);
+    assertThat(shell.runWith("y\n", "prune", "--prefix", "none/").out()).contains("dryRun: false");
   }
 
   @Test
@@ -592,9 +592,10 @@ final class CommandsIT {
   void diff_showsANewExpiry() {
     long from = client.put("diff/1", "v").revision();
     client.put("diff/1", VarveValue.text("v").expiringAt(Instant.parse("2100-01-01T00:00:00Z")));
-    Ended ended = shell.run("diff", "diff/", "--from", Long.toString(from), "--output", "ndjson");
+    Ended ended =
+        shell.run("diff", "--prefix", "diff/", "--from", Long.toString(from), "--output", "ndjson");
     assertThat(ended.out()).contains("\"expiresAt\":\"2100-01-01T00:00:00Z\"");
-    assertThat(shell.run("diff", "diff/", "--from", Long.toString(from)).out())
+    assertThat(shell.run("diff", "--prefix", "diff/", "--from", Long.toString(from)).out())
         .containsPattern("- diff/1\tv\t.*\t-\n\\+ diff/1\tv\t.*\t2100-01-01T00:00:00Z\n");
     client.delete("diff/1");
   }
@@ -603,20 +604,25 @@ final class CommandsIT {
   void revert_afterADryRun_isGuarded_andRecordsWhoAndWhy() {
     String good = Long.toString(client.put("undo/a", "good").revision());
     String bad = Long.toString(client.put("undo/a", "bad").revision());
-    assertThat(shell.run("diff", "undo/", "--from", "1d", "--to", good).out())
+    assertThat(shell.run("diff", "--prefix", "undo/", "--from", "1d", "--to", good).out())
         .isEqualTo("+ undo/a\tgood\n");
-    assertThat(shell.run("revert", "undo/", "--revision", good, "--dry-run").out())
+    assertThat(shell.run("revert", "--prefix", "undo/", "--revision", good, "--dry-run").out())
         .startsWith("revision: " + bad + "\nrevertedTo: " + good + "\nadded: 0\nchanged: 1\n");
     client.put("undo/b", "late");
 
-    assertThat(shell.run("revert", "undo/", "--revision", good, "--if-unchanged-since", bad).code())
+    assertThat(
+            shell
+                .run("revert", "--prefix", "undo/", "--revision", good, "--if-unchanged-since", bad)
+                .code())
         .isEqualTo(3);
-    assertThat(shell.run("diff", "undo/", "--from", good, "--keys-only").out())
+    assertThat(shell.run("diff", "--prefix", "undo/", "--from", good, "--keys-only").out())
         .isEqualTo("undo/a\nundo/b\n");
-    assertThat(shell.run("revert", "undo/", "--revision", good, "-m", "Undo").code()).isZero();
-    assertThat(shell.run("diff", "undo/", "--from", good).out()).isEmpty();
-    assertThat(shell.run("blame", "undo/").out()).endsWith("\ttoken:all\tUndo\n");
-    assertThat(shell.run("revert", "undo/", "--revision", "0").out()).contains("removed: 1\n");
+    assertThat(shell.run("revert", "--prefix", "undo/", "--revision", good, "-m", "Undo").code())
+        .isZero();
+    assertThat(shell.run("diff", "--prefix", "undo/", "--from", good).out()).isEmpty();
+    assertThat(shell.run("blame", "--prefix", "undo/").out()).endsWith("\ttoken:all\tUndo\n");
+    assertThat(shell.run("revert", "--prefix", "undo/", "--revision", "0").out())
+        .contains("removed: 1\n");
   }
 
   @ParameterizedTest
@@ -625,13 +631,13 @@ final class CommandsIT {
       textBlock =
           """
           revert --revision 0                   | or --whole to revert every key
-          revert users/ --whole --revision 0    | or --whole to revert every key
-          revert users/                         | either --revision or --at
-          revert users/ --revision 0 --at 10m   | either --revision or --at
-          revert users/ --at yesterday          | is not a time. Write 10m
-          revert users/ --at 10d                | it began at
-          revert users/ --at 10d --in-parts     | it began at
-          revert users/ --at 2999-01-01         | is in the future
+          revert --prefix users/ --whole --revision 0    | or --whole to revert every key
+          revert --prefix users/                | either --revision or --at
+          revert --prefix users/ --revision 0 --at 10m   | either --revision or --at
+          revert --prefix users/ --at yesterday | is not a time. Write 10m
+          revert --prefix users/ --at 10d       | it began at
+          revert --prefix users/ --at 10d --in-parts     | it began at
+          revert --prefix users/ --at 2999-01-01         | is in the future
           diff --from 1h --to 2h                | Swap the two
           """)
   void revertOrDiff_withBadArguments_saysWhatToDo(String arguments, String remedy) {
@@ -650,10 +656,12 @@ final class CommandsIT {
     long good = client.put("parts/same", "v").revision();
     client.bulkLoad(IntStream.range(0, 5_001).mapToObj(i -> VarveOperation.put("parts/" + i, "v")));
     client.deleteRange(Scan.range("parts/x", "parts0"));
-    String[] revert = {"revert", "parts/", "--revision", Long.toString(good), "--in-parts"};
+    String[] revert = {
+      "revert", "--prefix", "parts/", "--revision", Long.toString(good), "--in-parts"
+    };
 
-    assertThat(shell.run(Arrays.copyOf(revert, 4)).err()).contains("5004 keys", "--in-parts");
-    assertThat(shell.run("revert", "--whole", revert[2], revert[3], "--dry-run").out())
+    assertThat(shell.run(Arrays.copyOf(revert, 5)).err()).contains("5004 keys", "--in-parts");
+    assertThat(shell.run("revert", "--whole", revert[3], revert[4], "--dry-run").out())
         .contains("tooLarge: true");
     Ended ended = shell.run(revert);
 
@@ -670,7 +678,7 @@ final class CommandsIT {
     client.bulkLoad(
         IntStream.range(0, 10_001).mapToObj(i -> VarveOperation.put("load/a/parts/" + i, "v")));
 
-    String[] revert = {"revert", "load/a/parts/", "--revision", "0", "--in-parts"};
+    String[] revert = {"revert", "--prefix", "load/a/parts/", "--revision", "0", "--in-parts"};
     Ended refused = shell(READER).run(revert);
     Ended ended = shell(LIMITED).run(revert);
 
@@ -771,14 +779,15 @@ final class CommandsIT {
     assertThat(shell.run("put", key, "a" + Character.toString(0x2028), "-m", "b" + override).code())
         .isZero();
 
-    assertThat(withoutRevisionAndTime("log", "bidi/"))
+    assertThat(withoutRevisionAndTime("log", "--prefix", "bidi/"))
         .containsExactly("base64:YmlkaS/igK4= token:all b\\u202e");
     assertThat(withoutRevisionAndTime("history", key))
         .containsExactly("a\\u2028 token:all b\\u202e");
-    assertThat(shell.run("blame", "bidi/", "--output", "json").out())
+    assertThat(shell.run("blame", "--prefix", "bidi/", "--output", "json").out())
         .contains("bidi/\\u202e")
         .doesNotContain(override);
-    assertThat(shell.run("revert", "bidi/", "--at", override).err()).doesNotContain(override);
+    assertThat(shell.run("revert", "--prefix", "bidi/", "--at", override).err())
+        .doesNotContain(override);
     client.deleteRange(Scan.prefix("bidi/"));
   }
 
@@ -805,16 +814,19 @@ final class CommandsIT {
             "who/b token:all txn",
             "who/a token:all für 100% + more",
             "3 keys token:all import");
-    assertThat(withoutRevisionAndTime("log", "who/")).isEqualTo(log);
-    assertThat(withoutRevisionAndTime("log", "who/", "--limit", "3")).isEqualTo(log.subList(0, 3));
-    assertThat(withoutRevisionAndTime("blame", "who/"))
+    assertThat(withoutRevisionAndTime("log", "--prefix", "who/")).isEqualTo(log);
+    assertThat(withoutRevisionAndTime("log", "--prefix", "who/", "--limit", "3"))
+        .isEqualTo(log.subList(0, 3));
+    assertThat(withoutRevisionAndTime("blame", "--prefix", "who/"))
         .containsExactly("who/a token:all für 100% + more", "who/b token:all -");
-    assertThat(withoutRevisionAndTime("blame", "who/", "--revision", Long.toString(imported)))
+    assertThat(
+            withoutRevisionAndTime(
+                "blame", "--prefix", "who/", "--revision", Long.toString(imported)))
         .containsExactly(
             "who/a token:all import", "who/b token:all import", "who/c token:all import");
     assertThat(withoutRevisionAndTime("history", "who/c"))
         .containsExactly("(deleted) token:all gone", "1 token:all import");
-    assertThat(shell.run("log", "who/", "--output", "ndjson").out())
+    assertThat(shell.run("log", "--prefix", "who/", "--output", "ndjson").out())
         .endsWith(
             "\"author\":\"token:all\",\"message\":\"import\",\"keys\":[\"who/a\",\"who/b\",\"who/c\"]}\n");
     client.deleteRange(Scan.prefix("who/"));

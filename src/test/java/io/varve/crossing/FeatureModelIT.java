@@ -5,9 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.client.HeldLock;
+import io.varve.client.QueueConsumer;
+import io.varve.client.QueueJob;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveQueue;
+import io.varve.client.VarveValue;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +49,10 @@ final class FeatureModelIT {
     RELEASE,
     RESTART,
     RESTORE,
+    RESTORE_OF_RESTORE,
     RESTORE_MIRROR,
+    REVERT_BESIDE_LOCK_AND_JOB,
+    ERASE,
     MOVE_TO_EMPTY_STORE
   }
 
@@ -145,18 +156,15 @@ final class FeatureModelIT {
     new Views(port, model, softly).compareWatch();
     switch (event) {
       case HOLD_AND_PRUNE -> holdAndPrune();
-      case RELEASE -> {
-        model.holds.keySet().forEach(id -> api.delete("/v1/admin/holds/" + id));
-        model.holds.clear();
-      }
+      case RELEASE -> release();
+      case ERASE -> erase();
+      case REVERT_BESIDE_LOCK_AND_JOB -> revertBesideLockAndJob();
       case RESTART -> start(storeDirectory);
-      case RESTORE -> {
-        StoreModel saved = model.copy();
-        saved.keptFrom = restoreAfterAWrite(api);
-        saved.loggedFrom = saved.keptFrom;
-        String hold = api.get("/v1/status").storeId();
-        saved.holds.put(hold, api.get("/v1/admin/holds/" + hold).json().get("revision").asLong());
-        resyncBlockedMirror(saved);
+      case RESTORE -> restore();
+      case RESTORE_OF_RESTORE -> {
+        restore();
+        writeAndCompare();
+        restore();
       }
       case RESTORE_MIRROR -> {
         var _ = restoreAfterAWrite(mirror);
@@ -169,9 +177,65 @@ final class FeatureModelIT {
     }
   }
 
+  private void release() {
+    model.holds.keySet().forEach(id -> api.delete("/v1/admin/holds/" + id));
+    model.holds.clear();
+  }
+
+  private void restore() {
+    StoreModel saved = model.copy();
+    saved.keptFrom = restoreAfterAWrite(api);
+    saved.loggedFrom = saved.keptFrom;
+    String hold = api.get("/v1/status").storeId();
+    saved.holds.put(hold, api.get("/v1/admin/holds/" + hold).json().get("revision").asLong());
+    resyncBlockedMirror(saved);
+  }
+
+  private void erase() {
+    release();
+    api.get("/v1/admin/checkpoints")
+        .json()
+        .findValuesAsString("id")
+        .forEach(id -> api.delete("/v1/admin/checkpoints/" + id));
+    long revision =
+        call(api, "/v1/admin/erase", "{\"prefix\":\"k/\"}").json().get("revision").asLong();
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(
+            () -> assertThat(api.get("/v1/admin/erasures").body()).doesNotContain("pending"));
+    for (String key : RandomWrites.KEYS) {
+      softly
+          .assertThat(api.get("/v1/history?key=" + key).json().findValuesAsString("value"))
+          .as("values of %s after an erasure", key)
+          .isSubsetOf(
+              Stream.ofNullable(model.newest().get(key)).map(StoreModel.Value::text).toList());
+    }
+    model.keptFrom = revision;
+    model.loggedFrom = revision;
+  }
+
+  private void revertBesideLockAndJob() throws InterruptedException {
+    try (VarveClient client = VarveClient.connect(URI.create("http://127.0.0.1:" + port))) {
+      VarveQueue queue = client.queue("work");
+      var _ = queue.add(VarveValue.text("job"));
+      long target = api.get("/v1/count").revision();
+      try (HeldLock lock = client.lock("report").acquire();
+          QueueConsumer consumer = queue.consumer();
+          QueueJob job = consumer.take()) {
+        RandomWrites.KEYS.forEach(writes()::put);
+        writes().revert("'whole':true", "k/", target);
+        softly.assertThat(client.lock("report").tryAcquire()).as("a second holder").isEmpty();
+        softly.assertThat(job.acknowledge()).as("the claim of a job").isTrue();
+        softly.assertThat(lock.release()).as("the lock").isTrue();
+      }
+    }
+    writes().put("k/b/1"); // so that the newest commit is one of the model
+  }
+
   private void holdAndPrune() {
     Response hold = call(api, "/v1/admin/holds", "{\"ttl\":\"PT1H\"}");
     model.holds.put(hold.json().get("id").asString(), hold.json().get("revision").asLong());
+    boolean holdsVersions = RandomWrites.KEYS.stream().anyMatch(model.newest()::containsKey);
     RandomWrites.KEYS.forEach(writes()::put);
     var _ = call(api, "/v1/admin/flush", "");
     await() // the pages that were read keep their revisions for a moment
@@ -179,7 +243,10 @@ final class FeatureModelIT {
         .until(
             () -> api.get("/v1/status").json().get("openSnapshots").asInt() <= model.holds.size());
     Response pruned = call(api, "/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
-    softly.assertThat(pruned.json().get("complete").asBoolean()).as("prune is complete").isTrue();
+    softly
+        .assertThat(holdsVersions && pruned.json().get("complete").asBoolean())
+        .as("prune is complete, although a hold keeps versions")
+        .isFalse();
     model.keptFrom = model.states.lastKey();
   }
 

@@ -11,8 +11,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -28,7 +31,9 @@ record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions sof
   private static final int RENEWED_BYTES = 1024;
 
   void any() {
-    switch (random.nextInt(14)) {
+    switch (random.nextInt(17)) {
+      case 14 -> someKeptRevision().ifPresent(target -> revert("'prefix':'k/a/'", "k/a/", target));
+      case 15, 16 -> someKeptRevision().ifPresent(this::revertCommit);
       case 0, 1 -> append();
       case 2 -> pop();
       case 3 -> deleteRange();
@@ -116,6 +121,66 @@ record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions sof
     assertThat(response.at("/results/0/touch/touched").asBoolean()).isEqualTo(before != null);
     if (before != null) {
       commit(response, key, new Value(before.text(), before.contentType(), until));
+    }
+  }
+
+  /** Leaves out the states around a brief value, whose expiry the model cannot judge. */
+  private Optional<Long> someKeptRevision() {
+    List<Long> kept =
+        model.states.tailMap(model.keptFrom, false).keySet().stream()
+            .filter(
+                revision ->
+                    Stream.of(revision - 1, revision)
+                        .flatMap(at -> model.at(at).values().stream())
+                        .noneMatch(value -> value.text().equals("brief")))
+            .toList();
+    return kept.isEmpty() ? Optional.empty() : Optional.of(pick(kept));
+  }
+
+  private static boolean isSameOrRenewed(@Nullable Value earlier, @Nullable Value later) {
+    return Objects.equals(earlier, later)
+        || (earlier != null
+            && later != null
+            && !earlier.expiresAt().isEmpty()
+            && later.expiresAt().compareTo(earlier.expiresAt()) > 0
+            && later.equals(new Value(earlier.text(), earlier.contentType(), later.expiresAt())));
+  }
+
+  /**
+   * Reverts {@code range}, a member of the request, whose keys in the model begin with {@code
+   * prefix}.
+   */
+  void revert(String range, String prefix, long target) {
+    Map<String, @Nullable Value> changes = new HashMap<>();
+    Stream.concat(model.at(target).keySet().stream(), model.newest().keySet().stream())
+        .filter(
+            key ->
+                key.startsWith(prefix)
+                    && !isSameOrRenewed(model.at(target).get(key), model.newest().get(key)))
+        .forEach(key -> changes.put(key, model.at(target).get(key)));
+    model.commit(
+        post("/v1/revert", "{%s,'revision':%s}".formatted(range, target)).get("revision").asLong(),
+        changes);
+  }
+
+  private void revertCommit(long commit) {
+    Map<String, @Nullable Value> changes = new HashMap<>();
+    boolean hasChanged = false;
+    for (String key : Objects.requireNonNull(model.states.get(commit)).written()) {
+      Value before = model.at(commit - 1).get(key);
+      if (!isSameOrRenewed(before, model.at(commit).get(key))) {
+        hasChanged |= !isSameOrRenewed(model.at(commit).get(key), model.newest().get(key));
+        if (!isSameOrRenewed(before, model.newest().get(key))) {
+          changes.put(key, before);
+        }
+      }
+    }
+    Response response = api.post("/v1/revert", "{\"commit\":" + commit + "}");
+    assertThat(response.status())
+        .as("revert of commit %s: %s", commit, response.body())
+        .isEqualTo(hasChanged ? 412 : 200);
+    if (!hasChanged) {
+      model.commit(response.json().get("revision").asLong(), changes);
     }
   }
 

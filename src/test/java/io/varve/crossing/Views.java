@@ -81,7 +81,7 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
   }
 
   void compareFuture() {
-    for (String point : List.of("at=2999-01-01T00:00:00Z", "revision=999999999999")) {
+    for (String point : List.of("at=2999-01-01T00:00:00Z", "revision=9007199254740991")) {
       softly.assertThat(api().get("/v1/count?" + point).status()).as(point).isEqualTo(400);
     }
   }

@@ -12,6 +12,7 @@ import io.varve.log.file.DiskLogDirectory;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Retention;
@@ -145,7 +146,8 @@ final class SpaceReclaimerTest {
     put("x".repeat(1_000));
     put("2");
     store.flush();
-    assertThat(pruneJob.runOnce(NEWEST_ALONE, null, false).bytes()).isBetween(1_000L, 1_100L);
+    assertThat(pruneJob.runOnce(NEWEST_ALONE, KeyRange.ALL, false).bytes())
+        .isBetween(1_000L, 1_100L);
 
     maker.accept(seen(1_000, 10_000));
     runBegun();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.model.Durability;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
@@ -140,11 +141,11 @@ final class StoreJobsTest {
     put("2");
     store.flush();
     Retention strict = new Retention(1, Duration.ZERO);
-    assertThat(job.runOnce(strict, null, true).versions()).isEqualTo(1);
+    assertThat(job.runOnce(strict, KeyRange.ALL, true).versions()).isEqualTo(1);
     assertThat(transactions.history(KEY, 10)).hasSize(2);
     assertThat(job.stats()).isEqualTo(new JobTotals<>(0, 0, PruneResult.NONE, null));
 
-    assertThat(job.runOnce(strict, null, false).versions()).isEqualTo(1);
+    assertThat(job.runOnce(strict, KeyRange.ALL, false).versions()).isEqualTo(1);
     assertThat(transactions.history(KEY, 10)).hasSize(1);
     assertThat(job.stats().work().versions()).isEqualTo(1);
     assertThat(job.runOnce().versions()).isZero();

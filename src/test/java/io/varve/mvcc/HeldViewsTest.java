@@ -129,7 +129,7 @@ final class HeldViewsTest extends CrashFixture {
   private void prune(LogTrimPolicy trim) {
     clock.advance(SECOND);
     store().flush();
-    store().prune(new PruneRequest(null, null, false, BUDGET, trim));
+    store().prune(new PruneRequest(null, KeyRange.ALL, false, BUDGET, trim));
   }
 
   private static String read(Snapshot snapshot) {

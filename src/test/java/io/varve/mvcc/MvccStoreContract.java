@@ -387,7 +387,7 @@ abstract class MvccStoreContract extends CrashFixture {
     StoreException failure =
         StoreFailure.expect(
             ErrorCode.UNKNOWN_FORMAT, () -> open(settings(Durability.SYNC_ON_COMMIT)));
-    assertThat(failure.context()).containsEntry("found", 9).containsEntry("known", 6);
+    assertThat(failure.context()).containsEntry("found", 9).containsEntry("known", 7);
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, storage()::stats);
   }
 
@@ -974,7 +974,7 @@ abstract class MvccStoreContract extends CrashFixture {
     try (Snapshot reader = store().snapshotAt(rev(1))) {
       PruneResult held = store().prune(strict);
       assertThat(held.versions()).isZero();
-      assertThat(held.complete()).as("it has removed all that it may").isTrue();
+      assertThat(held.complete()).as("a version that it names is left").isFalse();
       model.check(reader);
     }
     PruneResult result = prune();
@@ -992,7 +992,7 @@ abstract class MvccStoreContract extends CrashFixture {
     Hold hold = store().holds().add("00000000000000aa", null, Duration.ofHours(1), null);
     commit(put("a", "2"));
     store().flush();
-    assertThat(store().prune(new PruneRequest(KEEP_ONE, false, BUDGET)).complete()).isTrue();
+    assertThat(store().prune(new PruneRequest(KEEP_ONE, false, BUDGET)).complete()).isFalse();
     assertThat(prune().keys()).as("keys read again while the hold lasts").isZero();
     for (int i = 1; i <= 3; i++) {
       commit(put("audit", "v" + i), put("a", "v" + i));

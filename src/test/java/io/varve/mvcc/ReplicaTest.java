@@ -10,6 +10,7 @@ import io.varve.log.file.MemoryLogs;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
@@ -178,11 +179,11 @@ final class ReplicaTest {
     leader.flush();
     PruneRequest request =
         new PruneRequest(new Retention(1, Duration.ZERO), false, Duration.ofMinutes(1))
-            .withPrefix(KEY);
+            .withKeys(KeyRange.prefix(KEY));
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, () -> follower.prune(request));
 
     assertThat(leader.prune(request).versions()).isOne();
-    leader.prune(request.withPrefix(Key.of("none")));
+    leader.prune(request.withKeys(KeyRange.prefix(Key.of("none"))));
     StoreCommits.commit(leader, put("3"));
     pruneBoth();
 

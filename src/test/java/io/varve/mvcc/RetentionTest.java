@@ -284,10 +284,10 @@ final class RetentionTest {
     store().prune(order);
     assertThat(versions("a/1", "a/b/1", "z")).containsExactly(2, 2, 1);
 
-    store().prune(order.withPrefix(Key.of("a")));
+    store().prune(order.withKeys(KeyRange.prefix(Key.of("a"))));
     assertThat(versions("a/1", "a/b/1")).containsExactly(2, 2);
 
-    store().prune(order.withPrefix(Key.of("a/")));
+    store().prune(order.withKeys(KeyRange.prefix(Key.of("a/"))));
     assertThat(versions("a/1", "a/b/1")).containsExactly(1, 2);
   }
 
@@ -299,7 +299,7 @@ final class RetentionTest {
     write("a", "legal/1", "z");
     PruneRequest order = new PruneRequest(new Retention(1, Duration.ZERO), false, MINUTE);
     store().prune(order);
-    store().prune(order.withPrefix(Key.of("z")));
+    store().prune(order.withKeys(KeyRange.prefix(Key.of("z"))));
 
     open(new RetentionPolicy(null, null, null, List.of(rule("legal/", 9, YEAR))));
     store().holds().release(hold.id());

@@ -91,6 +91,28 @@ final class TokenReloaderIT {
   }
 
   @Test
+  void retry_ofACallerThatMayNoLongerWrite_getsItsStoredResponse() throws Exception {
+    Path file = temp.resolve("tokens.yml");
+    replace(file, yaml("one").replace("admin", "writer"));
+    try (var server = start("--spring.config.import=" + file)) {
+      Api api = api(server);
+      String[] headers = {
+        "Authorization", "Bearer one", "Idempotency-Key", "read", "Content-Type", "application/json"
+      };
+      String read = "{\"success\":[{\"get\":{\"key\":\"a\"}}]}";
+      String first = api.send("POST", "/v1/txn", read, headers).body();
+      assertThat(api.put("/v1/kv/a", "later", "Authorization", "Bearer one").status())
+          .isEqualTo(201);
+      replace(file, yaml("one").replace("admin", "reader"));
+      await()
+          .atMost(PATIENCE)
+          .until(() -> api.put("/v1/kv/b", "", "Authorization", "Bearer one").status() == 403);
+
+      assertThat(api.send("POST", "/v1/txn", read, headers).body()).isEqualTo(first);
+    }
+  }
+
+  @Test
   void file_isReadAgain(CapturedOutput output) throws Exception {
     Path file = temp.resolve("tokens.yml");
     replace(file, yaml("one"));

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
+import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
@@ -72,7 +74,7 @@ final class RevertTest {
     fixture.put("config/a", "bad");
 
     try (Transaction transaction = fixture.begin()) {
-      var _ = transaction.revert(new RevertRequest(CONFIG, at(good), null, false), _ -> {});
+      var _ = transaction.revert(new RevertRequest.ToState(CONFIG, at(good), null, false), _ -> {});
       fixture.put(written, "meanwhile");
 
       assertThat(transaction.commit() instanceof CommitResult.Conflicted).isEqualTo(conflicts);
@@ -83,7 +85,8 @@ final class RevertTest {
   void guardedRevert_isRefusedWhenItIsRetriedAfterAWrite() {
     long good = fixture.put("config/a", "good");
     var request =
-        new RevertRequest(CONFIG, at(good), new Revision(fixture.put("config/a", "bad")), false);
+        new RevertRequest.ToState(
+            CONFIG, at(good), new Revision(fixture.put("config/a", "bad")), false);
     Function<WriteView, Long> overtaken =
         view -> {
           var _ = view.revert(request, _ -> {});
@@ -96,6 +99,45 @@ final class RevertTest {
   }
 
   @Test
+  void sessionThatLivesOn_staysOrGetsItsOldValue_andItsRenewalsPassTheGuard() {
+    ManualClock clock = (ManualClock) fixture.store.clock();
+    write(
+        List.of("config/renewed", "config/changed"),
+        Value.of("then").expiringAt(clock.millis() + 4_000));
+    long good = fixture.store.visible().value();
+    long later = clock.millis() + 3_600_000;
+    write(List.of("config/changed"), Value.of("now").expiringAt(later));
+    Revision seen = fixture.store.visible();
+    write(List.of("config/renewed"), Value.of("then").expiringAt(later));
+    clock.advance(Duration.ofSeconds(5));
+    var request = new RevertRequest.ToState(CONFIG, at(good), null, false);
+
+    RevertSummary summary =
+        fixture
+            .manager
+            .execute(TransactionOptions.DEFAULTS, view -> view.revert(request, _ -> {}))
+            .result();
+
+    assertThat(List.of(summary.changed(), summary.removed(), summary.leftAlone()))
+        .containsExactly(1L, 0L, 1L);
+    try (Snapshot now = fixture.store.snapshot()) {
+      assertThat(now.scan(CONFIG, ScanOptions.first(9)).entries())
+          .map(Entry::value)
+          .containsOnly(Value.of("then").expiringAt(later))
+          .hasSize(2);
+    }
+    var guarded =
+        new RevertRequest.ToState(KeyRange.single(Key.of("config/renewed")), at(good), seen, true);
+    assertThat(
+            fixture
+                .manager
+                .execute(TransactionOptions.DEFAULTS, view -> view.revert(guarded, _ -> {}))
+                .result()
+                .keys())
+        .isZero();
+  }
+
+  @Test
   void prunedTime_isRefused_althoughAnEarlierRevisionIsHeld() {
     ManualClock clock = (ManualClock) fixture.store.clock();
     List<Instant> times = new ArrayList<>();
@@ -105,7 +147,7 @@ final class RevertTest {
       clock.advance(Duration.ofSeconds(2));
     }
     ReadPoint pruned = new ReadPoint.AtTime(times.get(3));
-    RevertRequest request = new RevertRequest(CONFIG, pruned, null, false);
+    RevertRequest request = new RevertRequest.ToState(CONFIG, pruned, null, false);
 
     try (Snapshot _ = fixture.store.snapshotAt(times.get(1))) {
       var _ = fixture.store.flush();
@@ -146,7 +188,7 @@ final class RevertTest {
   private RevertSummary revertTo(Instant time) {
     try (Transaction transaction = fixture.begin()) {
       return transaction.revert(
-          new RevertRequest(CONFIG, new ReadPoint.AtTime(time), null, false), _ -> {});
+          new RevertRequest.ToState(CONFIG, new ReadPoint.AtTime(time), null, false), _ -> {});
     }
   }
 
@@ -155,7 +197,7 @@ final class RevertTest {
     Key mirrored = Key.of("config/mirrored/");
     fixture.manager.mirrors().attach(new MirroredRange("m", mirrored, mirrored), false);
     fixture.put("config/a", "v");
-    RevertRequest request = new RevertRequest(CONFIG, at(0), null, false);
+    RevertRequest request = new RevertRequest.ToState(CONFIG, at(0), null, false);
 
     StoreFailure.expect(
         ErrorCode.RANGE_IS_MIRRORED,

@@ -10,7 +10,13 @@ public enum PeerCall {
   /** Returns the commit index of the leader, which has confirmed that it still leads. */
   READ_INDEX,
   /** Makes a follower in the term of the caller start an election at once. Returns that term. */
-  CAMPAIGN;
+  CAMPAIGN,
+
+  /**
+   * Returns the revision of the erasure up to which the node has no copy. Asked only after an
+   * erasure.
+   */
+  ERASED_TO;
 
   /** The response of a node that cannot do what it is asked for. */
   public static final long NONE = -1;

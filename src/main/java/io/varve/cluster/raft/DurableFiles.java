@@ -2,11 +2,13 @@ package io.varve.cluster.raft;
 
 import io.varve.model.StoreErrors;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
 
 /** Changes small files atomically and on stable storage. Failures throw {@code STORAGE_IO}. */
@@ -55,5 +57,16 @@ public final class DurableFiles {
 
   private static Path directoryOf(Path file) {
     return file.toAbsolutePath().resolveSibling("");
+  }
+
+  /**
+   * Whether there is a file below a directory, which need not exist. True if that cannot be told.
+   */
+  public static boolean hasFiles(Path directory) {
+    try (Stream<Path> entries = Files.walk(directory)) {
+      return entries.anyMatch(Files::isRegularFile);
+    } catch (IOException | UncheckedIOException _) {
+      return Files.exists(directory);
+    }
   }
 }

@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  *
  * <pre>
  * | kind 01, 1 byte | term of the leader, 8 | records, as in a file of the log |
- * | kind 00 |
+ * | kind 00 | any number of zeros |
  * </pre>
  *
  * @param term the term in which the leader ordered them. An entry that was logged in another term
@@ -29,9 +29,14 @@ public record RaftEntry(long term, List<LogRecord> records) {
   /** An empty entry. If the cluster accepts it, this node has led until then. */
   public static final Message BARRIER = Message.valueOf(ByteString.copyFrom(new byte[] {0}));
 
-  /** Whether the bytes are those of {@link #BARRIER}. */
+  /** Returns a barrier of this size, which only fills a segment of the Raft log. */
+  public static Message padding(int bytes) {
+    return Message.valueOf(ByteString.copyFrom(new byte[bytes]));
+  }
+
+  /** Whether the bytes are those of {@link #BARRIER} or of {@link #padding}. */
   public static boolean isBarrier(ByteString entry) {
-    return entry.equals(BARRIER.getContent());
+    return entry.startsWith(BARRIER.getContent());
   }
 
   /** Returns the bytes of this entry. */

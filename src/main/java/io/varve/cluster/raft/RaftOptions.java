@@ -28,8 +28,11 @@ public final class RaftOptions {
   /** Entries after which the log is trimmed below what the store has flushed. */
   private static final long TRIM_AFTER_ENTRIES = 1_000;
 
+  /** The size of a segment of the Raft log on the node with the most memory. */
+  public static final int MAX_SEGMENT_BYTES = 32 << 20;
+
   /** Ratis keeps all entries of the open segment in the heap, and reads others as a whole. */
-  private static final int SEGMENT_BYTES = HeapShare.of(64, 32 << 20);
+  private static final int SEGMENT_BYTES = HeapShare.of(64, MAX_SEGMENT_BYTES);
 
   private static final int SEGMENT_CACHE_BYTES = HeapShare.of(16, 200 << 20);
 
@@ -80,7 +83,7 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         options, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(options, true);
-    RaftServerConfigKeys.Log.setPurgeGap(options, (int) TRIM_AFTER_ENTRIES);
+    RaftServerConfigKeys.Log.setPurgeGap(options, 1); // an erasure cannot wait for more entries
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(options, true);
     RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(options, TRIM_AFTER_ENTRIES);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(options, false);

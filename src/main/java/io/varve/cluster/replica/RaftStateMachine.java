@@ -140,7 +140,7 @@ public final class RaftStateMachine extends BaseStateMachine {
    */
   @Override
   public long takeSnapshot() {
-    if (store.quarantine().retainsRaftLog() || store.snapshots().isSending()) {
+    if (store.needsRaftLog()) {
       return RaftLog.INVALID_LOG_INDEX;
     }
     try {

@@ -2,6 +2,7 @@ package io.varve.cluster.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.raft.RaftEntry;
 import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
@@ -150,6 +151,21 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
               + " repairs itself with a copy from another node",
           StoreErrors.damage(e));
     }
+  }
+
+  /** Whether a copy of a store is on this disk, on its way to or from another node. */
+  public boolean hasCopiesInTransit() {
+    return snapshots.hasFiles() || DurableFiles.hasFiles(quarantine.workDirectory());
+  }
+
+  /** Deletes the snapshot for other nodes now, and not only after it has been idle for a while. */
+  public void withdrawSnapshot() {
+    snapshots.withdraw();
+  }
+
+  /** Whether the Raft log must keep its entries, for a copy that is sent or awaited. */
+  public boolean needsRaftLog() {
+    return quarantine.retainsRaftLog() || snapshots.isSending();
   }
 
   /** Sets the check behind {@link #allRead}. */

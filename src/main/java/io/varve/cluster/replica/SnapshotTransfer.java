@@ -182,6 +182,13 @@ final class SnapshotTransfer implements StateMachineStorage {
     }
   }
 
+  /** Whether files of a snapshot are on the disk, to be sent or received. */
+  boolean hasFiles() {
+    return isSending()
+        || DurableFiles.hasFiles(directory)
+        || DurableFiles.hasFiles(dataDirectory.resolve(ARRIVING));
+  }
+
   /** Whether a snapshot is being created or deleted. Never waits. */
   boolean isChanging() {
     return changing.isLocked();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *        | each range: start length (varint), start, end length (varint), end; length 0 for no bound |
  * kinds 0B and 0C, a commit with an attribution: as 01 and 05, and before the transaction id:
  *        | author length (varint), UTF-8 | message length (varint), UTF-8 |; at most one length is 0
- * kinds 02 to 04, and 06 to 08: see {@link MetadataRecordCodec}
+ * kinds 02 to 04, and 06 to 09: see {@link MetadataRecordCodec}
  * </pre>
  *
  * <p>The distance to the previous record makes a missing one visible at replay.
@@ -41,7 +41,7 @@ public final class LogRecordCodec {
   private static final int KIND_RANGE_COMMIT = 5;
   private static final int KIND_ATTRIBUTED_COMMIT = 0x0B;
   private static final int KIND_ATTRIBUTED_RANGE_COMMIT = 0x0C;
-  private static final int LAST_KIND = 8;
+  private static final int LAST_KIND = 9;
   private static final int HEAD_BYTES = 1 + Long.BYTES;
   private static final byte[] EMPTY = {};
 

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * kind 07, the mirrors:    | length, varint | name of the mirror whose position is cleared, UTF-8;
  *                          |   empty for none | ranges of MirroredRangeCodec, to the end |
  * kind 08, retention:      | state of RetentionCodec |
+ * kind 09, an erasure:     | range of FieldWriter | last superseding revision, varint |
  * </pre>
  */
 final class MetadataRecordCodec {
@@ -38,6 +39,7 @@ final class MetadataRecordCodec {
   private static final int KIND_SAFE_POINT = 6;
   private static final int KIND_MIRRORS = 7;
   private static final int KIND_RETENTION_STATE = 8;
+  private static final int KIND_ERASURE = 9;
 
   private static final int RELEASED = 0;
   private static final int HELD = 1;
@@ -57,6 +59,7 @@ final class MetadataRecordCodec {
       case LogRecord.RetentionStateChange _ -> KIND_RETENTION_STATE;
       case LogRecord.SafePointChange _ -> KIND_SAFE_POINT;
       case LogRecord.MirrorsChange _ -> KIND_MIRRORS;
+      case LogRecord.ErasureOrder _ -> KIND_ERASURE;
       case Commit _ -> throw notMetadata();
     };
   }
@@ -74,6 +77,7 @@ final class MetadataRecordCodec {
           Varints.size(change.retention().keepVersions())
               + Varints.size(change.retention().keepAge().toMillis());
       case LogRecord.RetentionStateChange change -> RetentionCodec.encode(change.state()).length;
+      case LogRecord.ErasureOrder order -> encode(order).length;
       case LogRecord.SafePointChange change -> Varints.size(change.upTo());
       case LogRecord.MirrorsChange change -> {
         int nameBytes = utf8(change.resetMirror()).length;
@@ -95,6 +99,7 @@ final class MetadataRecordCodec {
       }
       case LogRecord.RetentionStateChange change ->
           target.put(RetentionCodec.encode(change.state()));
+      case LogRecord.ErasureOrder order -> target.put(encode(order));
       case LogRecord.SafePointChange change -> Varints.put(target, change.upTo());
       case LogRecord.MirrorsChange change -> {
         byte[] name = utf8(change.resetMirror());
@@ -103,6 +108,10 @@ final class MetadataRecordCodec {
       }
       case Commit _ -> throw notMetadata();
     }
+  }
+
+  private static byte[] encode(LogRecord.ErasureOrder order) {
+    return new FieldWriter().range(order.range()).number(order.upTo()).toBytes();
   }
 
   private static void writeHold(ByteBuffer target, LogRecord.HoldChange change) {
@@ -146,6 +155,13 @@ final class MetadataRecordCodec {
         case KIND_RETENTION_STATE ->
             new LogRecord.RetentionStateChange(
                 revision, previous, timeMs, RetentionCodec.decodeState(rest));
+        case KIND_ERASURE ->
+            FieldReader.read(
+                "an erasure",
+                rest,
+                in ->
+                    new LogRecord.ErasureOrder(
+                        revision, previous, timeMs, in.range(), in.number()));
         case KIND_SAFE_POINT ->
             new LogRecord.SafePointChange(revision, previous, timeMs, Varints.get(rest));
         case KIND_MIRRORS -> {

@@ -37,6 +37,10 @@ final class SegmentPreallocator {
   @GuardedBy("this")
   private long nextBytes;
 
+  /** The files of earlier segments may have erased values, so they are deleted. */
+  @GuardedBy("this")
+  private long firstReusedSequence;
+
   private volatile @Nullable Spare ready;
 
   SegmentPreallocator(LogFiles files, LogSettings settings) {
@@ -134,6 +138,26 @@ final class SegmentPreallocator {
   }
 
   /**
+   * Replaces the file that is ready with a small new one, and reuses none until {@link #reuseFrom}.
+   */
+  synchronized void stopReuse() throws IOException {
+    firstReusedSequence = Long.MAX_VALUE;
+    Spare old = ready;
+    ready = null;
+    if (old != null) {
+      old.file.close();
+      files.delete(old.name);
+    }
+    nextBytes = settings.firstSegmentBytes();
+    prepare(0);
+  }
+
+  /** Reuses the files of this segment and of later ones. */
+  synchronized void reuseFrom(long sequence) {
+    firstReusedSequence = sequence;
+  }
+
+  /**
    * Takes the file of a segment that is no longer read. Keeps one such file and deletes others.
    *
    * @param isRetry whether an earlier call has failed, which may have left no file of this name
@@ -141,6 +165,7 @@ final class SegmentPreallocator {
   synchronized void recycle(Segment segment, boolean isRetry) throws IOException {
     if (segment.fileBytes() == settings.segmentBytes()
         && !segment.isDamaged()
+        && segment.header().sequence() >= firstReusedSequence
         && ready == null
         && !isRetry
         && !isClosed) {

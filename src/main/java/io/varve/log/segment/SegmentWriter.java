@@ -177,6 +177,28 @@ final class SegmentWriter {
   }
 
   /**
+   * Continues in another segment, and syncs and closes the earlier ones. Returns their last
+   * revision.
+   */
+  long seal() throws IOException {
+    long written;
+    List<LogFile> forced;
+    synchronized (this) {
+      requireWorking();
+      try {
+        roll(0);
+      } catch (IOException | RuntimeException | Error e) {
+        failure = e;
+        throw e;
+      }
+      preallocator.reuseFrom(segment.header().sequence());
+      written = segment.last();
+      forced = List.copyOf(unsynced);
+    }
+    return sync(written, forced);
+  }
+
+  /**
    * Syncs what was written, which makes it durable. Returns the newest revision that is on stable
    * storage. A failed sync is not repeated: all later writes and syncs fail.
    */

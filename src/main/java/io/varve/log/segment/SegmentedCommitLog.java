@@ -272,6 +272,22 @@ public final class SegmentedCommitLog implements CommitLog {
     return bounds().first();
   }
 
+  @Override
+  public long seal() {
+    Writing now = writing();
+    try {
+      now.pool.stopReuse(); // first, so that a full disk fails this call and not the log
+    } catch (IOException e) {
+      throw LogErrors.of("create a file of the log", e);
+    }
+    return onWriter(now.writer::seal, "continue the log in a new file");
+  }
+
+  @Override
+  public boolean hasTrimmedFiles() {
+    return !recycler.waiting().isEmpty();
+  }
+
   private long segmentBytes() {
     return chain.all().stream().mapToLong(Segment::end).sum();
   }

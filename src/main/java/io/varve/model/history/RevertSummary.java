@@ -1,6 +1,8 @@
 package io.varve.model.history;
 
+import io.varve.model.Key;
 import io.varve.model.Revision;
+import java.util.List;
 
 /**
  * The writes of a revert.
@@ -9,11 +11,21 @@ import io.varve.model.Revision;
  * @param added the number of keys that it creates again
  * @param changed the number of keys that it overwrites
  * @param removed the number of keys that it deletes
+ * @param leftAlone the number of keys that differ and stay: those of locks and claims, and those
+ *     that were only renewed
  * @param bytes the bytes of the keys and values that it writes
  * @param isTooLarge whether that exceeds the limits of a transaction
+ * @param firstKeys the first keys that it writes
  */
 public record RevertSummary(
-    Revision target, long added, long changed, long removed, long bytes, boolean isTooLarge) {
+    Revision target,
+    long added,
+    long changed,
+    long removed,
+    long leftAlone,
+    long bytes,
+    boolean isTooLarge,
+    List<Key> firstKeys) {
   /** The number of keys that it writes. */
   public long keys() {
     return added + changed + removed;

@@ -2,6 +2,7 @@ package io.varve.mvcc.gc;
 
 import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
+import io.varve.model.history.Erasure;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.RangeMap;
 import io.varve.model.history.RetentionPolicy;
@@ -92,6 +93,18 @@ public final class GarbageCollector {
         Duration.ofNanos(System.nanoTime() - started));
   }
 
+  /**
+   * Removes the versions that a flushed erasure names. Returns false if a snapshot holds some back.
+   *
+   * @param yieldPoint is called between steps, and may let a flush run
+   */
+  public boolean erase(Erasure erasure, Runnable yieldPoint) {
+    boolean isRemoved =
+        oneTime.erase(erasure, new PruneRun(Duration.ZERO, yieldPoint, System::nanoTime));
+    memTables.trim(step.safePoint().snapshots().oldestReader());
+    return isRemoved;
+  }
+
   private boolean count(PruneRequest request, Work work, PruneRun run) {
     PruneOrder order = request.retention() == null ? null : work.orders().getFirst();
     return order == null
@@ -107,6 +120,7 @@ public final class GarbageCollector {
     index.useTemporaryKeys(step.temporary());
     boolean complete = pruner.prune(work.rules(), run);
     complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
+    complete &= request.retention() == null || !oneTime.hasUnfinished();
     complete &=
         step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
     complete &= commitSweep.resume(step.flushed().getAsLong(), run);

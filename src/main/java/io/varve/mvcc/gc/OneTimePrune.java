@@ -6,6 +6,7 @@ import io.varve.log.codec.RetentionCodec;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.model.history.Erasure;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.schema.StoreMeta;
@@ -103,6 +104,26 @@ final class OneTimePrune {
     return true;
   }
 
+  /**
+   * Removes what an erasure names, however long that takes. Returns false if a snapshot holds a
+   * part back.
+   */
+  boolean erase(Erasure erasure, PruneRun run) {
+    KeyRanges keys = KeyRanges.of(List.of(erasure.range()));
+    Progress progress =
+        new Progress(new PruneOrder(0, null, keys, 1, erasure.upTo(), erasure.upTo()));
+    while (!progress.rest.isEmpty()) {
+      progress = nextPage(progress, keys, run);
+    }
+    resetEstimates(keys, run);
+    return !progress.isHeldBack;
+  }
+
+  /** Whether an order is left for a later run, or waits for a snapshot. */
+  boolean hasUnfinished() {
+    return !read().unfinished.isEmpty();
+  }
+
   private boolean finishPass(Progress from, KeyRanges allowed, Orders stored, PruneRun run) {
     PruneOrder order = from.order;
     long[] held = step.safePoint().held().in(KeyRange.ALL);
@@ -123,14 +144,18 @@ final class OneTimePrune {
       stored.unfinished.remove(at);
     }
     write(stored);
+    resetEstimates(order.keys(), run);
+    return true;
+  }
+
+  private void resetEstimates(KeyRanges keys, PruneRun run) {
     if (hasRemoved) {
       hasRemoved = false;
-      index.reset(order.keys());
+      index.reset(keys);
       while (index.deleteOrphans()) {
         run.yieldToFlush();
       }
     }
-    return true;
   }
 
   private Progress nextPage(Progress at, KeyRanges keys, PruneRun run) {

@@ -1,6 +1,7 @@
 package io.varve.mvcc.gc;
 
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.history.Retention;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -10,34 +11,42 @@ import org.jspecify.annotations.Nullable;
  *
  * @param retention a rule to apply once, to the versions that are flushed now; or null for only the
  *     settings
- * @param prefix the prefix that this rule names, or null; see {@link RetentionPolicy#keysPrunedFor}
+ * @param keys the key or the prefix that this rule names, or all keys; see {@link
+ *     RetentionPolicy#keysPrunedFor}
  * @param dryRun only count; with the settings' rule if none is given
  * @param budget how long it may take before it leaves the rest to the next run
  * @param log which files of the log it removes
  */
 public record PruneRequest(
     @Nullable Retention retention,
-    @Nullable Key prefix,
+    KeyRange keys,
     boolean dryRun,
     Duration budget,
     LogTrimPolicy log) {
   /** A prune on request. */
   public PruneRequest(@Nullable Retention retention, boolean dryRun, Duration budget) {
-    this(retention, null, dryRun, budget, LogTrimPolicy.PRUNED);
+    this(retention, KeyRange.ALL, dryRun, budget, LogTrimPolicy.PRUNED);
   }
 
-  /** Returns this request for the keys with a prefix, or for those under the default rule. */
-  public PruneRequest withPrefix(@Nullable Key named) {
+  /**
+   * Returns this request for a key or a prefix; all keys stand for those under the default rule.
+   */
+  public PruneRequest withKeys(KeyRange named) {
     return new PruneRequest(retention, named, dryRun, budget, log);
+  }
+
+  /** The key or the prefix that it names, or null. */
+  public @Nullable Key prefix() {
+    return keys.start();
   }
 
   /** The prune of the scheduled job. */
   public static PruneRequest scheduled(Duration budget) {
-    return new PruneRequest(null, null, false, budget, LogTrimPolicy.BY_SETTINGS);
+    return new PruneRequest(null, KeyRange.ALL, false, budget, LogTrimPolicy.BY_SETTINGS);
   }
 
   /** The prune that is run when the disk or the store is full. */
   public static PruneRequest reclaimingSpace(Duration budget) {
-    return new PruneRequest(null, null, false, budget, LogTrimPolicy.FLUSHED);
+    return new PruneRequest(null, KeyRange.ALL, false, budget, LogTrimPolicy.FLUSHED);
   }
 }

@@ -7,6 +7,7 @@ import io.varve.log.LogBounds;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
+import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ public final class CommitReader {
   private final Watermarks watermarks;
   private final SnapshotManager snapshots;
   private final LogPins pins;
+
+  /** No reader gets a commit up to this revision any more. */
+  private volatile long erasedTo;
 
   public CommitReader(
       MemTables memTables,
@@ -65,6 +70,14 @@ public final class CommitReader {
   /** The revision above which commits are still in the log, without known damage. */
   public long base() {
     return Math.max(log.bounds().base(), damagedUpTo.getAsLong());
+  }
+
+  /**
+   * Withholds the commits up to {@code revision}, which were trimmed for an erasure, also from
+   * readers that would still find them in the heap or in an open file.
+   */
+  public void withhold(long revision) {
+    erasedTo = revision;
   }
 
   /**
@@ -149,6 +162,25 @@ public final class CommitReader {
     }
   }
 
+  /**
+   * Returns the keys of {@code among} that the commit of {@code revision} may have changed: those
+   * that its log record names, or all if that was trimmed. Throws NOT_FOUND, REVISION_IN_FUTURE and
+   * REVISION_LOST as {@link #commit} does.
+   */
+  public KeyRanges keysOf(Revision revision, KeyRanges among) {
+    try {
+      CommitRecord commit = commit(revision, among, Integer.MAX_VALUE);
+      Stream<KeyRange> written =
+          commit.writes().stream().map(write -> KeyRange.single(write.key()));
+      return KeyRanges.of(Stream.concat(written, commit.deletedRanges().stream()).toList());
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.REVISION_PRUNED) {
+        throw e;
+      }
+      return among;
+    }
+  }
+
   private boolean hasVersion(Key key, Revision revision) {
     try (Snapshot newest = snapshots.newest()) {
       return newest.historyBefore(revision.value() + 1, key, 1, 1).stream()
@@ -222,6 +254,14 @@ public final class CommitReader {
       return after;
     }
 
+    /**
+     * Whether the commit of {@code revision} must no longer be delivered, because it may have
+     * erased values.
+     */
+    public boolean isWithheld(long revision) {
+      return revision <= erasedTo;
+    }
+
     /** The bytes that the log cursor buffers; see {@link LogCursor#bufferBytes}. */
     public long bufferBytes() {
       return cursor == null ? 0 : cursor.bufferBytes();
@@ -241,6 +281,10 @@ public final class CommitReader {
      * were trimmed from the log meanwhile.
      */
     public Batch next(long maxBytes) {
+      if (after < erasedTo) {
+        close();
+        throw StoreErrors.commitTrimmed(new Revision(after), new Revision(erasedTo + 1));
+      }
       long newest = newest();
       if (newest <= after) {
         return new Batch(List.of(), after);

@@ -5,6 +5,7 @@ import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
@@ -81,6 +82,19 @@ public final class Snapshot implements AutoCloseable {
 
   public Revision revision() {
     return new Revision(lease.revision());
+  }
+
+  /**
+   * Opens the state before the record of this revision, which the caller must close. The revision
+   * must not be 0.
+   */
+  public Snapshot previous() {
+    return snapshots.before(lease.revision());
+  }
+
+  /** The keys that can be read: those that are not pruned at this revision. */
+  public KeyRanges exactKeys() {
+    return lease.exactKeys();
   }
 
   /** Throws {@code REVISION_PRUNED} unless all of {@code range} can be read. */

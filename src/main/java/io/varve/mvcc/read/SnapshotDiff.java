@@ -44,6 +44,15 @@ public final class SnapshotDiff {
    */
   public DiffPage page(KeyRange range, int limit, long maxBytes) {
     from.requireExact(range);
+    if (range.isSingle()
+        && from().compareTo(to()) < 0) { // needs no search for the keys that were written
+      to.requireExact(range);
+      Entry before = from.get(range.first());
+      Entry after = to.get(range.first());
+      boolean isSame = Objects.equals(value(before), value(after));
+      return new DiffPage(
+          isSame ? List.of() : List.of(new Difference(range.first(), before, after)), null);
+    }
     ChangePage written = to.changes(range, from(), new ScanOptions(limit, maxBytes, false, true));
     return to.read(() -> compare(written, range, maxBytes));
   }

@@ -7,10 +7,14 @@ import io.varve.log.Commit;
 import io.varve.log.CommitLog;
 import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
+import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.model.history.ClockError;
+import io.varve.model.status.LostRevisions;
+import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.FirstCorruption;
@@ -18,6 +22,7 @@ import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +44,8 @@ public final class SnapshotManager {
   private final VersionScan scan;
   private final LogChangeScan recent;
   private final RecentDeletes recentDeletes;
+  private final ClockErrorTable clockErrorTable;
+  private volatile List<ClockError> clockErrors;
 
   public SnapshotManager(
       StorageService storage,
@@ -63,6 +70,8 @@ public final class SnapshotManager {
     this.format = format;
     this.damage = damage;
     this.clock = clock;
+    this.clockErrorTable = new ClockErrorTable(storage);
+    this.clockErrors = clockErrorTable.list();
     TombstoneRunCache runs = new TombstoneRunCache(memTables);
     this.scan = new VersionScan(memTables, runs, storage);
     this.recentDeletes =
@@ -152,6 +161,17 @@ public final class SnapshotManager {
     return reading(registry.tryRegister(revision.value(), true));
   }
 
+  /**
+   * Opens the state before a revision. Revisions that a crash or a restore took back do not count.
+   */
+  Snapshot before(long revision) {
+    long previous = revision - 1;
+    for (LostRevisions range : lost.ranges().reversed()) {
+      previous = range.contains(previous) ? range.above().value() : previous;
+    }
+    return at(new Revision(previous));
+  }
+
   private SnapshotRegistry.Lease registerAt(Revision revision) {
     requireReached(revision);
     return registry.register(revision.value());
@@ -173,6 +193,12 @@ public final class SnapshotManager {
     long revision = times.lastRevisionAt(time.toEpochMilli());
     lost.require(time, revision, times::timeOf);
     requireReached(time);
+    for (ClockError error : clockErrors) {
+      if (error.contains(time.toEpochMilli())) {
+        throw HistoryErrors.wrongClock(
+            time, Instant.ofEpochMilli(error.sinceMs()), Instant.ofEpochMilli(error.untilMs()));
+      }
+    }
     // Among thinned times, the revision may be an earlier one than that of the time. The two differ
     // only in ranges whose safe points are above it, and that a hold must then not make readable.
     boolean mayShare = !times.isThinned(time);
@@ -192,5 +218,24 @@ public final class SnapshotManager {
   /** Keeps {@code revision} readable, or the newest visible one if it is null. */
   public SnapshotRegistry.Lease register(@Nullable Revision revision) {
     return revision == null ? registerNewest(watermarks::visible) : registerAt(revision);
+  }
+
+  /**
+   * Records a {@link ClockError} if the newest commit is further ahead of the clock than {@code
+   * tolerance}. Called once, when a store that may write has been recovered.
+   */
+  public void checkClock(long lastCommitTimeMs, Duration tolerance) {
+    long nowMs = clock.millis();
+    long agreed = lastCommitTimeMs - nowMs > tolerance.toMillis() ? times.lastRevisionAt(nowMs) : 0;
+    // A clock that is behind all commits, such as one at 1970, would put all history in doubt.
+    if (agreed > 0) {
+      clockErrorTable.add(new ClockError(times.timeOf(agreed).toEpochMilli(), lastCommitTimeMs));
+      clockErrors = clockErrorTable.list();
+    }
+  }
+
+  /** The periods whose times cannot be turned into revisions. */
+  public List<ClockError> clockErrors() {
+    return clockErrors;
   }
 }

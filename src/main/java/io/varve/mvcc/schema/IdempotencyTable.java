@@ -7,6 +7,7 @@ import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
+import io.varve.model.Invariant;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
@@ -21,6 +22,7 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -351,6 +354,54 @@ public final class IdempotencyTable {
     rows.put(ColumnFamily.META, rowKey(id), row);
     rows.put(ColumnFamily.META, endKey(entry), StoreMeta.longs(row.length));
     return replaced.plus(new Total(1, row.length));
+  }
+
+  /**
+   * Rewrites the content of flushed records. A flush may go between its steps.
+   *
+   * @param redaction returns other content of the same length, or its argument to leave that alone
+   */
+  public void redact(UnaryOperator<byte[]> redaction) {
+    byte[] from = ROW_PREFIX;
+    while (from != null) {
+      from = redactStep(from, redaction);
+    }
+  }
+
+  /** Returns the row at which the next step begins, or null at the end. */
+  private byte @Nullable [] redactStep(byte[] from, UnaryOperator<byte[]> redaction) {
+    writing.lock();
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META))) {
+      StorageBatch changed = new StorageBatch();
+      rows.seek(from);
+      for (int read = 0;
+          read < STEP_ROWS
+              && StoreMeta.hasPrefix(rows, ROW_PREFIX)
+              && (read == 0 || !rows.isStepFull());
+          read++, rows.next()) {
+        IdempotencyId id =
+            IdempotencyId.read(ByteBuffer.wrap(rows.key(), ROW_PREFIX.length, IdempotencyId.BYTES));
+        CommittedIdempotencyRecord stored = IdempotencyRecordCodec.decodeRow(id, rows.value());
+        byte[] content = redaction.apply(stored.record().content());
+        if (!Arrays.equals(content, stored.record().content())) {
+          Invariant.check(
+              content.length == stored.record().content().length,
+              "a redacted record must keep its length");
+          var redacted = new IdempotencyRecord(id, stored.record().keepMs(), content);
+          changed.put(
+              ColumnFamily.META,
+              rowKey(id),
+              IdempotencyRecordCodec.encodeRow(
+                  new CommittedIdempotencyRecord(redacted, stored.revision(), stored.timeMs())));
+        }
+      }
+      if (!changed.isEmpty()) {
+        storage.write(changed);
+      }
+      return StoreMeta.hasPrefix(rows, ROW_PREFIX) ? rows.key() : null;
+    } finally {
+      writing.unlock();
+    }
   }
 
   /** Removes expired idempotency records and returns how many. */

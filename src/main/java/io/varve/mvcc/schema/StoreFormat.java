@@ -26,8 +26,11 @@ public final class StoreFormat {
   /** The version that adds retention by prefix, and the authors of commits. */
   private static final int HISTORY = 6;
 
+  /** The version that adds erasures. */
+  public static final int ERASURES = 7;
+
   /** The newest version that this program reads. */
-  public static final int NEWEST = HISTORY;
+  public static final int NEWEST = ERASURES;
 
   private final StoreMeta meta;
   private final @Nullable LogReplication cluster;
@@ -87,6 +90,8 @@ public final class StoreFormat {
       raiseTo(MIRROR_RECORDS);
     } else if (change instanceof LogRecord.RetentionStateChange) {
       raiseForHistory();
+    } else if (change instanceof LogRecord.ErasureOrder) {
+      raiseTo(ERASURES);
     }
   }
 

@@ -221,6 +221,7 @@ public record StoreMeta(StorageService storage) {
   public static StorageBatch putState(StorageBatch rows, LogRecord logged) {
     return switch (logged) {
       case Commit _ -> rows;
+      case LogRecord.ErasureOrder order -> ErasureTable.put(rows, order);
       case LogRecord.HoldChange change ->
           change.hold() == null
               ? rows.delete(ColumnFamily.META, HoldCodec.key(change.id()))

@@ -4,6 +4,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.ErasureTable;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.io.IOException;
@@ -56,6 +57,11 @@ public final class CheckpointReader {
   /** The highest revision that the store in {@code database} may have given out. */
   long lastAssigned(Path database) {
     return reading(database, RestorePreparer::lastAssigned);
+  }
+
+  /** The revision of the erasure up to which the store in {@code database} has no erased value. */
+  long erasedTo(Path database) {
+    return reading(database, storage -> new ErasureTable(storage).erasedTo());
   }
 
   /** The name of the log of the store in {@code database}, or null if it has none. */

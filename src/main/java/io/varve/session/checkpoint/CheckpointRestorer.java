@@ -15,7 +15,6 @@ import java.time.InstantSource;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +32,8 @@ final class CheckpointRestorer {
   /** Spare disk space for the engine, which writes a little when it opens the copy. */
   private static final long SPARE_BYTES = 16L << 20;
 
-  /**
-   * How many revisions to skip, since a store that cannot be opened may have reserved some that are
-   * unknown. More than a store reserves at a time, and a small part of the 2^53 available.
-   */
-  private static final long UNKNOWN_REVISIONS = 1L << 32;
+  /** The directory in which a restore at a start keeps the stores that it has replaced. */
+  static final String REPLACED = "replaced";
 
   private final Path dataDirectory;
   private final CheckpointEngine engine;
@@ -45,6 +41,11 @@ final class CheckpointRestorer {
   private final Supplier<StoreId> newIds;
   private final InstantSource clock;
   private final FileOperations disk;
+
+  /**
+   * Whether the running restore has kept the store that it replaces, whose log must then stay too.
+   */
+  private boolean keepsReplaced;
 
   CheckpointRestorer(
       Path dataDirectory,
@@ -69,7 +70,7 @@ final class CheckpointRestorer {
   RestoredCheckpoint restore(
       CheckpointManifest manifest, Path checkpoint, @Nullable String mark, StoreRestarter swap) {
     requireSpace(dataDirectory, manifest.bytes());
-    return restore(
+    return replaceWith(
         staging -> {
           copy(checkpoint, staging);
           return new RestoreSource.Copy(
@@ -82,19 +83,12 @@ final class CheckpointRestorer {
         swap);
   }
 
-  /** Restores a backup, whose store may have gone on to revisions that it does not show. */
+  /** Restores a backup. */
   RestoredCheckpoint restore(RestoreSource source, @Nullable String mark, StoreRestarter swap) {
-    return restore(
-        staging -> {
-          RestoreSource.Copy copy = source.copyTo(staging);
-          return new RestoreSource.Copy(
-              copy.id(), copy.revision(), copy.ceiling() + UNKNOWN_REVISIONS, copy.time());
-        },
-        mark,
-        swap);
+    return replaceWith(source::copyTo, mark, swap);
   }
 
-  private RestoredCheckpoint restore(
+  private RestoredCheckpoint replaceWith(
       Function<Path, RestoreSource.Copy> copying, @Nullable String mark, StoreRestarter swap) {
     Path staging = dataDirectory.resolve(DataDirectoryRestore.STAGING);
     try {
@@ -108,6 +102,7 @@ final class CheckpointRestorer {
           restored.id(),
           restored.storeId(),
           restored.revision());
+      restored.warnings().forEach(log::warn);
       return restored;
     } finally {
       disk.deleteTreeQuietly(staging);
@@ -145,7 +140,7 @@ final class CheckpointRestorer {
       RestoreSource.Copy staged, Path staging, @Nullable String mark, long lastAssigned) {
     StoreId newId = newIds.get();
     Revision revision = staged.revision();
-    long above = Math.max(lastAssigned, staged.ceiling());
+    long above = RevisionJump.ceiling(Math.max(lastAssigned, staged.ceiling()), clock.instant());
     Revision ceiling;
     disk.announce("prepare", staging);
     try (StorageService copy = engine.open(staging)) {
@@ -160,13 +155,13 @@ final class CheckpointRestorer {
     disk.rename(staging, dataDirectory.resolve(DataDirectoryRestore.READY));
     disk.sync(dataDirectory);
     DataDirectoryRestore.finish(dataDirectory, disk);
-    return new RestoredCheckpoint(staged.id(), newId, revision, ceiling);
+    return new RestoredCheckpoint(staged.id(), newId, revision, ceiling, staged.warnings());
   }
 
   /** The name of the log of the store in the data directory, which is removed with that store. */
   private @Nullable String replacedLog() {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
-    if (!FileOperations.exists(database)) {
+    if (!FileOperations.exists(database) || keepsReplaced) {
       return null;
     }
     try {
@@ -195,32 +190,57 @@ final class CheckpointRestorer {
   }
 
   /**
-   * Returns a revision above all that the store in the data directory, broken or not, may have
-   * given out.
+   * Returns what swaps the stores at a start. The store in the data directory may be broken, and no
+   * backup is known to have its commits, so it is kept in {@link #REPLACED} unless it is empty.
    */
-  long revisionCeilingBefore(long ofCheckpoint) {
-    long known =
-        LongStream.of(
-                RestorePreparer.lastSynced(dataDirectory), ofCheckpoint, lastAssignedByOldStore())
-            .max()
-            .getAsLong();
-    return Math.min(known + UNKNOWN_REVISIONS, Revision.MAX_VALUE);
+  StoreRestarter atStart() {
+    return work -> {
+      Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
+      long lastAssigned = 0;
+      try {
+        lastAssigned = FileOperations.exists(database) ? content.lastAssigned(database) : 0;
+        keepsReplaced = lastAssigned > 0;
+      } catch (StoreException e) {
+        log.warn("Cannot read the store that is replaced: {} The restore continues", e.detail());
+        keepsReplaced =
+            FileOperations.list(database).stream()
+                .anyMatch(file -> FileOperations.name(file).endsWith(".sst"));
+      }
+      try {
+        if (keepsReplaced) {
+          keep(database);
+        }
+        return work.apply(Math.max(lastAssigned, RestorePreparer.lastSynced(dataDirectory)));
+      } finally {
+        keepsReplaced = false;
+      }
+    };
   }
 
-  private long lastAssignedByOldStore() {
-    Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
-    if (!FileOperations.exists(database)) {
-      return 0;
+  /** Links the SST files, and copies the others: they change again if the restore fails. */
+  private void keep(Path database) {
+    Path parent = dataDirectory.resolve(REPLACED);
+    String stamp = CheckpointId.stampOf(clock.instant());
+    Path kept = parent.resolve(stamp);
+    for (int i = 2; FileOperations.exists(kept); i++) {
+      kept = parent.resolve(stamp + "-" + i);
     }
-    try {
-      return content.lastAssigned(database);
-    } catch (StoreException e) {
-      log.warn(
-          "Cannot read the store that is replaced: {} The restore continues, and skips {} revisions"
-              + " so that none is used twice",
-          e.detail(),
-          UNKNOWN_REVISIONS);
-      return 0;
+    Path copy = kept.resolve(DataDirectoryRestore.DATABASE);
+    disk.createDirectories(copy);
+    for (Path file : FileOperations.list(database)) {
+      String name = FileOperations.name(file);
+      if (name.endsWith(".sst")) {
+        disk.link(file, copy.resolve(name));
+      } else if (FileOperations.isFile(file)
+          && !name.equals("LOCK")) { // to open it would release the lock
+        var _ = disk.copy(file, copy.resolve(name));
+      }
     }
+    disk.syncTree(kept);
+    disk.sync(parent);
+    log.warn(
+        "The replaced store is kept in {}, and its commit log stays where it is. Delete both once"
+            + " you no longer need them; see \"After a restore\" in docs/operate/backup.md",
+        kept);
   }
 }

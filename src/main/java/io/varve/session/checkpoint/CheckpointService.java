@@ -444,7 +444,7 @@ public final class CheckpointService {
   }
 
   /** Whether this class created the file: the directory may hold unrelated ones. */
-  private static boolean isUnfinished(String name) {
+  static boolean isUnfinished(String name) {
     if (!name.endsWith(UNFINISHED)) {
       return false;
     }
@@ -468,9 +468,8 @@ public final class CheckpointService {
     }
     CheckpointId found = require(id);
     CheckpointManifest manifest = requireValid(found);
-    long lastAssigned = restorer.revisionCeilingBefore(manifest.ceiling());
-    return restorer.restore(
-        manifest, pathOf(found), markWith(id), work -> work.apply(lastAssigned));
+
+    return restorer.restore(manifest, pathOf(found), markWith(id), restorer.atStart());
   }
 
   /**
@@ -482,8 +481,8 @@ public final class CheckpointService {
       logNotRestored("The backup " + source.name());
       return null;
     }
-    long lastAssigned = restorer.revisionCeilingBefore(0);
-    return restorer.restore(source, markWith(markOf(source)), work -> work.apply(lastAssigned));
+
+    return restorer.restore(source, markWith(markOf(source)), restorer.atStart());
   }
 
   private static String markOf(RestoreSource source) {

@@ -125,6 +125,11 @@ final class FileOperations {
     sync(directory);
   }
 
+  /** Gives a file a second name on the same file system. */
+  void link(Path existing, Path link) {
+    run("link", link, () -> Files.createLink(link, existing));
+  }
+
   /** Renames a directory atomically. The new name must not exist. */
   void rename(Path from, Path to) {
     run("rename", from, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));

@@ -3,6 +3,7 @@ package io.varve.session.checkpoint;
 import io.varve.model.Revision;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * A backup outside the checkpoint directory, which can replace the store. {@link CheckpointService}
@@ -31,8 +32,14 @@ public interface RestoreSource {
    * @param revision the revision whose state it has
    * @param ceiling the highest revision that the backup shows to have been reserved
    * @param time the time up to which it lacks no commit
+   * @param warnings a sentence for each fault of the source, and one if it cost the newest state
    */
-  record Copy(String id, Revision revision, long ceiling, Instant time) {}
+  record Copy(String id, Revision revision, long ceiling, Instant time, List<String> warnings) {
+    /** Describes the copy of an intact source. */
+    public Copy(String id, Revision revision, long ceiling, Instant time) {
+      this(id, revision, ceiling, time, List.of());
+    }
+  }
 
   /** Throws {@code DISK_FULL} unless the disk of {@code directory} can take a copy of this size. */
   static void requireSpace(Path directory, long bytes) {

@@ -13,15 +13,20 @@ import io.varve.storage.StorageFile;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -334,6 +339,28 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public List<StorageFile> files() {
     return guarded("list its files", database::files);
+  }
+
+  @Override
+  public Set<String> unlistedFiles() {
+    Set<String> listed = files().stream().map(StorageFile::name).collect(Collectors.toSet());
+    try (Stream<Path> entries = Files.list(directory.path())) {
+      List<String> names = entries.map(file -> String.valueOf(file.getFileName())).toList();
+      Stream<String> oldWals =
+          names.stream()
+              .filter(name -> name.endsWith(".log"))
+              .sorted(
+                  Comparator.comparingInt(String::length)
+                      .thenComparing(Comparator.<String>naturalOrder())
+                      .reversed())
+              .skip(1);
+      return Stream.concat(
+              oldWals,
+              names.stream().filter(name -> name.endsWith(".sst") && !listed.contains(name)))
+          .collect(Collectors.toSet());
+    } catch (IOException e) {
+      throw StoreErrors.io("list the files of the database", e.toString(), e);
+    }
   }
 
   /** Works outside the barrier, since it uses no native object of the database. */

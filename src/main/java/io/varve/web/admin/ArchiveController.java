@@ -18,7 +18,6 @@ import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointReader;
@@ -29,6 +28,7 @@ import io.varve.web.auth.Requires;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -61,7 +61,7 @@ final class ArchiveController {
   private final Semaphore downloads = new Semaphore(MAX_DOWNLOADS);
   private final CheckpointService checkpoints;
   private final CheckpointReader reader;
-  private final StoreManager stores;
+
   private final WriteMonitor monitor;
   private final WorkPools pools;
   private final AuditLog audit;
@@ -71,7 +71,6 @@ final class ArchiveController {
   ArchiveController(
       CheckpointService checkpoints,
       CheckpointEngine engine,
-      StoreManager stores,
       WriteMonitor monitor,
       WorkPools pools,
       AuditLog audit,
@@ -79,7 +78,7 @@ final class ArchiveController {
       StoreReplacement replacement) {
     this.checkpoints = checkpoints;
     this.reader = new CheckpointReader(engine);
-    this.stores = stores;
+
     this.monitor = monitor;
     this.pools = pools;
     this.audit = audit;
@@ -170,7 +169,7 @@ final class ArchiveController {
       summary = "Restore an uploaded backup",
       description =
           "Verifies the archive, and then replaces the store with it, as the restore of a"
-              + " checkpoint does. All writes since the backup are lost. The body may have any size"
+              + " checkpoint does. The body may have any size"
               + " that fits on the disk. With `Expect: 100-continue`, a wrong store id or a lack"
               + " of space is reported before the body is sent. Requires `admin`, and `writer` on"
               + " all keys.")
@@ -186,12 +185,14 @@ final class ArchiveController {
       content = @Content(mediaType = TAR, schema = @Schema(type = "string", format = "binary")))
   @ApiErrors({
     ErrorCode.BACKUP_DAMAGED,
+    ErrorCode.BACKUP_UNAVAILABLE,
     ErrorCode.UNKNOWN_FORMAT,
     ErrorCode.JOB_RUNNING,
     ErrorCode.PRECONDITION_FAILED,
     ErrorCode.PRECONDITION_REQUIRED,
     ErrorCode.DISK_FULL
   })
+  @ApiParams.Force
   @ApiResponse(responseCode = "200", description = "The backup was restored.")
   @PostMapping(
       path = "/v1/admin/restore",
@@ -208,11 +209,10 @@ final class ArchiveController {
             replacement.keepFreeBytes(),
             reader);
     try {
-      return CheckpointJson.Restored.of(
-          pools.job(
-              () ->
-                  checkpoints.restore(
-                      archive, () -> replaced.check(stores.storeId()), replacement::whileClosed)));
+      return replacement.run(
+          request,
+          replaced,
+          (precondition, swap) -> checkpoints.restore(archive, precondition, swap));
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }

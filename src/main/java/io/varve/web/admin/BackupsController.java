@@ -5,6 +5,7 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.backup.BackupLocation;
 import io.varve.backup.ContinuousBackup;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
@@ -13,13 +14,14 @@ import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.RestoreSource;
-import io.varve.session.checkpoint.StoreRestarter;
 import io.varve.web.auth.Requires;
-import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -40,7 +42,7 @@ final class BackupsController {
   private final CheckpointService checkpoints;
   private final CheckpointEngine engine;
   private final StoreManager stores;
-  private final WorkPools pools;
+
   private final InstantSource clock;
   private final StoreReplacement replacement;
 
@@ -49,14 +51,13 @@ final class BackupsController {
       CheckpointService checkpoints,
       CheckpointEngine engine,
       StoreManager stores,
-      WorkPools pools,
       InstantSource clock,
       StoreReplacement replacement) {
     this.backup = backup;
     this.checkpoints = checkpoints;
     this.engine = engine;
     this.stores = stores;
-    this.pools = pools;
+
     this.clock = clock;
     this.replacement = replacement;
   }
@@ -72,11 +73,13 @@ final class BackupsController {
   BackupsJson listBackups() {
     ContinuousBackup enabled = requireEnabled();
     StoreId open = stores.storeId();
+    BackupLocation.Listing listing = enabled.location().inspect();
     List<BackupsJson.Store> found =
-        enabled.location().list().stream()
-            .map(catalog -> BackupsJson.Store.of(catalog, open))
-            .toList();
-    return new BackupsJson(enabled.location().toString(), enabled.error(), found);
+        listing.stores().stream().map(catalog -> BackupsJson.Store.of(catalog, open)).toList();
+    String error =
+        Stream.concat(Stream.ofNullable(enabled.error()), listing.problems().stream())
+            .collect(Collectors.joining(" "));
+    return new BackupsJson(enabled.location().toString(), error.isEmpty() ? null : error, found);
   }
 
   @Operation(
@@ -102,13 +105,13 @@ final class BackupsController {
     ErrorCode.PRECONDITION_REQUIRED,
     ErrorCode.DISK_FULL
   })
+  @ApiParams.Force
   @ApiResponse(responseCode = "200", description = "The moment was restored.")
   @PostMapping(
       path = PATH + "/restore",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  CheckpointJson.Restored restoreBackup(
-      HttpServletRequest request, @RequestBody BackupsJson.Restore body) {
+  CheckpointJson.Restored restoreBackup(ApiRequest request, @RequestBody BackupsJson.Restore body) {
     replacement.requireStandalone();
     ContinuousBackup enabled = requireEnabled();
     var replaced = RestorePrecondition.of(request, new RestorePrecondition.Body(body.storeId()));
@@ -119,20 +122,8 @@ final class BackupsController {
             .location()
             .ofStore(from)
             .at(body.target(), replacement.keepFreeBytes(), engine, clock);
-    // Going back in a store's own backup can be undone, and any past moment can be the target.
-    Runnable backUp = from.equals(open) ? enabled::requireComplete : () -> {};
-    Runnable precondition =
-        () -> {
-          replaced.check(stores.storeId());
-          backUp.run();
-        };
-    StoreRestarter swap =
-        work -> {
-          backUp.run();
-          return replacement.whileClosed(work);
-        };
-    return CheckpointJson.Restored.of(
-        pools.job(() -> checkpoints.restore(source, precondition, swap)));
+    return replacement.run(
+        request, replaced, (precondition, swap) -> checkpoints.restore(source, precondition, swap));
   }
 
   private ContinuousBackup requireEnabled() {

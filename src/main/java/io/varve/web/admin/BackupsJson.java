@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 record BackupsJson(
     @Schema(description = "Where the backup is.", example = "s3://backups/varve") String url,
     @Schema(
-            description = "Why the uploads of this node fail or have stopped; absent if they work.",
+            description =
+                "Why the uploads of this node fail or have stopped, which stores cannot be"
+                    + " restored, and which parts of the log are missing; absent if all is well.",
             example =
                 "Cannot use the backup at s3://backups/varve. The server responded with 403"
                     + " (AccessDenied).")

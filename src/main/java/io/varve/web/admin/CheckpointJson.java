@@ -136,13 +136,28 @@ final class CheckpointJson {
       @Schema(description = "The revision whose state the store has now.", example = "913")
           long revision,
       @Schema(description = "The next commit gets a revision above this one.", example = "1049489")
-          long ceiling) {
-    static Restored of(RestoredCheckpoint restored) {
+          long ceiling,
+      @Schema(
+              description =
+                  "The id of a new checkpoint with the replaced store, which stays until you delete"
+                      + " it. Omitted if the continuous backup has that store, if it was empty, or"
+                      + " if the restore was forced.",
+              example = "20261125T080010Z-r4200")
+          @Nullable String replacedCheckpoint,
+      @Schema(
+              description =
+                  "The damage that the restore has met in the backup, and whether that has cost the"
+                      + " newest state; omitted if there was none.",
+              example = "[\"Object 3f2a9c01d4e5b678/files/9f86 of the backup is missing.\"]")
+          @Nullable List<String> warnings) {
+    static Restored of(RestoredCheckpoint restored, @Nullable String replacedCheckpoint) {
       return new Restored(
           restored.id(),
           restored.storeId().text(),
           restored.revision().value(),
-          restored.ceiling().value());
+          restored.ceiling().value(),
+          replacedCheckpoint,
+          restored.warnings().isEmpty() ? null : restored.warnings());
     }
   }
 }

@@ -8,7 +8,6 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobRunner;
 import io.varve.model.ErrorCode;
-import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
@@ -17,6 +16,7 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class CheckpointsController {
   private final CheckpointService checkpoints;
   private final CheckpointJob job;
   private final JobRunner<CheckpointManifest> runner;
-  private final StoreManager stores;
+
   private final WorkPools pools;
   private final StoreReplacement replacement;
 
@@ -51,11 +51,10 @@ final class CheckpointsController {
       CheckpointService checkpoints,
       CheckpointJob job,
       JobRunner<CheckpointManifest> runner,
-      StoreManager stores,
       WorkPools pools,
       StoreReplacement replacement) {
     this.replacement = replacement;
-    this.stores = stores;
+
     this.pools = pools;
     this.checkpoints = checkpoints;
     this.job = job;
@@ -129,11 +128,12 @@ final class CheckpointsController {
   @Operation(
       summary = "Restore a checkpoint",
       description =
-          "Verifies the checkpoint and replaces the store with a copy of it. All writes since the"
-              + " checkpoint are lost. The store gets a new id, and its next revision is above all"
-              + " earlier ones. Other requests get 503 meanwhile. The request must name the store"
-              + " that it replaces, by `If-Match` or in the body. So a repeated request is refused,"
-              + " because another store is open by then.")
+          "Verifies the checkpoint and replaces the store with a copy of it. The replaced store"
+              + " stays in the continuous backup, or else in a new checkpoint. The store gets a new"
+              + " id, and its next revision is above all earlier ones. Other requests get 503"
+              + " meanwhile. The request must name the store that it replaces, by `If-Match` or in"
+              + " the body. So a repeated request is refused, because another store is open by"
+              + " then.")
   @ApiParams.CheckpointId
   @Parameter(
       name = "If-Match",
@@ -142,6 +142,7 @@ final class CheckpointsController {
           "The id of the open store, in quotes. Required unless the body contains the id.",
       example = "\"\\\"3f2a9c01d4e5b678\\\"\"")
   @ApiErrors({
+    ErrorCode.BACKUP_UNAVAILABLE,
     ErrorCode.CHECKPOINT_DAMAGED,
     ErrorCode.UNKNOWN_FORMAT,
     ErrorCode.JOB_RUNNING,
@@ -149,21 +150,19 @@ final class CheckpointsController {
     ErrorCode.PRECONDITION_REQUIRED,
     ErrorCode.DISK_FULL
   })
+  @ApiParams.Force
   @ApiResponse(responseCode = "200", description = "The checkpoint was restored.")
   @PostMapping(
       path = PATH + "/{id}/restore",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Restored restoreCheckpoint(
-      HttpServletRequest request,
+      ApiRequest request,
       @PathVariable String id,
       @RequestBody(required = false) RestorePrecondition.@Nullable Body body) {
     replacement.requireStandalone();
     RestorePrecondition replaced = RestorePrecondition.of(request, body);
-    return CheckpointJson.Restored.of(
-        pools.job(
-            () ->
-                checkpoints.restore(
-                    id, () -> replaced.check(stores.storeId()), replacement::whileClosed)));
+    return replacement.run(
+        request, replaced, (precondition, swap) -> checkpoints.restore(id, precondition, swap));
   }
 }

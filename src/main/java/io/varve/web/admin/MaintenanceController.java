@@ -76,11 +76,11 @@ final class MaintenanceController {
       summary = "Remove old versions",
       description =
           "Removes versions that are neither retained nor held. The body and all of its fields are"
-              + " optional. Without `prefix`, `keepVersions` and `keepAge`, the retention in force"
-              + " applies. With any of them, the call needs the role `admin`, except in a dry run,"
-              + " and touches keys under a retention rule only if `prefix` names them. A `prefix`"
-              + " that is not that of a rule also needs the right to read its keys. In a cluster,"
-              + " the leader runs the call, and every node follows.")
+              + " optional. Without `key`, `prefix`, `keepVersions` and `keepAge`, the retention in"
+              + " force applies. With any of them, the call needs the role `admin`, except in a dry"
+              + " run, and touches keys under a retention rule only if `prefix` names them. A"
+              + " `prefix` that is not that of a rule also needs the right to read its keys. In a"
+              + " cluster, the leader runs the call, and every node follows.")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "200", description = "The result of this prune.")
   @PostMapping(
@@ -89,36 +89,30 @@ final class MaintenanceController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   JobJson.Prune prune(
       ApiRequest request, @RequestBody(required = false) @Nullable PruneRequest body) {
-    PruneRequest asked = body == null ? new PruneRequest(null, null, null, null) : body;
+    PruneRequest asked = body == null ? new PruneRequest(null, null, null, null, null) : body;
     boolean dryRun = Boolean.TRUE.equals(asked.dryRun());
-    Key prefix = asked.prefix() == null ? null : asked.prefix().toKey("prefix");
+    KeySelection keys = KeySelection.of(asked.key(), asked.prefix());
+    Key prefix = keys == null ? null : keys.key();
     RetentionPolicy policy = stores.store().retentionPolicy();
     RetentionPolicy.Applied applied = prefix == null ? null : policy.byKey().get(prefix);
     Retention rule = asked.rule(applied == null ? policy.defaultRetention() : applied.retention());
     if (rule != null && !dryRun) {
       request.caller().requireAdmin(); // it may remove history that the settings retain
     }
-    if (prefix != null && applied != null && !prefix.equals(applied.prefix())) {
-      request.caller().requireReader(KeyRange.prefix(prefix)); // the counts tell which keys exist
-      requireUsable(prefix);
+    if (keys != null
+        && applied != null
+        && !(keys.isPrefix() && keys.key().equals(applied.prefix()))) {
+      request.caller().requireReader(keys.range()); // the counts tell which keys exist
+      keys.requireUsable(stores.transactions().limits().maxKeyBytes(), owned);
     }
     return JobJson.Prune.of(
-        JobTotals.of(pools.job(() -> prune.runNow(() -> pruneJob.runOnce(rule, prefix, dryRun)))));
-  }
-
-  private void requireUsable(Key prefix) {
-    int maxBytes = stores.transactions().limits().maxKeyBytes();
-    if (prefix.length() > maxBytes) {
-      throw StoreErrors.malformed("prefix", "This must have at most %s bytes.".formatted(maxBytes));
-    }
-    for (OwnedRange range : owned) {
-      if (range.isSplitBy(prefix)) {
-        throw StoreErrors.malformed(
-            "prefix",
-            "This covers only a part of the keys of the %s. Prune all of %s."
-                .formatted(range.owner(), range.prefix()));
-      }
-    }
+        JobTotals.of(
+            pools.job(
+                () ->
+                    prune.runNow(
+                        () ->
+                            pruneJob.runOnce(
+                                rule, keys == null ? KeyRange.ALL : keys.range(), dryRun)))));
   }
 
   /**
@@ -144,6 +138,7 @@ final class MaintenanceController {
           "Which versions a prune removes. The retention rule for the prefix supplies the"
               + " defaults.")
   record PruneRequest(
+      @Schema(description = "Only this key.", example = "config/timeout") @Nullable Bytes key,
       @Schema(
               description =
                   "Only keys with this prefix, except those under a rule for a longer one. The"
@@ -165,7 +160,7 @@ final class MaintenanceController {
           @Nullable Boolean dryRun) {
     /** The rule to prune by, or null for the retention in force. */
     @Nullable Retention rule(Retention settings) {
-      if (prefix == null && keepVersions == null && keepAge == null) {
+      if (key == null && prefix == null && keepVersions == null && keepAge == null) {
         return null;
       }
       if (keepVersions != null && keepVersions < 1) {

@@ -4,6 +4,7 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.health.NodeHealth;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
@@ -38,6 +39,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Admin")
 final class StatusController {
   private final StoreManager stores;
+  private final NodeHealth health;
   private final FlushJob flush;
   private final PruneJob prune;
   private final CheckpointJob checkpoint;
@@ -50,6 +52,7 @@ final class StatusController {
 
   StatusController(
       StoreManager stores,
+      NodeHealth health,
       TransactionOptions options,
       FlushJob flush,
       PruneJob prune,
@@ -63,6 +66,7 @@ final class StatusController {
       InstantSource clock,
       ObjectProvider<BuildProperties> build) {
     this.stores = stores;
+    this.health = health;
     this.flush = flush;
     this.prune = prune;
     this.checkpoint = checkpoint;
@@ -99,7 +103,9 @@ final class StatusController {
     StoreStatus store = stores.store().status();
     Instant now = clock.instant();
     long oldestMs = store.unflushed().oldestMs();
+    RetentionJson retention = RetentionJson.of(stores.store().retention(), request.caller());
     return new StatusResponse(
+        HealthJson.of(health.judge()),
         version,
         store.storeId().text(),
         store.state(),
@@ -110,7 +116,7 @@ final class StatusController {
         store.revisions().durable().value(),
         store.revisions().flushed().value(),
         store.revisions().prunedTo().value(),
-        RetentionJson.of(stores.store().retention(), request.caller()),
+        retention,
         store.revisions().lost().stream().map(LostRangeJson::of).toList(),
         stores.store().estimateFlushedKeys() + store.unflushed().keys(),
         store.engine().estimatedVersions() + store.unflushed().versions(),
@@ -136,6 +142,21 @@ final class StatusController {
         JobJson.Checkpoints.of(checkpoint.stats()),
         tables.stream().flatMap(source -> source.tables().stream()).map(TableJson::of).toList(),
         limits);
+  }
+
+  @Schema(name = "NodeHealth", description = "The verdict on a node.")
+  record HealthJson(
+      @Schema(
+              description = "`DEGRADED` if the node serves reads, but something needs attention.",
+              example = "DEGRADED")
+          NodeHealth.State state,
+      @Schema(
+              description = "A sentence for each problem, the worst first.",
+              example = "[\"The backup fails. Run varve backup list to see why.\"]")
+          List<String> problems) {
+    static HealthJson of(NodeHealth.Verdict verdict) {
+      return new HealthJson(verdict.state(), verdict.problems());
+    }
   }
 
   @Schema(
@@ -181,6 +202,7 @@ final class StatusController {
 
   @Schema(description = "The current statistics of the service.")
   record StatusResponse(
+      @Schema(description = "The verdict on this node.") HealthJson health,
       @Schema(description = "The version of the program.", example = "0.1.0") String version,
       @Schema(description = "The id of the store.", example = "3f2a9c01d4e5b678") String storeId,
       @Schema(description = "The state of the store.", example = "OPEN") StoreState state,

@@ -5,19 +5,26 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.history.RevertSummary;
+import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
+import io.varve.txn.RevertRequest;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
+import io.varve.web.json.Bytes;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
@@ -36,8 +43,17 @@ final class RevertController {
   private final TransactionOptions options;
   private final StoreManager stores;
   private final WriteExecutor writes;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
 
-  RevertController(TransactionOptions options, StoreManager stores, WriteExecutor writes) {
+  RevertController(
+      TransactionOptions options,
+      StoreManager stores,
+      WriteExecutor writes,
+      Bulkheads bulkheads,
+      WorkPools pools) {
+    this.bulkheads = bulkheads;
+    this.pools = pools;
     // Whatever the default is: only then does a revert conflict with every write in its range.
     this.options = options.with(Isolation.SERIALIZABLE);
     this.stores = stores;
@@ -45,14 +61,16 @@ final class RevertController {
   }
 
   @io.swagger.v3.oas.annotations.Operation(
-      summary = "Revert a range",
+      summary = "Revert a range or a commit",
       description =
           "Makes the range what it was at a revision or a time, in one new commit, with content"
-              + " types and expiries. A key whose expiry has passed counts as absent. If nothing"
-              + " differs, no revision is created. A revert that is larger than a transaction is"
-              + " refused whole.")
+              + " types and expiries. With `commit`, takes back only that commit. Keys of locks and"
+              + " claims, and keys that were only renewed, stay as they are. Any other key whose"
+              + " expiry has passed counts as absent. If nothing differs, no revision is created. A"
+              + " revert that is larger than a transaction is refused whole.")
   @ApiErrors({
     ErrorCode.PRECONDITION_FAILED,
+    ErrorCode.NOT_FOUND,
     ErrorCode.KEY_TOO_LARGE,
     ErrorCode.VALUE_TOO_LARGE,
     ErrorCode.REVISION_IN_FUTURE,
@@ -70,7 +88,11 @@ final class RevertController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   void revertRange(ApiRequest request, HttpServletResponse response, @RequestBody RevertJson body)
       throws IOException {
-    List<Operation> revert = List.of(body.toOperation());
+    RevertRequest.OfCommit ofCommit = body.toCommitRequest();
+    List<Operation> revert =
+        List.of(
+            new Operation.Revert(
+                ofCommit == null ? body.toStateRequest() : narrow(ofCommit, request)));
     request.caller().requireOperations(revert);
     ByteBudget.Share share = request.budget();
     long bodyBytes = share.bytes();
@@ -87,8 +109,31 @@ final class RevertController {
         },
         (reverted, revision, durable) ->
             WriteExecutor.WriteResponse.ok(
-                RevertResponse.of(reverted.summary(), revision, durable)),
+                RevertResponse.of(
+                    reverted.summary(), Boolean.TRUE.equals(body.dryRun()), revision, durable)),
         WorkPools.isLarge(share, revert));
+  }
+
+  /**
+   * Narrows a request to the keys of its commit, so that the caller needs rights on those alone. A
+   * refusal names the range that was asked for, because the caller may not know those keys.
+   */
+  private RevertRequest narrow(RevertRequest.OfCommit asked, ApiRequest request) {
+    Caller caller = request.caller();
+    Action action = asked.isDryRun() ? Action.READ : Action.WRITE;
+    caller.requireSome(action);
+    KeyRanges keys =
+        bulkheads.read(
+            () ->
+                pools.work(
+                    () -> stores.store().commitReader().keysOf(asked.commit(), asked.keys())));
+    for (Action needed : List.of(Action.READ, action)) {
+      if (!keys.ranges().stream().allMatch(range -> caller.principal().allows(needed, range))) {
+        asked.keys().ranges().forEach(range -> caller.require(needed, range));
+      }
+    }
+    request.budget().add(keys.ranges().stream().mapToLong(KeyRange::heapBytes).sum());
+    return new RevertRequest.OfCommit(keys, asked.commit(), asked.isDryRun());
   }
 
   @Schema(description = "The writes of a revert.")
@@ -109,6 +154,12 @@ final class RevertController {
       @Schema(description = "The number of keys that are overwritten.", example = "100")
           long changed,
       @Schema(description = "The number of keys that are deleted.", example = "2") long removed,
+      @Schema(
+              description =
+                  "The number of keys that differ and stay as they are: those of locks and claims,"
+                      + " and those that were only renewed.",
+              example = "0")
+          long leftAlone,
       @Schema(description = "The bytes of the keys and values that are written.", example = "4096")
           long bytes,
       @Schema(
@@ -116,8 +167,12 @@ final class RevertController {
                   "True if a dry run finds the revert larger than a transaction; otherwise"
                       + " omitted.",
               example = "true")
-          @Nullable Boolean tooLarge) {
-    static RevertResponse of(RevertSummary summary, long revision, long durable) {
+          @Nullable Boolean tooLarge,
+      @Schema(
+              description = "The first 20 keys that a dry run would write; otherwise omitted.",
+              example = "[\"config/timeout\"]")
+          @Nullable List<Bytes> firstKeys) {
+    static RevertResponse of(RevertSummary summary, boolean isDryRun, long revision, long durable) {
       return new RevertResponse(
           revision,
           durable,
@@ -125,8 +180,10 @@ final class RevertController {
           summary.added(),
           summary.changed(),
           summary.removed(),
+          summary.leftAlone(),
           summary.bytes(),
-          summary.isTooLarge() ? true : null);
+          summary.isTooLarge() ? true : null,
+          isDryRun ? summary.firstKeys().stream().map(Bytes::of).toList() : null);
     }
   }
 }

@@ -2,20 +2,23 @@ package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.RevertRequest;
-import io.varve.txn.ops.Operation;
 import io.varve.web.data.DeleteRangeJson.BoundReader;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 @Schema(
     name = "Revert",
-    description = "A range, and the earlier state to bring back: by `revision` or by `at`.")
+    description =
+        "A range, and the earlier state to bring back: by `revision` or by `at`. Or else a `commit`"
+            + " to take back.")
 record RevertJson(
     @Schema(description = "Only keys that begin with this prefix.", example = "config/")
         @JsonDeserialize(using = BoundReader.class)
@@ -42,6 +45,13 @@ record RevertJson(
         @Nullable String at,
     @Schema(
             description =
+                "The commit to take back, in place of `revision` and `at`. The range is optional"
+                    + " then. Responds with 412 if one of its keys has changed since.",
+            minimum = "1",
+            example = "909")
+        @Nullable Long commit,
+    @Schema(
+            description =
                 "Responds with 412 if the range was written after this revision, such as that of a"
                     + " dry run.",
             minimum = "0",
@@ -50,13 +60,28 @@ record RevertJson(
     @Schema(description = "Counts the writes, and changes nothing.", example = "false")
         @Nullable Boolean dryRun) {
 
-  Operation.Revert toOperation() {
+  /**
+   * Returns the revert of one commit, for all keys of the range; null if the body names no commit.
+   */
+  RevertRequest.@Nullable OfCommit toCommitRequest() {
+    if (commit == null) {
+      return null;
+    } else if (revision != null || at != null || ifUnchangedSince != null) {
+      throw StoreErrors.malformed(
+          "commit", "Give commit without revision, at and ifUnchangedSince.");
+    }
+    boolean hasRange = prefix != null || start != null || end != null;
+    KeyRanges keys = KeyRanges.of(List.of(hasRange ? range() : KeyRange.ALL));
+    return new RevertRequest.OfCommit(
+        keys, FieldValidation.revision("commit", commit), Boolean.TRUE.equals(dryRun));
+  }
+
+  RevertRequest toStateRequest() {
     Revision since =
         ifUnchangedSince == null
             ? null
             : FieldValidation.revision("ifUnchangedSince", ifUnchangedSince);
-    return new Operation.Revert(
-        new RevertRequest(range(), target(), since, Boolean.TRUE.equals(dryRun)));
+    return new RevertRequest.ToState(range(), target(), since, Boolean.TRUE.equals(dryRun));
   }
 
   private KeyRange range() {
@@ -83,6 +108,8 @@ record RevertJson(
     } else if (revision == null && at != null) {
       return new ReadPoint.AtTime(FieldValidation.time("at", at));
     }
-    throw StoreErrors.malformed("revision", "Give either revision or at: the state to go back to.");
+    throw StoreErrors.malformed(
+        "revision",
+        "Give either revision or at: the state to go back to. Or give the commit to take back.");
   }
 }

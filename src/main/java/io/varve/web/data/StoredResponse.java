@@ -124,6 +124,11 @@ public record StoredResponse(
     return new StoredResponse(REFUSED, false, 0, fingerprint, new byte[0]);
   }
 
+  /** Returns a response of the same size that only keeps the request from running again. */
+  StoredResponse withoutBody() {
+    return new StoredResponse(GONE, false, readRevision, fingerprint, new byte[template.length]);
+  }
+
   boolean isGone() {
     return status == GONE;
   }
@@ -155,7 +160,7 @@ public record StoredResponse(
       return stored;
     }
     CommittedIdempotencyRecord large = records.apply(largeId(committed.record().id()));
-    if (large == null || large.revision() != committed.revision()) {
+    if (large == null || large.revision() != committed.revision() || decode(large).isGone()) {
       throw TransactionErrors.responseExpired(stored.revision(committed.revision()));
     }
     return decode(large);
@@ -177,9 +182,18 @@ public record StoredResponse(
    * none.
    */
   static StoredResponse decode(CommittedIdempotencyRecord committed) {
-    ByteBuffer content = ByteBuffer.wrap(committed.record().content());
-    if (content.remaining() < HEADER_BYTES || content.get() != FORMAT) {
+    StoredResponse stored = decodeIfResponse(committed.record().content());
+    if (stored == null) {
       throw StoreErrors.corrupted("the response in an idempotency record cannot be decoded.", null);
+    }
+    return stored;
+  }
+
+  /** Decodes the content of an idempotency record; null if it cannot be a response. */
+  static @Nullable StoredResponse decodeIfResponse(byte[] bytes) {
+    ByteBuffer content = ByteBuffer.wrap(bytes);
+    if (content.remaining() < HEADER_BYTES || content.get() != FORMAT) {
+      return null;
     }
     int status = content.getShort();
     boolean tagged = content.get() == 1;

@@ -33,7 +33,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** Calls about this node, or that work on its own files. Any node runs a comparison. */
   private static final Pattern LOCAL_PATHS =
       Pattern.compile(
-          "/v1/(?:status|limits|caller|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush|(?:backups/)?restore))");
+          "/v1/(?:status|limits|caller|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|erasures|flush|(?:backups/)?restore))");
 
   /** Reads that need nothing but the versions of keys, which all nodes have alike. */
   private static final Pattern FOLLOWER_READ_PATHS =
@@ -48,7 +48,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** Each node sends its own files, which spares the leader and the network between the nodes. */
   private static final String BACKUP = "/v1/admin/backup";
 
-  private static final Pattern REVISION = Pattern.compile("[0-9]{1,15}");
+  private static final Pattern REVISION = Pattern.compile("[0-9]{1,16}");
 
   /** How long to wait for a revision; then the leader is asked. */
   private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(1);
@@ -168,8 +168,8 @@ public final class LeaderRoutingFilter implements ApiFilter {
     try {
       return REVISION.matcher(revision).matches()
           && stores.store().awaitVisible(new Revision(Long.parseLong(revision)), REVISION_TIMEOUT);
-    } catch (StoreException _) {
-      return false; // the store here is being opened again, and the leader can respond
+    } catch (StoreException | IllegalArgumentException _) {
+      return false; // the store here is being opened again, or no store has such a revision
     }
   }
 

@@ -48,6 +48,18 @@ public final class ApiParams {
   @Retention(RetentionPolicy.RUNTIME)
   public @interface HoldId {}
 
+  /** The parameter that lets a restore destroy commits. */
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(
+      name = "force",
+      description =
+          "Replaces the store even if neither the continuous backup nor a new checkpoint can keep"
+              + " its commits.",
+      schema = @Schema(type = "boolean", defaultValue = "false"),
+      example = "false")
+  public @interface Force {}
+
   /** An operation whose path has the id of a checkpoint. */
   @Parameter(
       name = "id",

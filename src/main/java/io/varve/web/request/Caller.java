@@ -149,9 +149,9 @@ public final class Caller {
           require(Action.WRITE, pop.range());
         }
         case Operation.Revert(RevertRequest revert) -> {
-          require(Action.READ, revert.range());
+          revert.keys().ranges().forEach(range -> require(Action.READ, range));
           if (!revert.isDryRun()) {
-            require(Action.WRITE, revert.range());
+            revert.keys().ranges().forEach(range -> require(Action.WRITE, range));
           }
         }
       }

@@ -60,11 +60,11 @@ final class StoreMetaTest {
   @Test
   void openOrCreate_unknownFormat() {
     meta.openOrCreate(ID);
-    write(text("format"), hex("00000007"));
+    write(text("format"), hex("00000008"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", 7)
-        .containsEntry("known", 6);
+        .containsEntry("found", 8)
+        .containsEntry("known", 7);
   }
 
   @ParameterizedTest

@@ -3,6 +3,7 @@ package io.varve.txn.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.HistoryEntry;
@@ -63,11 +64,12 @@ final class SimulatedMaintenance {
   void prune() {
     Retention asked = random.nextInt(4) == 0 ? sim.someRetention() : null;
     Key prefix = asked != null && random.nextBoolean() ? sim.somePrefix() : null;
+    KeyRange keys = prefix == null ? KeyRange.ALL : KeyRange.prefix(prefix);
     switch (random.nextInt(8)) {
       case 0 -> dryRunAndRealOne();
-      case 1 -> prune(new PruneRequest(asked, prefix, false, Duration.ZERO, someTrim()));
-      case 2 -> dryRun(new PruneRequest(asked, true, AMPLE).withPrefix(prefix));
-      default -> prune(new PruneRequest(asked, prefix, false, AMPLE, someTrim()));
+      case 1 -> prune(new PruneRequest(asked, keys, false, Duration.ZERO, someTrim()));
+      case 2 -> dryRun(new PruneRequest(asked, true, AMPLE).withKeys(keys));
+      default -> prune(new PruneRequest(asked, keys, false, AMPLE, someTrim()));
     }
   }
 

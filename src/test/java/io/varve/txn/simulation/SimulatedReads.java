@@ -265,7 +265,12 @@ final class SimulatedReads {
       assertThat(outcome.code()).as("read at %d ms", timeMs).isEqualTo(ErrorCode.REVISION_LOST);
       sim.count("time lost");
     } else if (outcome.code() == ErrorCode.REVISION_LOST) {
-      assertThat(isThinned && model.hasLossSince(timeMs)).as("%d ms was not lost", timeMs).isTrue();
+      boolean isInDoubt =
+          sim.clockErrors.stream()
+              .anyMatch(error -> error.contains(timeMs) || (isThinned && timeMs < error.untilMs()));
+      assertThat(isInDoubt || (isThinned && model.hasLossSince(timeMs)))
+          .as("%d ms was not lost", timeMs)
+          .isTrue();
     } else if (outcome.get() != revision) {
       assertThat(outcome.get())
           .as("revision at %d ms", timeMs)

@@ -116,13 +116,13 @@ final class SimulatedReverts {
             ? since
             : -1;
     var request =
-        new RevertRequest(
+        new RevertRequest.ToState(
             range, at(target), guard < 0 ? null : new Revision(guard), random.nextInt(4) == 0);
     sim.note(request);
     List<Write> writes = writes(range, target);
     ErrorCode refusal = refusal(request, target, writes);
     boolean commits = refusal == null && !request.isDryRun() && !writes.isEmpty();
-    RevertSummary expected = summary(target, writes);
+    RevertSummary expected = summary(range, target, writes);
     TransactionOptions options = TransactionOptions.DEFAULTS.attributedTo(sim.nextAttribution());
     if (commits) {
       sim.willCommit(writes);
@@ -141,9 +141,10 @@ final class SimulatedReverts {
     }
   }
 
-  private @Nullable ErrorCode refusal(RevertRequest request, long target, List<Write> writes) {
+  private @Nullable ErrorCode refusal(
+      RevertRequest.ToState request, long target, List<Write> writes) {
     Revision guard = request.ifUnchangedSince();
-    if (guard != null && model.hasChanged(request.range(), guard.value(), model.visible())) {
+    if (guard != null && hasChangedBeyondRenewals(request.range(), guard.value())) {
       sim.count("revert of a changed range");
       return ErrorCode.PRECONDITION_FAILED;
     }
@@ -153,36 +154,77 @@ final class SimulatedReverts {
       return unreadable;
     } else if (request.isDryRun() || writes.isEmpty()) {
       return null;
-    } else if (summary(target, writes).isTooLarge()) {
+    } else if (summary(request.range(), target, writes).isTooLarge()) {
       sim.count("revert that is too large");
       return ErrorCode.TRANSACTION_TOO_LARGE;
     }
     return transactions.isStalled() ? ErrorCode.WRITE_STALL : null;
   }
 
+  private boolean hasChangedBeyondRenewals(KeyRange range, long since) {
+    return model.changes(range, since).stream()
+        .anyMatch(
+            change ->
+                !isRenewal(
+                    model.valueAt(change.key(), since).orElse(null),
+                    value(model.get(change.key(), model.visible()), sim.clock.millis())));
+  }
+
   private List<Write> writes(KeyRange range, long target) {
     long nowMs = sim.clock.millis();
     return differences(range, target, model.visible()).stream()
-        .filter(one -> !Objects.equals(value(one.before(), nowMs), value(one.after(), nowMs)))
-        .map(one -> new Write(one.key(), value(one.before(), nowMs)))
+        .filter(one -> !Objects.equals(wanted(one, target), value(one.after(), nowMs)))
+        .filter(one -> !isRenewal(wanted(one, target), value(one.after(), nowMs)))
+        .map(one -> new Write(one.key(), wanted(one, target)))
         .toList();
   }
 
-  private RevertSummary summary(long target, List<Write> writes) {
+  /**
+   * A value that has expired since comes back only for a key that is still alive, with that key's
+   * expiry.
+   */
+  private @Nullable Value wanted(Difference one, long target) {
+    Value unexpired = value(one.before(), sim.clock.millis());
+    Value then = one.before() == null ? null : value(one.before(), model.timeOf(target));
+    Value now = value(one.after(), sim.clock.millis());
+    return unexpired != null || then == null || now == null || now.expiresAtMs() == Value.NEVER
+        ? unexpired
+        : then.expiringAt(now.expiresAtMs());
+  }
+
+  private static boolean isRenewal(@Nullable Value earlier, @Nullable Value later) {
+    return earlier != null
+        && later != null
+        && earlier.expiresAtMs() != Value.NEVER
+        && later.expiresAtMs() > earlier.expiresAtMs()
+        && earlier.expiringAt(1).equals(later.expiringAt(1));
+  }
+
+  private RevertSummary summary(KeyRange range, long target, List<Write> writes) {
     long removed = writes.stream().filter(write -> write.value() == null).count();
     long added =
         writes.stream()
             .filter(
                 write -> value(model.get(write.key(), model.visible()), sim.clock.millis()) == null)
             .count();
+    long leftAlone =
+        differences(range, target, model.visible()).stream()
+                .filter(
+                    one ->
+                        wanted(one, target) != null
+                            || value(one.after(), sim.clock.millis()) != null)
+                .count()
+            - writes.size();
     long bytes = writes.stream().mapToLong(Write::bytes).sum();
     return new RevertSummary(
         new Revision(target),
         added,
         writes.size() - added - removed,
         removed,
+        leftAlone,
         bytes,
-        writes.size() > Simulation.MAX_OPERATIONS || bytes > Simulation.MAX_TRANSACTION_BYTES);
+        writes.size() > Simulation.MAX_OPERATIONS || bytes > Simulation.MAX_TRANSACTION_BYTES,
+        writes.stream().map(Write::key).limit(20).toList());
   }
 
   /** Every commit with a version that must be retained is counted, and none of another range. */

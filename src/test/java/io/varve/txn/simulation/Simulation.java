@@ -15,6 +15,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.ClockError;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
@@ -94,6 +95,10 @@ final class Simulation {
   long nextRevision = 1;
 
   long clockStepsBack;
+
+  /** The periods that a start has put in doubt, because its clock was behind the newest commit. */
+  final List<ClockError> clockErrors = new ArrayList<>();
+
   SafePoints safePoints = SafePoints.NONE;
 
   /** The policy that must be in force. */

@@ -9,6 +9,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.history.ClockError;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
@@ -345,6 +346,10 @@ final class SimulationRun {
             .toList());
     recovered = model.visible();
     mustSurvive = recovered;
+    if (sim.clock.millis() < model.lastTimeMs() - 1000) {
+      long agreedMs = model.timeOf(model.lastRevisionAt(sim.clock.millis()));
+      sim.clockErrors.add(new ClockError(agreedMs, model.lastTimeMs()));
+    }
     sim.clockStepsBack = sim.store.store().status().clockStepsBack();
     assertThat(sim.clockStepsBack).isLessThanOrEqualTo(added.size());
     List<LostRevisions> ranges = sim.lostRanges();

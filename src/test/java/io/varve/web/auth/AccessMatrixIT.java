@@ -203,6 +203,9 @@ final class AccessMatrixIT {
         Endpoint.of("POST", "/v1/pop", "{\"prefix\":\"none/\"}", WRITE),
         new Endpoint("GET", "/v1/history", "/v1/history?key=a", "", DATA),
         new Endpoint("GET", "/v1/revisions/{revision}", "/v1/revisions/1", "", DATA),
+        new Endpoint(
+            "GET", "/v1/revisions/{revision}/changes", "/v1/revisions/1/changes", "", DATA),
+        Endpoint.of("POST", "/v1/revert", "{\"commit\":999999999}", WRITE),
         // In the future, so that the stream does not begin, and the response ends.
         new Endpoint("GET", "/v1/watch", "/v1/watch?after=999999999", "", DATA),
         Endpoint.of(
@@ -254,6 +257,8 @@ final class AccessMatrixIT {
         Endpoint.of("POST", "/v1/admin/prune", "{\"dryRun\":true}", OPERATE),
         Endpoint.of("POST", "/v1/admin/prune", "{}", OPERATE),
         Endpoint.of("POST", "/v1/admin/prune", "{\"keepAge\":\"PT9H\"}", ADMIN),
+        Endpoint.of("POST", "/v1/admin/erase", "{}", ADMIN),
+        Endpoint.of("GET", "/v1/admin/erasures", "", ADMIN),
         Endpoint.of("POST", "/v1/admin/compact", "", OPERATE),
         Endpoint.of("GET", CHECKPOINT, "", OPERATE),
         Endpoint.of("POST", CHECKPOINT, "", OPERATE),

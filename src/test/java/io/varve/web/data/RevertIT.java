@@ -72,9 +72,12 @@ final class RevertIT {
     Response done = revert("'revision':" + good + ",'ifUnchangedSince':" + dryRun.revision());
 
     String counts =
-        "\"revertedTo\":" + good + ",\"added\":1,\"changed\":2,\"removed\":1,\"bytes\":2172}";
-    assertThat(dryRun.body()).startsWith("{\"revision\":" + bad + ",").endsWith(counts);
-    assertThat(done.body()).startsWith("{\"revision\":" + newest() + ",").endsWith(counts);
+        "\"revertedTo\":"
+            + good
+            + ",\"added\":1,\"changed\":2,\"removed\":1,\"leftAlone\":0,\"bytes\":2172";
+    assertThat(dryRun.body()).startsWith("{\"revision\":" + bad + ",").contains(counts);
+    assertThat(dryRun.json().get("firstKeys")).hasSize(4);
+    assertThat(done.body()).startsWith("{\"revision\":" + newest() + ",").endsWith(counts + "}");
     assertThat(state()).isEqualTo(before);
     assertThat(api.get("/v1/revisions/" + done.revision()).json().get("operations")).hasSize(4);
     assertThat(api.get("/v1/kv/" + prefix + "new?revision=" + bad).body()).isEqualTo("bad");

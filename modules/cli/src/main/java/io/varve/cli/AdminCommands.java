@@ -94,6 +94,9 @@ final class AdminCommands {
     Printer printer = context.printer();
     if (printer.isText()) {
       status.remove("limits");
+      if (status.path("health") instanceof ObjectNode health) {
+        health.set("problems", lineForEach(health.path("problems")));
+      }
       if (status.path("retention") instanceof ObjectNode retention) {
         retention.set("rules", lineForEach(retention.path("rules")));
       }
@@ -104,21 +107,23 @@ final class AdminCommands {
   private static ObjectNode lineForEach(JsonNode elements) {
     ObjectNode lines = CommandOutput.object();
     elements.forEach(
-        each -> lines.put(String.valueOf(lines.size()), CommandOutput.element(each).text()));
+        each ->
+            lines.put(
+                String.valueOf(lines.size()),
+                each.isString() ? each.stringValue() : CommandOutput.element(each).text()));
     return lines;
   }
 
   @Command(
       name = "prune",
-      description = "Removes old versions now, by their rule or a stricter one.")
+      description = {
+        "Removes old versions now, by their rule or a stricter one.",
+        "--keep-* reach keys under a retention rule only if these are named.",
+        "Pruned values stay in the commit log and in files for a while; see erase."
+      })
   static void prune(
       @Mixin CommandContext context,
-      @Parameters(
-              arity = "0..1",
-              paramLabel = "PREFIX",
-              description =
-                  "Only keys with this prefix. Required for --keep-* to reach keys under a rule.")
-          @Nullable VarveKey prefix,
+      @Mixin KeyOrPrefix named,
       @Option(
               names = "--keep-age",
               paramLabel = "DURATION",
@@ -130,18 +135,19 @@ final class AdminCommands {
               description = "Keep the N newest versions of each key.")
           @Nullable Integer keepVersions,
       @Option(names = "--dry-run", description = "Only count the versions.") boolean dryRun,
-      @Option(
-              names = {"-y", "--yes"},
-              description = "Prune without a prompt.")
-          boolean isConfirmed) {
-    if (!dryRun && !isConfirmed) {
+      @Mixin ConfirmOption confirmation) {
+    VarveKey key = named.key(context);
+    if (!dryRun && !confirmation.isConfirmed()) {
       context.confirm(
           "This removes old versions permanently, and trims the commit log, so watches may be"
               + " unable to resume.");
     }
     print(
         context,
-        context.admin().prune(new PruneOptions(prefix, keepVersions, keepAge, dryRun)).json());
+        context
+            .admin()
+            .prune(new PruneOptions(key, named.prefix(), keepVersions, keepAge, dryRun))
+            .json());
   }
 
   @Command(name = "top", description = "Shows rates, lags and hot keys, refreshed at an interval.")

@@ -52,7 +52,7 @@ final class AuthorCommands {
     }
     VarveClient client = context.client();
     NavigableMap<Long, Commit> newest = new TreeMap<>();
-    lastWritten(client, range.scan(), limit)
+    lastWritten(client, range.scan(context), limit)
         .descendingMap()
         .forEach(
             (revision, keys) ->
@@ -117,7 +117,7 @@ final class AuthorCommands {
         .printer()
         .all(
             asOf.of(client)
-                .scan(range.scan())
+                .scan(range.scan(context))
                 .map(entry -> CommandOutput.blamed(entry, version(client, entry, known))));
   }
 

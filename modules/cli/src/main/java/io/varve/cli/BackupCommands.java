@@ -1,10 +1,13 @@
 package io.varve.cli;
 
+import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
 import io.varve.client.RestoreReport;
 import io.varve.client.StorePoint;
+import io.varve.client.VarveAdmin;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +48,7 @@ final class BackupCommands {
         "       varve backup [OPTIONS] list [URL]",
         "       varve backup [OPTIONS] verify FILE|URL"
       })
-  static void backup(
+  static ExitCode backup(
       @Mixin CommandContext context,
       @Parameters(
               paramLabel = "FILE|list|verify",
@@ -86,7 +89,7 @@ final class BackupCommands {
         if (location == null && backup != null) {
           throw usage("Name a URL such as s3://bucket/path or file:/directory, or none.");
         }
-        list(context, location);
+        return list(context, location);
       }
       case "verify" -> {
         if (location != null) {
@@ -104,6 +107,7 @@ final class BackupCommands {
         print(context, save(context, Path.of(first).toAbsolutePath(), force));
       }
     }
+    return ExitCode.OK;
   }
 
   /** Only a file that is complete, verified and durable gets the name. */
@@ -176,20 +180,20 @@ final class BackupCommands {
     try (ByteProgress progress = new ByteProgress(context.shell(), "Verifying")) {
       verified = context.backupCheck().verify(location, bytes -> progress.add(bytes, -1));
     }
-    printList(context, verified);
+    var _ = printList(context, verified);
   }
 
   /** Lists the backup at {@code location}, or that of the server if it is null. */
-  private static void list(CommandContext context, BackupCheck.@Nullable Location location) {
-    printList(
+  private static ExitCode list(CommandContext context, BackupCheck.@Nullable Location location) {
+    return printList(
         context,
         location == null
             ? parse(context.admin().backups().json())
             : context.backupCheck().list(location));
   }
 
-  /** Prints a line for each range that can be restored. */
-  private static void printList(CommandContext context, JsonNode listing) {
+  /** Prints what is wrong, and then a line for each range that can be restored. */
+  private static ExitCode printList(CommandContext context, JsonNode listing) {
     List<String> lines = new ArrayList<>();
     for (JsonNode store : listing.path("stores")) {
       for (JsonNode range : store.path("ranges")) {
@@ -201,9 +205,12 @@ final class BackupCommands {
         lines.add(CommandOutput.element(line).text());
       }
     }
+    if (listing.hasNonNull("error")) {
+      context.shell().err().println(KeyEscaping.forTerminal(listing.path("error").asString()));
+    }
     context.printer().one(new CommandOutput(listing, String.join("\n", lines)));
     if (listing.hasNonNull("error")) {
-      throw new CommandException(ExitCode.UNAVAILABLE, listing.path("error").asString());
+      return ExitCode.UNAVAILABLE;
     }
     if (lines.isEmpty()) {
       throw new CommandException(
@@ -211,6 +218,7 @@ final class BackupCommands {
           "The backup at %s has no complete checkpoint. Check the URL, or wait for the first upload."
               .formatted(listing.path("url").asString()));
     }
+    return ExitCode.OK;
   }
 
   @Command(
@@ -241,28 +249,38 @@ final class BackupCommands {
               names = "--replace",
               paramLabel = "STORE",
               description = "The id of the current store, to confirm without a prompt.")
-          @Nullable String replaced)
+          @Nullable String replaced,
+      @Option(
+              names = "--force",
+              description =
+                  "Restore even if the current store cannot be kept, in the continuous backup or"
+                      + " else in a checkpoint.")
+          boolean force)
       throws IOException {
     if ((source == null) == (to == null && from == null)) {
       throw usage("Name either a checkpoint or a file, or a moment with --to or --from.");
     }
+    VarveAdmin admin = force ? context.admin().forcingRestores() : context.admin();
     RestoreReport restored;
     if (source == null) {
-      restored = context.admin().restoreTo(to, from, confirmed(context, replaced));
+      restored = admin.restoreTo(to, from, confirmed(context, replaced));
     } else if (CHECKPOINT_ID.matcher(source).matches()) {
-      restored = context.admin().restoreCheckpoint(source, confirmed(context, replaced));
+      restored = admin.restoreCheckpoint(source, confirmed(context, replaced));
     } else if (URL.matcher(source).matches()) {
       throw usage(
           "A running server restores only from its own varve.backup.url: use --to or --from. To"
               + " restore from another URL, start the server with --varve.restore=URL.");
     } else {
-      restored = upload(context, Path.of(source), replaced);
+      restored = upload(context, admin, Path.of(source), replaced);
     }
-    print(context, parse(restored.json()));
+    restored.warnings().forEach(warning -> context.shell().err().println("Warning: " + warning));
+    ObjectNode result = (ObjectNode) parse(restored.json());
+    print(context, context.printer().isText() ? result.without("warnings") : result);
   }
 
   /** Verifies the file first, which is faster than an upload, and tells what it contains. */
-  private static RestoreReport upload(CommandContext context, Path file, @Nullable String replaced)
+  private static RestoreReport upload(
+      CommandContext context, VarveAdmin admin, Path file, @Nullable String replaced)
       throws IOException {
     JsonNode manifest = verify(context, file);
     if (replaced == null) {
@@ -271,7 +289,7 @@ final class BackupCommands {
     }
     String storeId = confirmed(context, replaced);
     try (ByteProgress progress = new ByteProgress(context.shell(), "Uploading")) {
-      return context.admin().restoreBackup(file, storeId, progress);
+      return admin.restoreBackup(file, storeId, progress);
     }
   }
 

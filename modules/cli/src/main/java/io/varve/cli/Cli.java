@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
@@ -51,6 +52,7 @@ public final class Cli {
           RangeCommands.class,
           AuthorCommands.class,
           RevertCommands.class,
+          EraseCommands.class,
           TransferCommands.class,
           LockCommands.class,
           AdminCommands.class,

@@ -21,7 +21,7 @@ final class KeyBoundsOptions {
       return Scan.range(start, end);
     } else if (start != null || end != null) {
       throw new CommandException(
-          ExitCode.USAGE, "Specify a prefix, or --start and --end, not both.");
+          ExitCode.USAGE, "Specify a key or a prefix, or --start and --end, not both.");
     }
     return Scan.prefix(prefix);
   }

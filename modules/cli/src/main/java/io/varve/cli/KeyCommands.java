@@ -7,6 +7,7 @@ import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.ConditionalTransactionResult;
+import io.varve.client.ForbiddenException;
 import io.varve.client.KeyHistory;
 import io.varve.client.OperationResult.RangeDeleted;
 import io.varve.client.Scan;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,20 +118,21 @@ final class KeyCommands {
   static ExitCode del(
       @Mixin CommandContext context,
       @Mixin MessageOption message,
-      @Parameters(arity = "0..1", paramLabel = "KEY") @Nullable VarveKey key,
-      @Option(
-              names = "--prefix",
-              paramLabel = "PREFIX",
-              description = "Delete all keys with this prefix.")
-          @Nullable VarveKey prefix,
+      @Mixin KeyOrPrefix named,
+      @Mixin ConfirmOption confirmation,
       @Option(
               names = "--if-revision",
               paramLabel = "N",
               description = "Only if the key was last written at this revision.")
           @Nullable Long ifRevision) {
-    if ((key == null) == (prefix == null) || (prefix != null && ifRevision != null)) {
+    VarveKey prefix = named.prefix();
+    if (named.isEmpty() || (prefix != null && ifRevision != null)) {
       throw new CommandException(
           ExitCode.USAGE, "Specify either KEY or --prefix; --if-revision requires KEY.");
+    }
+    VarveKey key = named.key(context);
+    if (prefix != null && confirmation.asks(context)) {
+      confirmDeletion(context, Scan.prefix(prefix));
     }
     List<VarveCondition> conditions = key == null ? List.of() : unchanged(key, ifRevision);
     VarveOperation delete =
@@ -152,6 +155,16 @@ final class KeyCommands {
     }
     context.printer().one(CommandOutput.of(json));
     return deleted.keys() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
+  }
+
+  private static void confirmDeletion(CommandContext context, Scan range) {
+    try (Stream<VarveKey> keys = context.client().keys(range.pageSize(ConfirmOption.SHOWN_KEYS))) {
+      List<VarveKey> first = keys.limit(ConfirmOption.SHOWN_KEYS).toList();
+      ConfirmOption.confirmKeys(
+          context, "This deletes %s keys.", first, context.client().count(range));
+    } catch (ForbiddenException _) {
+      context.confirm("This deletes all keys with the prefix.");
+    }
   }
 
   @Command(name = "history", description = "Lists the versions of a key, newest first.")

@@ -47,7 +47,7 @@ final class RangeCommands {
           @Nullable Integer limit,
       @Option(names = "--keys-only", description = "Print keys without their values.")
           boolean keysOnly) {
-    Scan scan = reverse ? range.scan().reversed() : range.scan();
+    Scan scan = reverse ? range.scan(context).reversed() : range.scan(context);
     scan = limit == null ? scan : scan.pageSize(Math.clamp(limit, 1, 10_000));
     EntryReader reader = asOf.of(context.client());
     Stream<CommandOutput> results =
@@ -77,7 +77,7 @@ final class RangeCommands {
           @Nullable Long after,
       @Option(names = "--limit", paramLabel = "N", description = "Exit after N commits.")
           @Nullable Long limit) {
-    Watch watch = context.client().watch(range.scan());
+    Watch watch = context.client().watch(range.scan(context));
     watch = after == null ? watch : watch.after(after);
     Printer printer = context.printer();
     try (WatchStream events = watch.open()) {

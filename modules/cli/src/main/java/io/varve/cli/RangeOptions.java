@@ -1,21 +1,21 @@
 package io.varve.cli;
 
-import io.varve.cli.output.KeyEscaping;
 import io.varve.client.Scan;
 import io.varve.client.VarveKey;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
-/** The options that name a range of keys. */
+/** The options that name a key, a prefix, or a range of keys. */
 final class RangeOptions {
-  @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
-  private @Nullable String prefix;
-
+  @Mixin private KeyOrPrefix named = new KeyOrPrefix();
   @Mixin private KeyBoundsOptions bounds = new KeyBoundsOptions();
 
-  Scan scan() {
-    return bounds.scan(
-        prefix == null || prefix.isEmpty() ? null : VarveKey.of(KeyEscaping.read(prefix)));
+  /**
+   * Returns the keys; all keys if none are named. May ask the server, as {@link KeyOrPrefix#key}
+   * does.
+   */
+  Scan scan(CommandContext context) {
+    VarveKey key = named.key(context);
+    Scan scan = bounds.scan(key == null ? named.prefix() : key);
+    return key == null ? scan : Scan.key(key);
   }
 }

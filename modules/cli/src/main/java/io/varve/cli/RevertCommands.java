@@ -1,20 +1,28 @@
 package io.varve.cli;
 
+import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.client.CommitInfo;
 import io.varve.client.Conditional;
+import io.varve.client.KeyDifference;
 import io.varve.client.Revert;
 import io.varve.client.RevertResult;
 import io.varve.client.Scan;
 import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.client.VarveKey;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Commands that compare a range with its past, and bring the past back. */
 final class RevertCommands {
@@ -42,19 +50,26 @@ final class RevertCommands {
         .printer()
         .all(
             keysOnly
-                ? client.diffKeys(range.scan(), from, to).map(CommandOutput::key)
-                : client.diff(range.scan(), from, to).map(CommandOutput::difference));
+                ? client.diffKeys(range.scan(context), from, to).map(CommandOutput::key)
+                : client.diff(range.scan(context), from, to).map(CommandOutput::difference));
   }
 
-  @Command(name = "revert", description = "Makes a range what it was earlier, in one new commit.")
+  @Command(
+      name = "revert",
+      description =
+          "Makes keys what they were earlier, or takes back one commit, in one new commit.")
   static void revert(
       @Mixin CommandContext context,
       @Mixin RangeOptions range,
       @Mixin RevertOptions options,
+      @Mixin ConfirmOption confirmation,
       @Mixin MessageOption message) {
     VarveClient client = message.client(context);
-    Revert revert = options.revert(range.scan());
+    Revert revert = options.revert(range.scan(context));
     Function<Revert, RevertResult> send = request -> options.send(client, request);
+    if (!options.isDryRun && confirmation.asks(context)) {
+      confirm(context, options, send.apply(revert.asDryRun()));
+    }
     RevertResult result;
     if (options.isDryRun) {
       result = send.apply(revert.asDryRun());
@@ -64,6 +79,72 @@ final class RevertCommands {
       result = send.apply(revert);
     }
     context.printer().one(CommandOutput.reverted(result));
+    if (options.isDryRun && context.printer().isText()) {
+      ConfirmOption.show(context, result.firstKeys(), result.keys());
+    }
+    if (result.leftAlone() > 0) {
+      context
+          .shell()
+          .err()
+          .println(
+              "Keys that differ and were left alone, because they belong to locks or claims, or"
+                  + " were only renewed: "
+                  + result.leftAlone());
+    }
+  }
+
+  /**
+   * Asks for consent. What is written after the question makes the revert fail, because nobody has
+   * seen it.
+   */
+  private static void confirm(CommandContext context, RevertOptions options, RevertResult plan) {
+    if (plan.keys() > 1 && (options.isInParts || !plan.tooLarge())) {
+      String effect =
+          "This reverts %%s keys: %s added, %s changed, %s removed."
+              .formatted(plan.added(), plan.changed(), plan.removed());
+      ConfirmOption.confirmKeys(context, effect, plan.firstKeys(), plan.keys());
+      if (options.since == null && options.commit == null) {
+        options.since = plan.revision();
+      }
+    }
+  }
+
+  @Command(name = "show", description = "Shows one commit, and what it changed.")
+  static void show(
+      @Mixin CommandContext context,
+      @Parameters(paramLabel = "REVISION") long revision,
+      @Option(
+              names = "--prefix",
+              paramLabel = "PREFIX",
+              description = "Only keys with this prefix.")
+          @Nullable VarveKey prefix) {
+    VarveClient client = context.client();
+    try (Stream<KeyDifference> changes =
+        client.changes(revision, prefix == null ? Scan.all() : Scan.prefix(prefix))) {
+      List<CommandOutput> shown = changes.map(CommandOutput::difference).toList();
+      CommitInfo commit = describe(client, revision);
+      context.printer().one(CommandOutput.shown(revision, commit, shown));
+      if (commit == null || !commit.isInLog()) {
+        context
+            .shell()
+            .err()
+            .println(
+                "The commit log no longer has this commit, so keys whose history is pruned or"
+                    + " erased are not shown.");
+      }
+    }
+  }
+
+  /** Returns null if the commit log was trimmed, and the commit had neither author nor message. */
+  private static @Nullable CommitInfo describe(VarveClient client, long revision) {
+    try {
+      return client.commit(revision);
+    } catch (VarveException e) {
+      if (!e.code().equals("REVISION_PRUNED")) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /** The options of a revert besides its range. */
@@ -76,6 +157,14 @@ final class RevertCommands {
         paramLabel = "TIME",
         description = "Go back to this time: " + TimeArgument.FORMS + '.')
     private @Nullable Instant time;
+
+    @Option(
+        names = "--commit",
+        paramLabel = "N",
+        description =
+            "Take back only the commit of this revision. Refuses if one of its keys has changed"
+                + " since.")
+    private @Nullable Long commit;
 
     @Option(names = "--whole", description = "Revert every key, in place of a range.")
     private boolean isWhole;
@@ -95,10 +184,21 @@ final class RevertCommands {
     private boolean isInParts;
 
     private Revert revert(Scan range) {
+      if (commit != null) {
+        if (revision != null || time != null || since != null || isInParts) {
+          throw new CommandException(
+              ExitCode.USAGE,
+              "--commit takes none of --revision, --at, --if-unchanged-since and --in-parts.");
+        }
+        return range.equals(Scan.all())
+            ? Revert.commit(commit)
+            : Revert.commit(commit).within(range);
+      }
       if (isWhole != range.equals(Scan.all())) {
         throw new CommandException(
             ExitCode.USAGE,
-            "Specify either a range (a prefix, --start or --end), or --whole to revert every key.");
+            "Specify either keys (KEY, --prefix, --start or --end), or --whole to revert every key,"
+                + " or --commit.");
       }
       return isWhole ? Revert.whole(target()) : Revert.of(range, target());
     }

@@ -11,7 +11,6 @@ import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -41,7 +40,7 @@ final class RevertInParts {
   private boolean hasEnded;
 
   /** The sum of the parts so far. */
-  private volatile RevertResult done = new RevertResult(0, 0, 0, 0, 0, 0, false);
+  private volatile RevertResult done = new RevertResult(0, 0, 0, 0, 0, 0, 0, false, List.of());
 
   /** Creates a revert whose requests go through {@code send}, which may guard them. */
   RevertInParts(
@@ -66,7 +65,7 @@ final class RevertInParts {
     shell
         .err()
         .println("Reverting in several commits. This is not atomic: readers see it half done.");
-    done = new RevertResult(plan.revision(), plan.revertedTo(), 0, 0, 0, 0, false);
+    done = new RevertResult(plan.revision(), plan.revertedTo(), 0, 0, 0, 0, 0, false, List.of());
     Thread onSignal = new Thread(() -> end(true), "revert-interrupted");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
@@ -74,7 +73,7 @@ final class RevertInParts {
       revertAll(range == null ? Scan.all() : range, target);
       return done;
     } catch (RuntimeException e) {
-      end(keys(done) > 0 || ExitCode.of(e) == ExitCode.UNAVAILABLE); // else nothing was written
+      end(done.keys() > 0 || ExitCode.of(e) == ExitCode.UNAVAILABLE); // else nothing was written
       throw e;
     } finally {
       end(false);
@@ -102,21 +101,17 @@ final class RevertInParts {
           .println(
               "The revert stopped after at least %s keys. To finish it, run it again with --revision %s%s."
                   .formatted(
-                      keys(done),
+                      done.keys(),
                       done.revertedTo(),
                       isGuarded ? " and without --if-unchanged-since" : ""));
     }
     release();
   }
 
-  private static long keys(RevertResult result) {
-    return result.added() + result.changed() + result.removed();
-  }
-
   private void revertAll(Scan range, StorePoint target) {
     VarveKey prefix = range.prefix();
     VarveKey start = prefix == null ? range.start() : prefix;
-    VarveKey end = prefix == null ? range.end() : endOfPrefix(prefix);
+    VarveKey end = range.upperBound();
     try (Stream<VarveKey> differing = client.diffKeys(range, target, null);
         ProgressMeter progress = new ProgressMeter(shell)) {
       Iterator<VarveKey> keys = differing.iterator();
@@ -134,19 +129,6 @@ final class RevertInParts {
       revert(start, end, part);
       progress.add(part.size());
     }
-  }
-
-  /** Returns the first key after all with this prefix, or null if there is none. */
-  private static @Nullable VarveKey endOfPrefix(VarveKey prefix) {
-    byte[] bytes = prefix.bytes();
-    for (int length = bytes.length; length > 0; length--) {
-      if (bytes[length - 1] != (byte) 0xFF) {
-        byte[] end = Arrays.copyOf(bytes, length);
-        end[length - 1]++;
-        return VarveKey.of(end);
-      }
-    }
-    return null;
   }
 
   /** Reverts a range, and splits it between its differing {@code keys} if it is too large. */
@@ -173,8 +155,10 @@ final class RevertInParts {
             done.added() + part.added(),
             done.changed() + part.changed(),
             done.removed() + part.removed(),
+            done.leftAlone() + part.leftAlone(),
             done.bytes() + part.bytes(),
-            false);
+            false,
+            List.of());
   }
 
   private synchronized void hold(long revision) {

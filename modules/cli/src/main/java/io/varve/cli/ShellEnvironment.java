@@ -19,6 +19,8 @@ import java.util.Map;
  * @param err messages and progress
  * @param showsProgress whether {@code err} is a terminal
  * @param printsToTerminal whether {@code out} is a terminal
+ * @param isInteractive whether {@code in} and {@code err} are terminals, so that a person can be
+ *     asked
  * @param environment the environment variables
  */
 record ShellEnvironment(
@@ -27,7 +29,19 @@ record ShellEnvironment(
     PrintStream err,
     boolean showsProgress,
     boolean printsToTerminal,
+    boolean isInteractive,
     Map<String, String> environment) {
+
+  /** Creates the environment of a script, in which nobody can be asked. */
+  ShellEnvironment(
+      InputStream in,
+      OutputStream out,
+      PrintStream err,
+      boolean showsProgress,
+      boolean printsToTerminal,
+      Map<String, String> environment) {
+    this(in, out, err, showsProgress, printsToTerminal, false, environment);
+  }
 
   /** Returns the streams and the environment of this process. */
   @SuppressWarnings("SystemOut") // commands print to it
@@ -35,7 +49,13 @@ record ShellEnvironment(
     // System.out would hide that a pipe is closed.
     var out = new FileOutputStream(FileDescriptor.out);
     return new ShellEnvironment(
-        System.in, out, System.err, isTerminal(2), isTerminal(1), System.getenv());
+        System.in,
+        out,
+        System.err,
+        isTerminal(2),
+        isTerminal(1),
+        isTerminal(0) && isTerminal(2),
+        System.getenv());
   }
 
   /** The JDK can tell only whether input and output are both a terminal. */

@@ -1,9 +1,11 @@
 package io.varve.cli;
 
+import io.varve.cli.formats.CountingEntryIterator;
 import io.varve.cli.formats.EntryFormat;
 import io.varve.cli.formats.EtcdApiImport;
 import io.varve.cli.formats.EtcdGateway;
 import io.varve.cli.formats.EtcdSource;
+import io.varve.cli.formats.ImportResumeFile;
 import io.varve.cli.formats.SkippedEntries;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
@@ -14,6 +16,7 @@ import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.FileInputStream;
@@ -26,7 +29,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -141,6 +146,7 @@ final class TransferCommands {
       })
   static ExitCode importEntries(
       @Mixin CommandContext context,
+      @Mixin ConfirmOption confirmation,
       @Mixin MessageOption message,
       @Parameters(
               arity = "0..1",
@@ -197,14 +203,22 @@ final class TransferCommands {
     if (isAddress) {
       try (EtcdGateway etcd =
           new EtcdGateway(URI.create(source), context.shell().environment(), skipped)) {
-        entries = load(context, message, new CountingEntryIterator(etcd.read()), position);
+        entries =
+            load(
+                context,
+                message,
+                new CountingEntryIterator(etcd.read().filter(skipped::isData)),
+                position);
         var _ = warnIfWritten(context, etcd.end());
       }
     } else {
       if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
         try (InputStream in = open(regular, context.shell())) {
-          new CountingEntryIterator(format.read(in, skipped.empty(), !noEndMark).stream())
-              .skip(Long.MAX_VALUE);
+          preview(
+              context,
+              confirmation,
+              format.read(in, skipped.empty(), !noEndMark).stream()
+                  .filter(skipped.empty()::isData));
         }
       }
       try (InputStream in = open(file, context.shell())) {
@@ -212,13 +226,34 @@ final class TransferCommands {
             load(
                 context,
                 message,
-                new CountingEntryIterator(format.read(in, skipped, !noEndMark).stream()),
+                new CountingEntryIterator(
+                    format.read(in, skipped, !noEndMark).stream().filter(skipped::isData)),
                 position);
       }
     }
     requireSameStore(context, storeId);
     position.finish();
     return report(context, entries, before, skipped);
+  }
+
+  /**
+   * Reads all entries, which throws for one that is invalid. On a terminal, shows the first keys
+   * and asks.
+   */
+  private static void preview(
+      CommandContext context, ConfirmOption confirmation, Stream<VarveOperation.Put> entries) {
+    List<VarveKey> first = new ArrayList<>();
+    long total = 0;
+    for (var each = new CountingEntryIterator(entries); each.hasNext(); total++) {
+      VarveKey key = each.next().key();
+      if (first.size() < ConfirmOption.SHOWN_KEYS) {
+        first.add(key);
+      }
+    }
+    if (confirmation.asks(context)) {
+      ConfirmOption.confirmKeys(
+          context, "This writes %s keys, and overwrites those that exist.", first, total);
+    }
   }
 
   private static EtcdApiImport.Result copyEtcd(

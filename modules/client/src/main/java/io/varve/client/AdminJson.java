@@ -18,6 +18,7 @@ final class AdminJson {
 
   static NodeStatus status(JsonNode json) {
     return new NodeStatus(
+        list(json.at("/health/problems"), JsonNode::asString),
         text(json, "version"),
         text(json, "storeId"),
         text(json, "state"),
@@ -99,7 +100,25 @@ final class AdminJson {
   }
 
   static RestoreReport restore(JsonNode json) {
-    return new RestoreReport(text(json, "storeId"), number(json, "revision"), json.toString());
+    return new RestoreReport(
+        text(json, "storeId"),
+        number(json, "revision"),
+        textOrNull(json, "replacedCheckpoint"),
+        list(json.path("warnings"), JsonNode::asString),
+        json.toString());
+  }
+
+  static ErasureInfo erasure(JsonNode json) {
+    return new ErasureInfo(
+        number(json, "revision"),
+        text(json, "state").equals("done"),
+        list(
+            json.required("waitingFor"),
+            one ->
+                new ErasureInfo.Obstacle(
+                    text(one, "kind"), textOrNull(one, "name"), text(one, "detail"))),
+        list(json.required("copiesOutside"), JsonNode::asString),
+        json.toString());
   }
 
   static BackupInfo backups(JsonNode json) {

@@ -12,9 +12,6 @@ import java.nio.file.Path;
 final class ArchiveTransfer {
   private static final int BLOCK_BYTES = 64 << 10;
   private static final Call DOWNLOAD = Call.read("/v1/admin/backup");
-  private static final Call UPLOAD =
-      Call.of("POST", "/v1/admin/restore", Call.Kind.ONCE)
-          .header("Content-Type", "application/x-tar");
 
   private ArchiveTransfer() {}
 
@@ -28,9 +25,16 @@ final class ArchiveTransfer {
   }
 
   static Response upload(
-      HttpTransport transport, Path file, String replacedStoreId, TransferListener listener)
+      HttpTransport transport,
+      String query,
+      Path file,
+      String replacedStoreId,
+      TransferListener listener)
       throws IOException {
-    Call call = UPLOAD.header("If-Match", '"' + replacedStoreId + '"');
+    Call call =
+        Call.of("POST", "/v1/admin/restore" + query, Call.Kind.ONCE)
+            .header("Content-Type", "application/x-tar")
+            .header("If-Match", '"' + replacedStoreId + '"');
     long bytes = Files.size(file);
     try (InputStream archive = new ReportingStream(Files.newInputStream(file), bytes, listener)) {
       Response response =

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of the server's continuous backup.
  *
- * @param error why the server cannot back up now, or null
+ * @param error why the server cannot back up now, or what in the backup cannot be restored; or null
  * @param stores the stores in the backup; each restore adds one
  * @param json the server's whole response, with the members that have no component here
  */

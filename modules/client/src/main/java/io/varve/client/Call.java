@@ -32,7 +32,7 @@ record Call(
 
   private static final Pattern FOR_ONE_NODE =
       Pattern.compile(
-          "/v1/(status|limits|admin/(flush|prune|compact|checkpoints.*|backup|restore))");
+          "/v1/(status|limits|admin/(flush|prune|compact|checkpoints.*|backup|erasures|restore(\\?.*)?))");
 
   /** Whether a request may be sent again. */
   enum Kind {

@@ -121,6 +121,31 @@ final class HttpEntryReader implements EntryReader {
         "/diff", "differences", scan, query -> {}, (node, response) -> ResponseJson.key(node));
   }
 
+  /** The keys of a range that one commit changed, with their values, page by page. */
+  Stream<KeyDifference> changes(long revision, Scan range) {
+    record Page(List<KeyDifference> items, @Nullable Scan rest) {}
+    Function<Scan, Page> fetch =
+        scan -> {
+          String query = RequestPaths.scan(scan, null).add("limit", range.pageSize()).toString();
+          Response response =
+              send.apply(Call.read(base + "/revisions/" + revision + "/changes" + query));
+          return response.read(
+              page -> {
+                VarveKey next = ResponseJson.keyOrNull(page, "next");
+                return new Page(
+                    ResponseJson.list(
+                        page.required("differences"),
+                        node -> ResponseJson.difference(node, response.storeId())),
+                    next == null ? null : Scan.range(next, range.upperBound()));
+              });
+        };
+    return Stream.iterate(
+            Optional.of(new Page(List.of(), range)),
+            Optional::isPresent,
+            page -> page.map(Page::rest).map(fetch))
+        .flatMap(page -> page.orElseThrow().items().stream());
+  }
+
   /** Converts an item of a response to an entry or a key. */
   private interface Item<T> {
     T of(JsonNode node, Response response);

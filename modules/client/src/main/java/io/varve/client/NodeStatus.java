@@ -1,10 +1,12 @@
 package io.varve.client;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one node and its store.
  *
+ * @param problems what needs attention on the node, the worst first; empty if it is healthy
  * @param version the version of Varve
  * @param storeId the id of the store, which changes with a restore
  * @param state {@code OPEN}, {@code FOLLOWING}, {@code READ_ONLY}, {@code REOPENING}, {@code
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param json the server's whole response, with the members that have no component here
  */
 public record NodeStatus(
+    List<String> problems,
     String version,
     String storeId,
     String state,
@@ -29,4 +32,9 @@ public record NodeStatus(
     @Nullable RetentionInfo retention,
     long keys,
     long diskFreeBytes,
-    String json) {}
+    String json) {
+  /** Copies the list. */
+  public NodeStatus {
+    problems = List.copyOf(problems);
+  }
+}

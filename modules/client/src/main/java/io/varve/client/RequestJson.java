@@ -42,10 +42,11 @@ final class RequestJson {
 
   static byte[] of(Revert revert, @Nullable Long ifUnchangedSince) {
     Scan range = revert.range();
-    ObjectNode body = range == null ? object().put("whole", true) : keys(range);
+    ObjectNode body =
+        range != null ? keys(range) : revert.isOfCommit() ? object() : object().put("whole", true);
     body =
         revert.target() instanceof StorePoint.AtRevision at
-            ? body.put("revision", at.revision())
+            ? body.put(revert.isOfCommit() ? "commit" : "revision", at.revision())
             : withText(body, "at", revert.target());
     return bytes(
         withNumber(body, "ifUnchangedSince", ifUnchangedSince).put("dryRun", revert.dryRun()));
@@ -69,11 +70,20 @@ final class RequestJson {
 
   static byte[] of(PruneOptions options) {
     ObjectNode body =
-        withText(withKey(object(), "prefix", options.prefix()), "keepAge", options.keepAge());
+        withText(
+            withKey(withKey(object(), "key", options.key()), "prefix", options.prefix()),
+            "keepAge",
+            options.keepAge());
     if (options.keepVersions() != null) {
       body.put("keepVersions", options.keepVersions());
     }
     return bytes(body.put("dryRun", options.dryRun()));
+  }
+
+  static byte[] of(EraseOptions options) {
+    return bytes(
+        withKey(object(), options.isPrefix() ? "prefix" : "key", options.key())
+            .put("all", options.all()));
   }
 
   static byte[] of(ClusterInfo.Member member) {

@@ -251,8 +251,19 @@ final class ResponseJson {
         number(response, "added"),
         number(response, "changed"),
         number(response, "removed"),
+        response.path("leftAlone").asLong(0),
         number(response, "bytes"),
-        isTrue(response, "tooLarge"));
+        isTrue(response, "tooLarge"),
+        list(response.path("firstKeys"), key -> VarveKey.of(bytes(key))));
+  }
+
+  static CommitInfo commitInfo(JsonNode commit) {
+    return new CommitInfo(
+        number(commit, REVISION),
+        Instant.parse(text(commit, "time")),
+        textOrNull(commit, "author"),
+        textOrNull(commit, "message"),
+        commit.has("operations"));
   }
 
   static Timeline timeline(JsonNode response) {

@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import java.util.List;
+
 /**
  * The writes of a revert, or those that its dry run has counted.
  *
@@ -8,8 +10,11 @@ package io.varve.client;
  * @param added the number of keys that are created again
  * @param changed the number of keys that are overwritten
  * @param removed the number of keys that are deleted
+ * @param leftAlone the number of keys that differ and stay: those of locks and claims, and those
+ *     that were only renewed
  * @param bytes the bytes of the keys and values that are written
  * @param tooLarge whether a dry run has found the revert larger than a transaction
+ * @param firstKeys the first 20 keys that a dry run would write; otherwise empty
  */
 public record RevertResult(
     long revision,
@@ -17,5 +22,17 @@ public record RevertResult(
     long added,
     long changed,
     long removed,
+    long leftAlone,
     long bytes,
-    boolean tooLarge) {}
+    boolean tooLarge,
+    List<VarveKey> firstKeys) {
+  /** Copies the list. */
+  public RevertResult {
+    firstKeys = List.copyOf(firstKeys);
+  }
+
+  /** Returns the number of keys that are written. */
+  public long keys() {
+    return added + changed + removed;
+  }
+}

@@ -42,7 +42,11 @@ public record Scan(
 
   /** A single key. */
   public static Scan key(String key) {
-    VarveKey start = VarveKey.of(key);
+    return key(VarveKey.of(key));
+  }
+
+  /** The range that holds one key alone. */
+  public static Scan key(VarveKey start) {
     byte[] next = Arrays.copyOf(start.array(), start.array().length + 1);
     return range(start, VarveKey.of(next));
   }
@@ -59,6 +63,22 @@ public record Scan(
 
   boolean isAll() {
     return prefix == null && start == null && end == null;
+  }
+
+  /** Returns the first key after the range, also after a prefix; null if there is none. */
+  public @Nullable VarveKey upperBound() {
+    if (prefix == null) {
+      return end;
+    }
+    byte[] bytes = prefix.array();
+    for (int length = bytes.length; length > 0; length--) {
+      if (bytes[length - 1] != (byte) 0xFF) {
+        byte[] after = Arrays.copyOf(bytes, length);
+        after[length - 1]++;
+        return VarveKey.of(after);
+      }
+    }
+    return null;
   }
 
   /** Returns a copy with the opposite order. */

@@ -38,8 +38,25 @@ public final class VarveAdmin {
 
   private final HttpTransport transport;
 
+  /** The query of a restore. */
+  private final String restoreQuery;
+
   VarveAdmin(HttpTransport transport) {
+    this(transport, "");
+  }
+
+  private VarveAdmin(HttpTransport transport, String restoreQuery) {
     this.transport = transport;
+    this.restoreQuery = restoreQuery;
+  }
+
+  /**
+   * Returns these calls with restores that may destroy commits. Without this, a restore keeps the
+   * store that it replaces, in the continuous backup or else in a checkpoint, and fails if it
+   * cannot.
+   */
+  public VarveAdmin forcingRestores() {
+    return new VarveAdmin(transport, "?force=true");
   }
 
   /** Returns the state of the node. */
@@ -75,6 +92,19 @@ public final class VarveAdmin {
     return runJob(post("/v1/admin/prune").json(RequestJson.of(options))).read(AdminJson::prune);
   }
 
+  /**
+   * Orders every node to remove old versions from all its files, and does not wait for that; {@link
+   * #erasures} tells when it is done. Needs {@code admin}. Repeating an erasure does no harm.
+   */
+  public ErasureInfo erase(EraseOptions options) {
+    return runJob(post("/v1/admin/erase").json(RequestJson.of(options))).read(AdminJson::erasure);
+  }
+
+  /** Returns the pending erasures and the last 100 others, the newest first. */
+  public List<ErasureInfo> erasures() {
+    return list("/v1/admin/erasures", "erasures", AdminJson::erasure);
+  }
+
   /** Starts to rewrite all SST files, which frees the space of pruned versions. Does not wait. */
   public void startCompaction() {
     change(post("/v1/admin/compact"));
@@ -105,7 +135,7 @@ public final class VarveAdmin {
    *     call fails with status 412 if another store is open
    */
   public RestoreReport restoreCheckpoint(String id, String replacedStoreId) {
-    Call call = post(RequestPaths.element(CHECKPOINTS, id) + "/restore");
+    Call call = post(RequestPaths.element(CHECKPOINTS, id) + "/restore" + restoreQuery);
     return runJob(call.json(RequestJson.member("storeId", replacedStoreId)))
         .read(AdminJson::restore);
   }
@@ -141,7 +171,7 @@ public final class VarveAdmin {
    */
   public RestoreReport restoreBackup(Path file, String replacedStoreId, TransferListener listener)
       throws IOException {
-    return ArchiveTransfer.upload(transport, file, replacedStoreId, listener)
+    return ArchiveTransfer.upload(transport, restoreQuery, file, replacedStoreId, listener)
         .read(AdminJson::restore);
   }
 
@@ -162,7 +192,7 @@ public final class VarveAdmin {
   public RestoreReport restoreTo(
       @Nullable StorePoint to, @Nullable String fromStoreId, String replacedStoreId) {
     byte[] body = RequestJson.restore(replacedStoreId, fromStoreId, to);
-    return runJob(post(BACKUPS + "/restore").json(body)).read(AdminJson::restore);
+    return runJob(post(BACKUPS + "/restore" + restoreQuery).json(body)).read(AdminJson::restore);
   }
 
   /** Returns the holds, in the order of their revisions. */

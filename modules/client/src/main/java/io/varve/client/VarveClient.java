@@ -177,6 +177,30 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return between(from, to).diffKeys(range);
   }
 
+  /**
+   * Returns when a commit was made, by whom and why.
+   *
+   * @throws VarveException with status 404 if no commit has this revision, or 410 if the server no
+   *     longer knows
+   */
+  public CommitInfo commit(long revision) {
+    return transport
+        .send(Call.read(BASE + "/revisions/" + revision))
+        .read(ResponseJson::commitInfo);
+  }
+
+  /**
+   * Returns the keys that one commit changed, with both entries, in the order of keys. Leaves out
+   * the keys that the caller may not read, and see {@link CommitInfo#isInLog}. Reads page by page.
+   *
+   * @param range the keys of interest, such as {@link Scan#all}
+   * @throws VarveException with status 404 if no commit has this revision, or 410 if its keys are
+   *     pruned
+   */
+  public Stream<KeyDifference> changes(long revision, Scan range) {
+    return newest.changes(revision, range);
+  }
+
   private HttpEntryReader between(StorePoint from, @Nullable StorePoint to) {
     return new HttpEntryReader(
         transport, transport::send, BASE, "from=" + from + (to == null ? "" : "&to=" + to));

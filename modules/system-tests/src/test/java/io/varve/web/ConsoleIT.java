@@ -251,6 +251,22 @@ final class ConsoleIT {
   }
 
   @Test
+  void commit_isShown_andUndoneAlone() {
+    api.put("/v1/kv/undone/limit", "500");
+    long mistake = api.put("/v1/kv/undone/limit", "0", "Varve-Message", "Release 42").revision();
+    api.put("/v1/kv/undone/later", "stays");
+    open("#keys?prefix=undone/&revision=" + mistake);
+    browser.awaitText("Release 42");
+
+    browser.click("Undo this commit …");
+    browser.answer("Undo");
+
+    browser.awaitText("Took back commit " + mistake);
+    assertThat(api.get("/v1/kv/undone/limit").body()).isEqualTo("500");
+    assertThat(api.get("/v1/kv/undone/later").body()).isEqualTo("stays");
+  }
+
+  @Test
   void history_withTheLongestMessage_keepsTheDiffInView() {
     api.put("/v1/kv/note", "v".repeat(100), "Varve-Message", "x".repeat(256));
     open("#history?key=note");
@@ -345,6 +361,10 @@ final class ConsoleIT {
     browser.awaitText("The store was restored to revision");
     assertThat(api.get("/v1/kv/note").body()).isEqualTo("first\nsame\n");
 
+    JsonNode checkpoints = api.get("/v1/admin/checkpoints").json().get("checkpoints");
+    assertThat(checkpoints).as("the restored one, and one of the replaced store").hasSize(2);
+    api.delete("/v1/admin/checkpoints/" + checkpoints.get(0).get("id").asString());
+    open("#operate");
     browser.click("Delete …");
     browser.answer("Delete checkpoint");
     browser.awaitText("No checkpoints");
@@ -570,7 +590,7 @@ final class ConsoleIT {
     browser.awaitText("too many for Undo");
     browser.answer("Delete 10,001 keys");
     browser.click("Undo");
-    browser.awaitText("varve revert PREFIX --revision ");
+    browser.awaitText("varve revert --prefix PREFIX --revision ");
   }
 
   @Test

@@ -121,6 +121,9 @@ final class ConsoleTourIT {
     inspect("revert", "0 added, 2 changed, 0 removed");
     browser.depict("revert");
     browser.answer("Cancel");
+    browser.click("Show this commit");
+    inspect("commit", "Undo this commit");
+    browser.depict("commit");
     visit("#history?key=" + ShopStore.CHECKOUT);
     inspect("history", "payment.timeoutMs");
     browser.depict("history");

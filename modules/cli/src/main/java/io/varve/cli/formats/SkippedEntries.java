@@ -5,14 +5,20 @@ import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the entries of another store that an import leaves out or changes. */
 public final class SkippedEntries {
   /** Entries with one problem: their number, and the key of the first. */
   private record Finding(long entries, String first) {}
+
+  /** The keys of locks and claims, as the server recognizes them. */
+  private static final Pattern COORDINATION_KEY =
+      Pattern.compile("/_(?:holder\\z|leases/|claims/|deliveries/)");
 
   private final long maxKeyBytes;
   private final long maxValueBytes;
@@ -45,6 +51,19 @@ public final class SkippedEntries {
                 : "Skipped because the value has more than " + maxValueBytes + " bytes",
         key);
     return null;
+  }
+
+  /**
+   * Whether an entry is data. The key of a lock or a claim is counted instead, because it would
+   * take a lock from its holder.
+   */
+  public boolean isData(VarveOperation.Put entry) {
+    byte[] key = entry.key().bytes();
+    boolean isData = !COORDINATION_KEY.matcher(new String(key, StandardCharsets.ISO_8859_1)).find();
+    if (!isData) {
+      changed("Left alone because the key belongs to a lock or a claim", key);
+    }
+    return isData;
   }
 
   /** Returns a count without entries, for the same limits. */

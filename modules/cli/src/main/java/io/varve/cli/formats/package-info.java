@@ -1,4 +1,4 @@
-/** The formats of import and export: NDJSON, CSV, and those of etcd and Consul. */
+/** The formats of times, and of import and export: NDJSON, CSV, and those of etcd and Consul. */
 @NullMarked
 package io.varve.cli.formats;
 

@@ -1,5 +1,6 @@
 package io.varve.cli.output;
 
+import io.varve.client.CommitInfo;
 import io.varve.client.KeyDifference;
 import io.varve.client.RevertResult;
 import io.varve.client.VarveEntry;
@@ -162,6 +163,23 @@ public record CommandOutput(JsonNode json, String text) {
         + value.expiresAt().map(Instant::toString).orElse("-");
   }
 
+  /**
+   * A commit with its {@link #difference}s; {@code commit} is null if only its revision is known.
+   */
+  public static CommandOutput shown(
+      long revision, @Nullable CommitInfo commit, List<CommandOutput> differences) {
+    ObjectNode json = object().put(REVISION, revision);
+    if (commit != null) {
+      var _ =
+          attributed(json.put("time", commit.time().toString()), commit.author(), commit.message());
+    }
+    String text =
+        Stream.concat(Stream.of(of(json).text()), differences.stream().map(CommandOutput::text))
+            .collect(Collectors.joining("\n"));
+    json.putArray("differences").addAll(differences.stream().map(CommandOutput::json).toList());
+    return new CommandOutput(json, text);
+  }
+
   public static CommandOutput reverted(RevertResult result) {
     ObjectNode json =
         object()
@@ -171,6 +189,9 @@ public record CommandOutput(JsonNode json, String text) {
             .put("changed", result.changed())
             .put("removed", result.removed())
             .put("bytes", result.bytes());
+    if (result.leftAlone() > 0) {
+      json.put("leftAlone", result.leftAlone());
+    }
     return of(result.tooLarge() ? json.put("tooLarge", true) : json);
   }
 

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -33,13 +35,17 @@ public final class StatusViews {
 
   private static String headline(JsonNode status) {
     String reason = status.path("stateReason").asString("");
+    Stream<String> problems =
+        status.has("health")
+            ? status.at("/health/problems").valueStream().map(JsonNode::asString)
+            : Stream.of(reason).filter(line -> !line.isEmpty());
     return "Varve %s, store %s: %s, up %s%s"
         .formatted(
             status.path("version").asString(),
             status.path("storeId").asString(),
             status.path("state").asString(),
             age(status.path("uptimeSeconds").asLong(0)),
-            reason.isEmpty() ? "" : "\n" + reason);
+            problems.map(line -> "\n" + line).collect(Collectors.joining()));
   }
 
   private static String figures(JsonNode status) {

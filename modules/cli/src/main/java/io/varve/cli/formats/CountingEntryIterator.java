@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.formats;
 
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
@@ -11,23 +11,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over the entries to import and counts them, so that an error names the entry. */
-final class CountingEntryIterator implements Iterator<VarveOperation.Put> {
+public final class CountingEntryIterator implements Iterator<VarveOperation.Put> {
   private final Iterator<VarveOperation.Put> entries;
   private long count;
   private @Nullable VarveKey last;
 
-  CountingEntryIterator(Stream<VarveOperation.Put> entries) {
+  /** Creates an iterator at the first entry. */
+  public CountingEntryIterator(Stream<VarveOperation.Put> entries) {
     this.entries = entries.iterator();
   }
 
-  void skip(long wanted) {
+  /** Reads on until {@code wanted} entries were read in all. */
+  public void skip(long wanted) {
     while (count < wanted && hasNext()) {
       next();
     }
   }
 
   /** The key that was read last. */
-  VarveKey last() {
+  public VarveKey last() {
     return Objects.requireNonNull(last);
   }
 

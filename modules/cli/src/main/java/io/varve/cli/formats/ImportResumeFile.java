@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.formats;
 
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The position that the import of a file has reached, stored beside the file until the import is
  * complete.
  */
-final class ImportResumeFile {
+public final class ImportResumeFile {
   /*
    * An import resumes only if that leaves nothing out. It needs the same store and the same file,
    * and the last commit of the earlier part must still exist. A server that syncs at intervals may
@@ -42,7 +42,7 @@ final class ImportResumeFile {
    *     has a file in a read-only directory.
    * @param target the store and the format
    */
-  ImportResumeFile(@Nullable Path imported, String target) throws IOException {
+  public ImportResumeFile(@Nullable Path imported, String target) throws IOException {
     boolean canBeStored = imported != null && Files.isWritable(imported.resolveSibling("."));
     this.file = canBeStored ? Path.of(imported + ".position") : null;
     this.source =
@@ -52,7 +52,7 @@ final class ImportResumeFile {
   }
 
   /** Returns the number of entries that need not be imported again. */
-  long resume(VarveClient client) throws IOException {
+  public long resume(VarveClient client) throws IOException {
     if (file != null && Files.exists(file)) {
       Properties stored = new Properties();
       try (Reader reader = Files.newBufferedReader(file)) {
@@ -80,7 +80,8 @@ final class ImportResumeFile {
     }
   }
 
-  long entries() {
+  /** The number of entries that are imported. */
+  public long entries() {
     return entries;
   }
 
@@ -89,7 +90,7 @@ final class ImportResumeFile {
    *
    * @param key any key that the caller may read
    */
-  void advance(long newEntries, long revision, VarveKey key) {
+  public void advance(long newEntries, long revision, VarveKey key) {
     entries = newEntries;
     if (file == null) {
       return;
@@ -111,7 +112,7 @@ final class ImportResumeFile {
   }
 
   /** Deletes the position, since the import is complete. */
-  void finish() throws IOException {
+  public void finish() throws IOException {
     if (file != null) {
       Files.deleteIfExists(file);
     }

@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.formats;
 
 import io.varve.client.StorePoint;
 import java.math.BigDecimal;
@@ -21,10 +21,11 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * Parses the value of every option of type {@link Instant}, {@link Duration} or {@link StorePoint}.
  */
-final class TimeArgument {
+public final class TimeArgument {
 
   /** The accepted forms, for the help of an option. */
-  static final String FORMS = "10m (ago; also s, h, d, w), 2026-12-01 or 2026-12-01T12:00:00Z";
+  public static final String FORMS =
+      "10m (ago; also s, h, d, w), 2026-12-01 or 2026-12-01T12:00:00Z";
 
   /** The units of a duration, from the largest to the smallest. */
   private enum Unit {
@@ -57,7 +58,7 @@ final class TimeArgument {
    * Parses an age such as {@code 10m} or {@code 1h30m}, a date, or a date with a time. A date
    * stands for the start of its day. Without an offset, the zone of {@code clock} applies.
    */
-  static Instant parse(String text, Clock clock) {
+  public static Instant parse(String text, Clock clock) {
     Duration age = duration(text.replaceFirst(" ago$", ""));
     try {
       return age == null ? calendarTime(text.replace(' ', 'T'), clock) : clock.instant().minus(age);
@@ -67,14 +68,14 @@ final class TimeArgument {
   }
 
   /** Parses a number as a revision, and anything else as a time. */
-  static StorePoint parsePoint(String text, Clock clock) {
+  public static StorePoint parsePoint(String text, Clock clock) {
     return text.matches("\\d{1,18}")
         ? StorePoint.of(Long.parseLong(text))
         : StorePoint.of(parse(text, clock));
   }
 
   /** Parses a duration such as {@code 500ms}, {@code 1h30m}, {@code 1.5 days} or {@code PT30M}. */
-  static Duration parseDuration(String text) {
+  public static Duration parseDuration(String text) {
     Duration duration = duration(text);
     if (duration == null) {
       throw new TypeConversionException(

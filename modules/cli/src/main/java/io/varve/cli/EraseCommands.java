@@ -1,0 +1,145 @@
+package io.varve.cli;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.ChangedEntry;
+import io.varve.client.EraseOptions;
+import io.varve.client.ErasureInfo;
+import io.varve.client.ForbiddenException;
+import io.varve.client.Scan;
+import io.varve.client.VarveAdmin;
+import io.varve.client.VarveKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands that remove old versions from every file of every node. */
+final class EraseCommands {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  /** The kinds of obstacles that stay until the user removes them. */
+  private static final Set<String> LASTING = Set.of("HOLD", "CHECKPOINT");
+
+  private EraseCommands() {}
+
+  @Command(
+      name = "erase",
+      description = {
+        "Removes the old versions of a key or a prefix from every file of every node.",
+        "Exits with 3 while the erasure is pending; it then continues by itself."
+      })
+  static ExitCode erase(
+      @Mixin CommandContext context,
+      @Mixin KeyOrPrefix named,
+      @Mixin MessageOption message,
+      @Mixin ConfirmOption confirmation,
+      @Option(
+              names = "--all",
+              description = "Erase the current values too, by deleting the keys first.")
+          boolean isAll,
+      @Option(
+              names = "--wait",
+              paramLabel = "DURATION",
+              defaultValue = "1m",
+              description = "How long to wait for the nodes (default: ${DEFAULT-VALUE}).")
+          Duration wait)
+      throws InterruptedException {
+    VarveKey key = named.key(context);
+    VarveKey prefix = named.prefix();
+    if (key == null && prefix == null) {
+      throw new CommandException(ExitCode.USAGE, "Specify KEY or --prefix.");
+    }
+    var options =
+        new EraseOptions(key == null ? Objects.requireNonNull(prefix) : key, key == null, isAll);
+    if (!confirmation.isConfirmed()) {
+      confirm(context, options);
+    }
+    ErasureInfo erasure =
+        await(context.admin(), message.client(context).admin().erase(options), wait);
+    context.printer().one(describe(erasure));
+    if (context.printer().isText()) {
+      erasure.copiesOutside().forEach(context.shell().err()::println);
+    }
+    return erasure.done() ? ExitCode.OK : ExitCode.CONFLICT;
+  }
+
+  private static void confirm(CommandContext context, EraseOptions options) {
+    if (options.isPrefix()) {
+      try (Stream<ChangedEntry> entries =
+          context.client().changedSince(Scan.prefix(options.key()), 0)) {
+        List<VarveKey> first = new ArrayList<>();
+        long total = 0;
+        for (Iterator<ChangedEntry> each = entries.iterator(); each.hasNext(); total++) {
+          VarveKey key = each.next().key();
+          if (first.size() < ConfirmOption.SHOWN_KEYS) {
+            first.add(key);
+          }
+        }
+        ConfirmOption.show(context, first, total);
+      } catch (ForbiddenException _) {
+        // An admin need not be allowed to read the keys.
+      }
+    }
+    context.confirm(
+        "This erases %s of %s permanently. It trims the whole commit log, so watches may be unable to resume."
+            .formatted(
+                options.all() ? "all versions" : "the old versions",
+                options.isPrefix() ? "all keys with the prefix" : "the key"));
+  }
+
+  /** Waits until the erasure is done, or waits only for what the user must remove. */
+  private static ErasureInfo await(VarveAdmin admin, ErasureInfo ordered, Duration limit)
+      throws InterruptedException {
+    long startNanos = System.nanoTime();
+    ErasureInfo erasure = ordered;
+    while (!erasure.done()
+        && !needsUser(erasure)
+        && System.nanoTime() - startNanos < limit.toNanos()) {
+      Thread.sleep(POLL_INTERVAL);
+      erasure =
+          admin.erasures().stream()
+              .filter(listed -> listed.revision() == ordered.revision())
+              .findAny()
+              .orElse(erasure);
+    }
+    return erasure;
+  }
+
+  private static boolean needsUser(ErasureInfo erasure) {
+    return erasure.waitingFor().stream().anyMatch(obstacle -> LASTING.contains(obstacle.kind()));
+  }
+
+  @Command(
+      name = "erasures",
+      description = "Lists the erasures, and what they wait for. Exits with 3 if one is pending.")
+  static ExitCode erasures(@Mixin CommandContext context) {
+    List<ErasureInfo> erasures = context.admin().erasures();
+    var _ = context.printer().all(erasures.stream().map(EraseCommands::describe));
+    return erasures.stream().allMatch(ErasureInfo::done) ? ExitCode.OK : ExitCode.CONFLICT;
+  }
+
+  /** The text has one line for the erasure, and one for each obstacle. */
+  private static CommandOutput describe(ErasureInfo erasure) {
+    ObjectNode json = (ObjectNode) JsonMapper.shared().readTree(erasure.json());
+    String line =
+        CommandOutput.element(json.deepCopy().without(List.of("waitingFor", "copiesOutside")))
+            .text();
+    return new CommandOutput(
+        json,
+        line
+            + erasure.waitingFor().stream()
+                .map(obstacle -> "\n  " + obstacle.detail())
+                .collect(Collectors.joining()));
+  }
+}

@@ -1,0 +1,66 @@
+package io.varve.cli;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import io.varve.client.ChangedEntry;
+import io.varve.client.ForbiddenException;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveKey;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The argument and the option with which every command names one key, or the keys with a prefix.
+ */
+final class KeyOrPrefix {
+  @Parameters(arity = "0..1", paramLabel = "KEY", description = "One key.")
+  private @Nullable VarveKey key;
+
+  @Option(names = "--prefix", paramLabel = "PREFIX", description = "All keys with this prefix.")
+  private @Nullable VarveKey prefix;
+
+  private boolean isChecked;
+
+  @Nullable VarveKey prefix() {
+    return prefix;
+  }
+
+  /** Whether the command line has neither of the two. */
+  boolean isEmpty() {
+    return key == null && prefix == null;
+  }
+
+  /**
+   * Returns the key, or null. Refuses an argument that was evidently meant as a prefix: no version
+   * of such a key is known, but other keys begin with it.
+   */
+  @Nullable VarveKey key(CommandContext context) {
+    if (key != null && prefix != null) {
+      throw new CommandException(ExitCode.USAGE, "Specify either KEY or --prefix, not both.");
+    }
+    if (key != null && !isChecked && isOnlyPrefix(context.client(), key)) {
+      String shown = KeyEscaping.writeLine(key.bytes());
+      throw new CommandException(
+          ExitCode.USAGE,
+          "There is no key %s, but other keys begin with it. To name all of them, write --prefix %s."
+              .formatted(shown, shown));
+    }
+    isChecked = true;
+    return key;
+  }
+
+  private static boolean isOnlyPrefix(VarveClient client, VarveKey key) {
+    try (Stream<ChangedEntry> first = client.changedSince(Scan.prefix(key).pageSize(1), 0)) {
+      return first
+          .findFirst()
+          .filter(entry -> !entry.key().equals(key))
+          .isPresent(); // deleted keys count
+    } catch (ForbiddenException _) {
+      return false; // the command itself says what the caller may not do
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.varve.health;
+
+import io.varve.backup.ContinuousBackup;
+import io.varve.cluster.ClusterNode;
+import io.varve.cluster.model.MemberState;
+import io.varve.model.status.StoreState;
+import io.varve.session.StoreManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+
+/**
+ * Judges the health of this node. The status, the health endpoint, the command line and the console
+ * all show this verdict. Thread-safe; it waits for neither the disk nor the network.
+ */
+public final class NodeHealth implements HealthIndicator {
+  /** How far the backup may be behind beyond its interval: enough for a slow upload. */
+  private static final Duration BACKUP_GRACE = Duration.ofMinutes(5);
+
+  private final StoreManager stores;
+  private final WritesHealthIndicator writes;
+  private final Map<String, Supplier<@Nullable String>> jobErrors;
+  private final @Nullable ClusterNode cluster;
+  private final @Nullable ContinuousBackup backup;
+  private final Duration maxBackupAge;
+
+  /** How well a node serves. */
+  public enum State {
+    /** It serves reads and writes, and nothing needs attention. */
+    HEALTHY,
+    /** It serves reads, but something needs attention. */
+    DEGRADED,
+    /** It serves no requests. */
+    UNAVAILABLE
+  }
+
+  /**
+   * A verdict, with a sentence for each problem, the worst first. No sentence has a key, a path or
+   * a URL.
+   */
+  public record Verdict(State state, List<String> problems) {}
+
+  /**
+   * Creates the judge of a node.
+   *
+   * @param jobErrors by the name of each job, the error of its last run, or null
+   * @param backupInterval the time between two uploads of the log
+   */
+  public NodeHealth(
+      StoreManager stores,
+      WritesHealthIndicator writes,
+      Map<String, Supplier<@Nullable String>> jobErrors,
+      @Nullable ClusterNode cluster,
+      @Nullable ContinuousBackup backup,
+      Duration backupInterval) {
+    this.stores = stores;
+    this.writes = writes;
+    this.jobErrors = new TreeMap<>(jobErrors);
+    this.cluster = cluster;
+    this.backup = backup;
+    this.maxBackupAge = backupInterval.multipliedBy(2).plus(BACKUP_GRACE);
+  }
+
+  /** Returns the verdict of this moment. */
+  public Verdict judge() {
+    String outage = outage();
+    List<String> problems =
+        Stream.of(
+                Stream.ofNullable(outage),
+                Stream.ofNullable(writeProblem()),
+                Stream.ofNullable(backupProblem()),
+                memberProblems(),
+                jobProblems(),
+                Stream.ofNullable(historyProblem()))
+            .flatMap(Function.identity())
+            .toList();
+    return new Verdict(
+        outage != null ? State.UNAVAILABLE : problems.isEmpty() ? State.HEALTHY : State.DEGRADED,
+        problems);
+  }
+
+  private @Nullable String outage() {
+    StoreState state = stores.state();
+    if (state != StoreState.OPEN
+        && state != StoreState.FOLLOWING
+        && state != StoreState.READ_ONLY) {
+      return "The store is %s. %s".formatted(state, stores.stateReason()).strip();
+    } else if (cluster != null && cluster.leader() == null) {
+      return "This node knows no leader. The cluster takes no writes until a majority elects one.";
+    }
+    return cluster == null || cluster.isReady()
+        ? null
+        : "This node is %s, and serves no requests.".formatted(cluster.state());
+  }
+
+  private @Nullable String writeProblem() {
+    if (stores.state() == StoreState.READ_ONLY) {
+      return "The store is read-only. " + stores.stateReason();
+    }
+    return stores.state() == StoreState.OPEN && !writes.health().getStatus().equals(Status.UP)
+        ? "Writes are refused. Check the disk, and the limit on the size of the store."
+        : null;
+  }
+
+  private @Nullable String backupProblem() {
+    if (backup == null) {
+      return null;
+    } else if (backup.error() != null) {
+      return "The backup fails. Run varve backup list to see why.";
+    }
+    Duration age = backup.age();
+    return age.compareTo(maxBackupAge) > 0
+        ? "The backup lacks the last %s minutes. Run varve backup list.".formatted(age.toMinutes())
+        : null;
+  }
+
+  private Stream<String> memberProblems() {
+    return cluster == null
+        ? Stream.empty()
+        : cluster.status().members().stream()
+            .filter(
+                member ->
+                    member.state() != MemberState.LEADER && member.state() != MemberState.FOLLOWER)
+            .map(
+                member ->
+                    "Node %s is %s."
+                        .formatted(
+                            member.member().id(), Objects.toString(member.state(), "unreachable")));
+  }
+
+  private @Nullable String historyProblem() {
+    return stores.latest().store().wasHistoryShortened()
+        ? "History is shortened for lack of space."
+        : null;
+  }
+
+  private Stream<String> jobProblems() {
+    return jobErrors.entrySet().stream()
+        .filter(job -> job.getValue().get() != null)
+        .map(job -> "The last %s failed. See the log of the server.".formatted(job.getKey()));
+  }
+
+  /**
+   * Reports the verdict. The probes decide about restarts and traffic, so its worst status is
+   * {@code DEGRADED}.
+   */
+  @Override
+  public Health health() {
+    Verdict verdict = judge();
+    return (verdict.state == State.HEALTHY ? Health.up() : Health.status(State.DEGRADED.name()))
+        .withDetail("state", verdict.state.name())
+        .withDetail("problems", verdict.problems)
+        .build();
+  }
+}

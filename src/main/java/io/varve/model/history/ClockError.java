@@ -1,0 +1,15 @@
+package io.varve.model.history;
+
+/**
+ * A period whose times cannot be turned into revisions. The store was started with a clock behind
+ * its newest commit, so the commits after the period's start may have been made at any time in it.
+ *
+ * @param sinceMs the time of the last commit that this clock agreed with, in ms since 1970
+ * @param untilMs the time of the newest commit, at which commit times stood still from then on
+ */
+public record ClockError(long sinceMs, long untilMs) {
+  /** Whether the state at this time is unknown. The states at both ends are known. */
+  public boolean contains(long timeMs) {
+    return sinceMs < timeMs && timeMs < untilMs;
+  }
+}

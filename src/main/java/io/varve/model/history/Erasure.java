@@ -1,0 +1,44 @@
+package io.varve.model.history;
+
+import io.varve.model.KeyRange;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An order to remove old versions from every file of every node.
+ *
+ * @param revision the revision of its log record, which identifies it
+ * @param time when it was ordered
+ * @param range its keys
+ * @param upTo the versions that were superseded at or below this revision are removed
+ */
+public record Erasure(long revision, Instant time, KeyRange range, long upTo) {
+  /**
+   * Something that still holds a copy of erased data, or may hold one.
+   *
+   * @param name the id of the hold, checkpoint or node; null for the other kinds
+   * @param detail a sentence that says what it is, and how it ends
+   */
+  public record Obstacle(Kind kind, @Nullable String name, String detail) {
+    /** The kinds of obstacles. */
+    public enum Kind {
+      /** A hold, until it is released. */
+      HOLD,
+      /** A checkpoint or a replaced store, until it is deleted. */
+      CHECKPOINT,
+      /** Another member of the cluster. */
+      NODE,
+      /** An open transaction, scan or watch. */
+      READER,
+      /** The continuous backup, which lacks a part of the log. */
+      BACKUP,
+      /** Work of this node that ends by itself. */
+      WORK
+    }
+
+    /** Returns an obstacle that ends by itself. */
+    public static Obstacle work(String detail) {
+      return new Obstacle(Kind.WORK, null, detail);
+    }
+  }
+}

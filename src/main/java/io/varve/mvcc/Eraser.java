@@ -1,0 +1,260 @@
+package io.varve.mvcc;
+
+import io.varve.log.BackupPin;
+import io.varve.log.CommitLog;
+import io.varve.log.LogRetention;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.history.Erasure;
+import io.varve.model.history.Hold;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.ErasureTable;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageService;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders erasures, and removes what they name from the database and the commit log of one store.
+ * Thread-safe; one thread at a time calls {@link #advance}. See ADR 40.
+ */
+public final class Eraser {
+  /*
+   * The steps, for all erasures that are due together:
+   *
+   *   1. remove the versions, as a prune does; snapshots may hold some back
+   *   2. seal the log: from here on no reader can copy the values into a stored response
+   *   3. redact the stored responses, and compact, so that no SST file or WAL has the old rows
+   *   4. trim the log up to the seal, once the backup has it
+   *   5. wait until the replaced files are gone, and store the progress
+   *
+   * Only the last step is stored. After a restart all steps are repeated, which does no harm.
+   */
+
+  /** How long an order waits for short transactions, whose responses may quote the old values. */
+  private static final Duration READER_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration READER_POLL_INTERVAL = Duration.ofMillis(5);
+
+  private final MvccStore store;
+  private final StorageService storage;
+  private final ErasureTable table;
+  private final LoggedRetention logged;
+  private final RetentionManager retention;
+  private final MaintenanceCoordinator maintenance;
+  private final SnapshotRegistry registry;
+  private final @Nullable BackupPin backup;
+  private final long newestAtStart;
+
+  /** For each erasure that snapshots have held back, the revisions that were in use then. */
+  private final Map<Erasure, long[]> heldBack = new HashMap<>();
+
+  /** The erasures that have passed all steps, while an earlier one has not. */
+  private final Set<Erasure> purged = new HashSet<>();
+
+  private @Nullable Purge running;
+
+  /** Removes the values of some keys from the content of an idempotency record. */
+  public interface Redaction {
+    /**
+     * Returns content of the same length without these values, or {@code content} if it has none.
+     */
+    byte[] apply(byte[] content, KeyRanges keys);
+  }
+
+  /**
+   * Erasures after step 3: the log is to be trimmed up to {@code sealed}, and {@code files} are to
+   * go.
+   */
+  private record Purge(List<Erasure> erasures, long sealed, Set<String> files) {}
+
+  Eraser(
+      MvccStore store,
+      StorageService storage,
+      LoggedRetention logged,
+      RetentionManager retention,
+      MaintenanceCoordinator maintenance,
+      SnapshotRegistry registry,
+      @Nullable BackupPin backup) {
+    this.store = store;
+    this.storage = storage;
+    this.table = new ErasureTable(storage);
+    this.logged = logged;
+    this.retention = retention;
+    this.maintenance = maintenance;
+    this.registry = registry;
+    this.backup = backup;
+    this.newestAtStart = table.list().stream().mapToLong(Erasure::revision).max().orElse(0);
+  }
+
+  /**
+   * Orders the erasure of all versions in {@code range} that are superseded now, and returns it
+   * once the order is durable. Throws what a commit throws, and {@code STORE_UNAVAILABLE} on a
+   * follower.
+   */
+  public Erasure order(KeyRange range) {
+    long upTo = store.visible().value();
+    long deadlineNanos = System.nanoTime() + READER_TIMEOUT.toNanos();
+    while (registry.oldestReader() < upTo && System.nanoTime() - deadlineNanos < 0) {
+      LockSupport.parkNanos(READER_POLL_INTERVAL.toNanos());
+    }
+    long revision = retention.orderErasure(range, upTo);
+    return list().stream()
+        .filter(erasure -> erasure.revision() == revision)
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** The revision of the newest erasure; 0 if there is none. Reads nothing. */
+  public long newest() {
+    return Math.max(newestAtStart, logged.lastErasure());
+  }
+
+  /** Returns the unfinished and the last finished erasures, the oldest first. May flush. */
+  public List<Erasure> list() {
+    if (newest() > maintenance.flushed()) {
+      var _ = store.flush();
+    }
+    long flushed = maintenance.flushed();
+    return table.list().stream().filter(erasure -> erasure.revision() <= flushed).toList();
+  }
+
+  /** The revision of the erasure up to which neither the database nor the commit log has a copy. */
+  public long erasedTo() {
+    // The database may be a copy from another node, beside an older log.
+    return Math.min(table.erasedTo(), store.commitLog().bounds().base());
+  }
+
+  /**
+   * Takes every step that is possible now, which may take long. Returns what the rest waits for.
+   */
+  public List<Erasure.Obstacle> advance(Redaction redaction) {
+    long erasedTo = erasedTo();
+    List<Erasure> pending =
+        list().stream().filter(erasure -> erasure.revision() > erasedTo).toList();
+    Purge purge = running;
+    if (purge == null) {
+      List<Erasure> removed =
+          pending.stream()
+              .filter(erasure -> !purged.contains(erasure) && removeVersions(erasure))
+              .toList();
+      purge = removed.isEmpty() ? null : rewriteFiles(removed, redaction);
+    }
+    Erasure.Obstacle waiting = purge == null ? null : deleteFiles(purge);
+    running = waiting == null ? null : purge;
+    if (purge != null && waiting == null) {
+      purged.addAll(purge.erasures);
+    }
+    List<Erasure> finished = pending.stream().takeWhile(purged::contains).toList();
+    if (!finished.isEmpty()) {
+      table.finish(finished.getLast().revision());
+      finished.forEach(purged::remove);
+    }
+    return Stream.concat(
+            heldBack.keySet().stream().flatMap(this::holders), Stream.ofNullable(waiting))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Takes only the first step of the pending erasures, after which no read returns their values.
+   */
+  void removePendingVersions() {
+    long erasedTo = table.erasedTo();
+    for (Erasure erasure : list()) {
+      if (erasure.revision() > erasedTo) {
+        var _ = removeVersions(erasure);
+      }
+    }
+  }
+
+  /** Scans the range again only after one of the snapshots that held it back has ended. */
+  private boolean removeVersions(Erasure erasure) {
+    long[] held =
+        LongStream.of(registry.held().in(erasure.range()))
+            .filter(revision -> revision < erasure.upTo())
+            .toArray();
+    if (held.length > 0 && Arrays.equals(held, heldBack.get(erasure))) {
+      return false;
+    }
+    boolean isRemoved = maintenance.erase(erasure);
+    if (isRemoved) {
+      heldBack.remove(erasure);
+    } else {
+      heldBack.put(erasure, held);
+    }
+    return isRemoved;
+  }
+
+  private Stream<Erasure.Obstacle> holders(Erasure erasure) {
+    List<Erasure.Obstacle> holds =
+        store.holds().list().stream()
+            .filter(
+                hold ->
+                    hold.revision().value() < erasure.upTo()
+                        && hold.exactKeys().touch(erasure.range()))
+            .map(Eraser::obstacleOf)
+            .toList();
+    String reader =
+        "An open transaction or scan still reads an older revision. It ends at its timeout.";
+    return holds.isEmpty()
+        ? Stream.of(new Erasure.Obstacle(Erasure.Obstacle.Kind.READER, null, reader))
+        : holds.stream();
+  }
+
+  private static Erasure.Obstacle obstacleOf(Hold hold) {
+    return new Erasure.Obstacle(
+        Erasure.Obstacle.Kind.HOLD,
+        hold.id(),
+        "Hold %s keeps revision %s until %s. To release it, run varve hold rm %s."
+            .formatted(hold.id(), hold.revision(), hold.expiresAt(), hold.id()));
+  }
+
+  private Purge rewriteFiles(List<Erasure> erasures, Redaction redaction) {
+    // Puts each ordered record into a file of the log, and each response into a row.
+    var _ = store.flush();
+    long sealed = store.commitLog().local().seal();
+    KeyRanges keys = KeyRanges.of(erasures.stream().map(Erasure::range).toList());
+    store.idempotency().redact(content -> redaction.apply(content, keys));
+    for (KeyRange range : keys.ranges()) {
+      storage.compact(
+          ColumnFamily.VERSIONS,
+          VersionedKeyCodec.lowerBound(range),
+          VersionedKeyCodec.upperBound(range));
+    }
+    storage.compact(ColumnFamily.META);
+    return new Purge(erasures, sealed, new HashSet<>(storage.unlistedFiles()));
+  }
+
+  /** Returns what keeps a replaced file on the disk, or null if all are gone. */
+  private Erasure.@Nullable Obstacle deleteFiles(Purge purge) {
+    if (backup != null && !backup.isUploaded(store.storeId(), purge.sealed)) {
+      return new Erasure.Obstacle(
+          Erasure.Obstacle.Kind.BACKUP,
+          null,
+          "The commit log stays until the continuous backup has revision %s. If that takes long, see varve backup list."
+              .formatted(purge.sealed));
+    }
+    if (maintenance.flushed() < purge.sealed) {
+      var _ = store.flush();
+    }
+    CommitLog log = store.commitLog().local();
+    log.trimBelow(Math.min(purge.sealed, maintenance.flushed()), LogRetention.NOTHING);
+    store.commitReader().withhold(Math.min(purge.sealed, log.bounds().base()));
+    purge.files.retainAll(storage.unlistedFiles());
+    return log.bounds().base() < purge.sealed || log.hasTrimmedFiles() || !purge.files.isEmpty()
+        ? Erasure.Obstacle.work(
+            "Replaced files are being deleted. A scan or a watch may still read one.")
+        : null;
+  }
+}

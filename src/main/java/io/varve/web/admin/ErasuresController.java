@@ -1,0 +1,192 @@
+package io.varve.web.admin;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.backup.ContinuousBackup;
+import io.varve.jobs.ErasureJob;
+import io.varve.model.ErrorCode;
+import io.varve.model.OwnedRange;
+import io.varve.model.StoreErrors;
+import io.varve.model.history.Erasure;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.web.auth.Requires;
+import io.varve.web.json.Bytes;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.request.ApiRequest;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Orders erasures, and tells which are done. */
+@RestController
+@Requires(Requires.Permission.ADMINISTER)
+@Tag(name = "Admin")
+final class ErasuresController {
+  private final ErasureJob job;
+  private final StoreManager stores;
+  private final TransactionOptions options;
+  private final @Nullable ContinuousBackup backup;
+  private final List<OwnedRange> owned;
+  private final WorkPools pools;
+
+  ErasuresController(
+      ErasureJob job,
+      StoreManager stores,
+      TransactionOptions options,
+      @Nullable ContinuousBackup backup,
+      ObjectProvider<OwnedRange> owned,
+      WorkPools pools) {
+    this.job = job;
+    this.stores = stores;
+    this.options = options;
+    this.backup = backup;
+    this.owned = owned.stream().toList();
+    this.pools = pools;
+  }
+
+  @Operation(
+      summary = "Erase old versions",
+      description =
+          "Orders every node to remove the old versions of a key or a prefix from all its files."
+              + " The work continues after the response; `GET /v1/admin/erasures` tells when it is"
+              + " done. The commit log is trimmed up to now, for all keys. Requires `admin`, and"
+              + " with `all` also `writer` on the keys.")
+  @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.RANGE_IS_MIRRORED, ErrorCode.RANGE_IS_RESERVED})
+  @ApiResponse(
+      responseCode = "202",
+      description = "The erasure was ordered, and will be carried out even after a restart.")
+  @PostMapping(
+      path = "/v1/admin/erase",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ResponseStatus(HttpStatus.ACCEPTED)
+  ErasureJson erase(ApiRequest request, @RequestBody EraseRequest body) {
+    KeySelection keys = KeySelection.of(body.key(), body.prefix());
+    if (keys == null) {
+      throw StoreErrors.malformed("key", "Give the key or the prefix to erase.");
+    }
+    keys.requireUsable(stores.transactions().limits().maxKeyBytes(), owned);
+    boolean isAll = Boolean.TRUE.equals(body.all());
+    if (isAll) {
+      request.caller().require(Action.WRITE, keys.range());
+    }
+    TransactionOptions deletion = isAll ? options.attributedTo(request.attribution()) : null;
+    Erasure erasure = pools.job(() -> job.order(keys.range(), deletion));
+    return describe(
+        new ErasureJob.Status(
+            erasure,
+            List.of(Erasure.Obstacle.work("The nodes are removing the data from their files."))));
+  }
+
+  @Operation(
+      summary = "List the erasures",
+      description =
+          "Lists the pending erasures and the last 100 others, with what each one waits for. Any"
+              + " node of a cluster responds.")
+  @ApiResponse(responseCode = "200", description = "The erasures.")
+  @GetMapping(path = "/v1/admin/erasures", produces = MediaType.APPLICATION_JSON_VALUE)
+  Listing listErasures() {
+    return new Listing(pools.job(job::list).stream().map(this::describe).toList());
+  }
+
+  private ErasureJson describe(ErasureJob.Status status) {
+    Erasure erasure = status.erasure();
+    Bytes name = Bytes.of(erasure.range().first());
+    return new ErasureJson(
+        erasure.revision(),
+        status.obstacles().isEmpty() ? "done" : "pending",
+        erasure.range().isSingle() ? name : null,
+        erasure.range().isSingle() ? null : name,
+        erasure.time(),
+        status.obstacles().stream()
+            .map(one -> new ObstacleJson(one.kind(), one.name(), one.detail()))
+            .toList(),
+        copiesOutside(erasure));
+  }
+
+  private List<String> copiesOutside(Erasure erasure) {
+    List<String> copies = new ArrayList<>();
+    if (backup != null) {
+      copies.add(
+          ("The continuous backup at %s has the data until about %s, and for good below the ids of"
+                  + " earlier stores. A restore to before revision %s brings it back.")
+              .formatted(
+                  backup.location(),
+                  backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS),
+                  erasure.revision()));
+    }
+    copies.add(
+        "Backup files, exports and the disks of removed nodes have the data until you delete"
+            + " them.");
+    copies.add(
+        "A store that mirrors these keys has its own history; run varve erase there too. See"
+            + " docs/operate/erase.md.");
+    return copies;
+  }
+
+  @Schema(description = "The keys to erase: `key` or `prefix`.")
+  record EraseRequest(
+      @Schema(description = "One key.", example = "secrets/stripe") @Nullable Bytes key,
+      @Schema(description = "All keys with this prefix.", example = "users/42/")
+          @Nullable Bytes prefix,
+      @Schema(
+              description = "Also erases the current values, by deleting the keys first.",
+              example = "false")
+          @Nullable Boolean all) {}
+
+  @Schema(name = "Erasures", description = "The erasures.")
+  record Listing(@Schema(description = "The erasures, newest first.") List<ErasureJson> erasures) {}
+
+  @Schema(name = "Erasure", description = "An erasure.")
+  record ErasureJson(
+      @Schema(description = "The revision of its order, which identifies it.", example = "914")
+          long revision,
+      @Schema(
+              description = "`done` once no member holds a copy.",
+              allowableValues = {"pending", "done"},
+              example = "pending")
+          String state,
+      @Schema(description = "Its key; omitted if it has a prefix.", example = "secrets/stripe")
+          @Nullable Bytes key,
+      @Schema(description = "Its prefix; omitted if it has a key.", example = "users/42/")
+          @Nullable Bytes prefix,
+      @Schema(description = "When it was ordered.", example = "2026-11-24T10:45:00Z") Instant time,
+      @Schema(description = "What it waits for; empty once it is done.")
+          List<ObstacleJson> waitingFor,
+      @Schema(
+              description = "Where copies remain that Varve cannot erase.",
+              example = "[\"Backup files have the data until you delete them.\"]")
+          List<String> copiesOutside) {}
+
+  @Schema(
+      name = "ErasureObstacle",
+      description = "Something that still holds a copy, or may hold one.")
+  record ObstacleJson(
+      @Schema(
+              description = "What it is. A `HOLD` and a `CHECKPOINT` stay until you remove them.",
+              example = "HOLD")
+          Erasure.Obstacle.Kind kind,
+      @Schema(
+              description = "The id of the hold, checkpoint or node; otherwise omitted.",
+              example = "3f2a9c01d4e5b678")
+          @Nullable String name,
+      @Schema(
+              description = "What it is and how it ends, in words.",
+              example = "Hold 3f2a9c01d4e5b678 keeps revision 905.")
+          String detail) {}
+}

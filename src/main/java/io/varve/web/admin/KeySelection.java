@@ -1,0 +1,48 @@
+package io.varve.web.admin;
+
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.OwnedRange;
+import io.varve.model.StoreErrors;
+import io.varve.web.json.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that an administrative call names: one key, or those with a prefix. */
+record KeySelection(Key key, boolean isPrefix) {
+  /**
+   * Returns what a body names, or null if it names nothing. Throws {@code MALFORMED_REQUEST} for
+   * both.
+   */
+  static @Nullable KeySelection of(@Nullable Bytes key, @Nullable Bytes prefix) {
+    if (key != null && prefix != null) {
+      throw StoreErrors.malformed("key", "Give key or prefix, not both.");
+    } else if (key != null) {
+      return new KeySelection(key.toKey("key"), false);
+    }
+    return prefix == null ? null : new KeySelection(prefix.toKey("prefix"), true);
+  }
+
+  KeyRange range() {
+    return isPrefix ? KeyRange.prefix(key) : KeyRange.single(key);
+  }
+
+  /**
+   * Throws {@code MALFORMED_REQUEST} if it is too long, or covers a part of a range whose history
+   * is one whole.
+   */
+  void requireUsable(int maxKeyBytes, List<OwnedRange> owned) {
+    String field = isPrefix ? "prefix" : "key";
+    if (key.length() > maxKeyBytes) {
+      throw StoreErrors.malformed(field, "This must have at most %s bytes.".formatted(maxKeyBytes));
+    }
+    for (OwnedRange range : owned) {
+      if (range.isSplitBy(key)) {
+        throw StoreErrors.malformed(
+            field,
+            "This covers only a part of the keys of the %s. Name the prefix %s."
+                .formatted(range.owner(), range.prefix()));
+      }
+    }
+  }
+}

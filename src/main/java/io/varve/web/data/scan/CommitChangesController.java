@@ -1,0 +1,167 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
+import io.varve.model.history.DiffPage;
+import io.varve.model.history.Difference;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotDiff;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.Bytes;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Shows what one commit changed, with the values before and after it. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class CommitChangesController {
+  private final StoreManager stores;
+  private final WebLimits limits;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+  private final RevisionHeaders headers;
+
+  CommitChangesController(
+      StoreManager stores,
+      WebLimits limits,
+      Bulkheads bulkheads,
+      WorkPools pools,
+      RevisionHeaders headers) {
+    this.stores = stores;
+    this.limits = limits;
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+    this.headers = headers;
+  }
+
+  @Operation(
+      summary = "Read the changes of a commit",
+      description =
+          "Returns the keys that the commit changed and that the caller may read, in the order of"
+              + " keys, with their values before and after it. Once the commit log no longer has"
+              + " the commit, this scans the keys, and leaves out those that are pruned or erased"
+              + " at its revision.")
+  @Parameter(
+      name = "revision",
+      in = ParameterIn.PATH,
+      required = true,
+      description = "The revision of the commit.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "913")
+  @ApiParams.Range
+  @Parameter(
+      name = "limit",
+      description =
+          "The maximum number of keys; `GET /v1/limits` lists its default and its upper bound.",
+      schema = @Schema(type = "integer", format = "int32", minimum = "1"),
+      example = "100")
+  @ApiErrors({
+    ErrorCode.NOT_FOUND,
+    ErrorCode.REVISION_IN_FUTURE,
+    ErrorCode.REVISION_PRUNED,
+    ErrorCode.REVISION_LOST
+  })
+  @ApiResponse(responseCode = "200", description = "A page of the changes.")
+  @GetMapping(
+      path = "/v1/revisions/{revision}/changes",
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  ChangesResponse getCommitChanges(
+      ApiRequest request,
+      HttpServletRequest http,
+      HttpServletResponse response,
+      @Parameter(hidden = true) @PathVariable String revision) {
+    Revision commit = QueryParameters.revision("revision", revision);
+    KeyRange range = request.query().range();
+    int limit = request.query().count("limit", limits.pageEntriesDefault(), limits.pageEntries());
+    request.caller().requireSome(Action.READ);
+    KeyRanges readable = KeyRanges.of(request.caller().principal().of(Action.READ).within(range));
+    ByteBudget.Share share = request.budget();
+    boolean isFirstPage = http.getParameter("start") == null;
+    DiffPage page =
+        bulkheads.scan(() -> pools.work(() -> read(commit, readable, isFirstPage, limit, share)));
+    headers.set(response, commit);
+    KeyRange rest = page.rest();
+    return new ChangesResponse(
+        DifferenceJson.of(page, true), rest == null ? null : Bytes.of(rest.first()));
+  }
+
+  private DiffPage read(
+      Revision commit, KeyRanges readable, boolean isFirstPage, int limit, ByteBudget.Share share) {
+    MvccStore store = stores.store();
+    KeyRanges keys = store.commitReader().keysOf(commit, readable);
+    try (Snapshot after = store.snapshotEvenIfPruned(commit);
+        Snapshot before = after.previous()) {
+      // Without the commit's record, one erased key or short rule must not hide every commit.
+      KeyRanges retained = keys.intersection(before.exactKeys()).intersection(after.exactKeys());
+      boolean skipsPruned = keys.equals(readable) && !retained.isEmpty();
+      DiffPage page =
+          compare(new SnapshotDiff(before, after), skipsPruned ? retained : keys, limit, share);
+      if (isFirstPage && page.differences().isEmpty() && page.rest() == null) {
+        keys.ranges().forEach(before::requireExact); // all that it changed may be pruned
+      }
+      return page;
+    }
+  }
+
+  private DiffPage compare(SnapshotDiff diff, KeyRanges keys, int limit, ByteBudget.Share share) {
+    List<Difference> found = new ArrayList<>();
+    long bytes = 0;
+    for (KeyRange range : keys.ranges()) {
+      if (found.size() >= limit || bytes >= limits.resultBytes()) {
+        return new DiffPage(found, range);
+      }
+      DiffPage page = diff.page(range, limit - found.size(), limits.resultBytes() - bytes);
+      long pageBytes = page.differences().stream().mapToLong(Difference::heapBytes).sum();
+      share.add(pageBytes);
+      bytes += pageBytes;
+      found.addAll(page.differences());
+      if (page.rest() != null) {
+        return new DiffPage(found, page.rest());
+      }
+    }
+    return new DiffPage(found, null);
+  }
+
+  @Schema(name = "CommitChanges", description = "A page of the changes of a commit.")
+  record ChangesResponse(
+      @Schema(description = "The keys that changed.") List<DifferenceJson> differences,
+      @Schema(
+              description = "The `start` of the next page; omitted on the last page.",
+              example = "users/43")
+          @Nullable Bytes next)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return differences.size();
+    }
+  }
+}

@@ -1,0 +1,63 @@
+/* What one commit changed, and the way to take it back. */
+
+import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {Resource} from '../core/render.js';
+import {may} from '../core/session.js';
+import {readChanges, readCommit} from '../core/store.js';
+import {differenceList} from '../ui/diff.js';
+import {acting, notify} from '../ui/notice.js';
+import {button, card, emptyState, loaded, padded} from '../ui/parts.js';
+import {undoCommit} from './revert.js';
+
+export class CommitPane {
+  #revision;
+  #undone;
+  #commit;
+
+  /** `undone` is called once the commit was taken back. */
+  constructor(revision, undone) {
+    this.#revision = revision;
+    this.#undone = undone;
+    this.#commit = new Resource(() => this.#read());
+  }
+
+  /** Not every revision is that of a commit: a hold has one too. */
+  async #read() {
+    const none = problem => problem.status === 404 ? {differences: []} : Promise.reject(problem);
+    const [about, changes] = await Promise.all([readCommit(this.#revision), readChanges(this.#revision).catch(none)]);
+    return {...about, ...changes};
+  }
+
+  async #loadMore(commit) {
+    const {differences, next} = await readChanges(this.#revision, commit.next);
+    this.#commit.value = {...commit, next, differences: [...commit.differences, ...differences]};
+  }
+
+  async #undo({differences}) {
+    if (await undoCommit(this.#revision, differences)) {
+      this.#undone();
+      notify(`Took back commit ${this.#revision}.`);
+    }
+  }
+
+  #list(commit) {
+    const {author, message, differences, next} = commit;
+    if (!differences.length) {
+      return emptyState('check', 'No changes', `Revision ${this.#revision} changed no key that you may read.`);
+    }
+    const about = [message, author && `by ${author}`].filter(Boolean).join(', ');
+    return padded(html`
+      ${about ? html`<p class="note">${about}</p>` : nothing}
+      ${differenceList(differences)}
+      ${next ? html`<div>${button('Load more', acting(() => this.#loadMore(commit)))}</div>` : nothing}`);
+  }
+
+  template() {
+    const commit = this.#commit.value;
+    const mayUndo = may('write') && commit?.differences.length > 0;
+    return card(
+      `Commit ${this.#revision}`,
+      loaded(this.#commit, loadedCommit => this.#list(loadedCommit)),
+      mayUndo ? button('Undo this commit …', acting(() => this.#undo(commit)), {iconName: 'revert'}) : nothing);
+  }
+}

@@ -1,0 +1,156 @@
+package io.varve.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.Secret;
+import io.varve.model.Durability;
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.model.history.Erasure;
+import io.varve.mvcc.ManualClock;
+import io.varve.mvcc.read.CommitReader;
+import io.varve.mvcc.read.Snapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Erasures in the files of one store, beside its continuous backup. */
+@NullMarked
+final class EraserTest {
+  private static final Key KEY = Key.of("secrets/stripe");
+
+  private final ManualClock clock = new ManualClock(1_800_000_000_000L);
+  private final Secret secret = Secret.random();
+  private final Path temp;
+  private final BackupFixture source;
+
+  EraserTest(@TempDir Path temp) {
+    this.temp = temp;
+    source = new BackupFixture(temp.resolve("source"), temp.resolve("bucket"), clock);
+  }
+
+  @AfterEach
+  void close() {
+    source.close();
+  }
+
+  /** Returns the revision of the secret, which has versions before and after it. */
+  private long leakAndRotate() {
+    source.start();
+    source.upload();
+    var _ = source.put("other", "old");
+    var _ = source.store().holds().add("00000000000000aa", null, Duration.ofDays(1), null);
+    var _ = source.put(KEY.toString(), "older");
+    long leaked = source.put(KEY.toString(), secret.text());
+    var _ = source.store().holds().add("00000000000000bb", null, Duration.ofDays(1), null);
+    var _ = source.store().flush();
+    var _ = source.put(KEY.toString(), "rotated");
+    var _ = source.put("other", "new");
+    return leaked;
+  }
+
+  private List<Erasure.Obstacle> advance(BackupFixture node) {
+    return node.store().eraser().advance((content, _) -> content);
+  }
+
+  private void finish(BackupFixture node, Erasure erasure) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(10))
+        .until(
+            () -> {
+              node.upload();
+              return advance(node).isEmpty()
+                  && node.store().eraser().erasedTo() >= erasure.revision();
+            });
+  }
+
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void erasure_waitsForAHoldAndTheBackup_outlastsAKill_andLeavesNoCopy(Durability durability)
+      throws IOException {
+    source.durability = durability;
+    long leaked = leakAndRotate();
+    Erasure erasure = source.store().eraser().order(KeyRange.single(KEY));
+    assertThat(advance(source)).map(Erasure.Obstacle::name).contains("00000000000000bb");
+    source.store().holds().release("00000000000000bb");
+    assertThat(advance(source))
+        .map(Erasure.Obstacle::kind)
+        .containsExactly(Erasure.Obstacle.Kind.BACKUP);
+    assertThat(secret.filesIn(source.directory)).isNotEmpty();
+    source.kill();
+    source.start();
+
+    finish(source, erasure);
+
+    assertThat(secret.filesIn(source.directory)).isEmpty();
+    assertThat(source.backup().counters().gaps()).isZero();
+    try (Snapshot past = source.store().snapshotEvenIfPruned(new Revision(leaked))) {
+      assertThatThrownBy(() -> past.get(KEY)).hasMessageContaining("pruned");
+      assertThat(past.get(Key.of("other"))).extracting(Entry::value).isEqualTo(Value.of("old"));
+    }
+  }
+
+  @Test
+  void erasure_deletesAFileOfTheLogThatWasToBeReused() throws IOException {
+    var _ = leakAndRotate();
+    source.store().holds().list().forEach(hold -> source.store().holds().release(hold.id()));
+    for (int i = 0; i < 40; i++) {
+      var _ = source.put(KEY.toString(), (secret.text() + ' ').repeat(100));
+      source.upload();
+      source.prune();
+    }
+    var _ = source.put(KEY.toString(), "rotated");
+
+    finish(source, source.store().eraser().order(KeyRange.single(KEY)));
+
+    assertThat(secret.filesIn(source.directory)).isEmpty();
+  }
+
+  @Test
+  void readerThatHasNotPassedTheErasedCommits_getsAnError() {
+    var _ = leakAndRotate();
+    source.store().holds().release("00000000000000bb");
+    try (CommitReader.Reader watch = source.store().commitReader().after(Revision.ZERO)) {
+      assertThat(watch.next(1).commits()).hasSize(1);
+      Erasure erasure = source.store().eraser().order(KeyRange.single(KEY));
+      source.upload();
+      var _ = advance(source);
+
+      assertThatThrownBy(() -> watch.next(1)).hasMessageContaining("trimmed");
+      finish(source, erasure);
+    }
+  }
+
+  @Test
+  void restoreToAfterAnErasure_erasesAgain() throws IOException {
+    var _ = leakAndRotate();
+    source.store().holds().release("00000000000000bb");
+    Erasure erasure = source.store().eraser().order(KeyRange.single(KEY));
+    finish(source, erasure);
+
+    try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
+      target.restore(source.location(), null);
+      try (Snapshot newest = target.store().snapshot()) {
+        assertThat(newest.history(KEY, 9)).as("before the job has run").hasSize(1);
+      }
+      finish(target, erasure);
+
+      assertThat(secret.filesIn(target.directory)).isEmpty();
+      assertThat(target.digest()).isEqualTo(source.digest());
+    }
+  }
+}
