@@ -28,9 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 @NullMarked
 final class EraseIT {
-  private static final String READ_AND_WRITE =
-      "{\"success\":[{\"get\":{\"key\":\"%s\"}},{\"put\":{\"key\":\"reads\",\"value\":\"1\"}}]}";
-
   private final Secret secret = Secret.random();
   private final List<Integer> ports = FreePorts.find(6);
   private final Map<Integer, ServerProcess> nodes = new HashMap<>();
@@ -94,7 +91,8 @@ final class EraseIT {
         .send(
             "POST",
             "/v1/txn",
-            READ_AND_WRITE.formatted(key),
+            "{\"success\":[{\"get\":{\"key\":\"%s\"}},{\"put\":{\"key\":\"reads\",\"value\":\"1\"}}]}"
+                .formatted(key),
             "Content-Type",
             "application/json",
             "Idempotency-Key",

@@ -133,10 +133,12 @@ final class UndoCommandsIT {
     assertThat(shell(READER).run("show", commit).out())
         .contains("message: Release 42\n")
         .endsWith(
-            "+ load/a/one/added\tbad\n"
-                + "- load/a/one/changed\tgood\n"
-                + "+ load/a/one/changed\tbad\n"
-                + "- load/a/one/gone/1\tgood\n");
+            """
+            + load/a/one/added\tbad
+            - load/a/one/changed\tgood
+            + load/a/one/changed\tbad
+            - load/a/one/gone/1\tgood
+            """);
     assertThat(client.changes(Long.parseLong(commit), Scan.all().pageSize(1))).hasSize(3);
     assertThat(shell(READER).run("revert", "--commit", commit).code()).isEqualTo(4);
     assertThat(shell(LIMITED).run("revert", "--commit", commit).out())

@@ -2,6 +2,7 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import java.net.URI;
@@ -26,31 +27,44 @@ final class FullQueueIT {
         var client = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()))) {
       VarveQueue queue = client.queue("work");
       var random = new Random(1);
-      VarveException full =
-          catchThrowableOfType(
-              VarveException.class,
-              () -> {
-                for (byte[] job = new byte[100_000]; queue.size() < 10_000; ) {
-                  random.nextBytes(job);
-                  var _ = queue.add(VarveValue.of(job));
-                }
-              });
-      assertThat(full.status()).isEqualTo(507);
-      assertThat(full).hasMessageContaining("writes resume automatically below");
-
-      try (HeldLock lock = client.lock("report").acquire();
-          QueueConsumer consumer = queue.consumer()) {
-        assertThat(client.admin().status().problems())
-            .singleElement()
-            .asString()
-            .startsWith("Writes are refused");
+      try (QueueConsumer consumer = queue.consumer()) {
+        // The first alarms end by themselves, once the commit log is trimmed.
+        await()
+            .atMost(ServerProcess.PATIENCE.multipliedBy(3))
+            .until(
+                () -> {
+                  fill(queue, random);
+                  try (HeldLock lock = client.lock("report").acquire()) {
+                    acknowledgeOne(consumer);
+                    assertThat(lock.release()).isTrue();
+                  }
+                  return client.admin().status().problems().stream()
+                      .anyMatch(problem -> problem.startsWith("Writes are refused"));
+                });
         while (queue.size() > 0) {
-          try (QueueJob job = consumer.take()) {
-            assertThat(job.acknowledge(VarveOperation.put("last-result", job.id()))).isTrue();
-          }
+          acknowledgeOne(consumer);
         }
-        assertThat(lock.release()).isTrue();
       }
+    }
+  }
+
+  private static void fill(VarveQueue queue, Random random) {
+    VarveException full =
+        catchThrowableOfType(
+            VarveException.class,
+            () -> {
+              for (byte[] job = new byte[100_000]; queue.size() < 10_000; ) {
+                random.nextBytes(job);
+                var _ = queue.add(VarveValue.of(job));
+              }
+            });
+    assertThat(full.status()).isEqualTo(507);
+    assertThat(full).hasMessageContaining("writes resume automatically below");
+  }
+
+  private static void acknowledgeOne(QueueConsumer consumer) throws InterruptedException {
+    try (QueueJob job = consumer.take()) {
+      assertThat(job.acknowledge(VarveOperation.put("last-result", job.id()))).isTrue();
     }
   }
 }

@@ -235,7 +235,8 @@ final class FeatureModelIT {
   private void holdAndPrune() {
     Response hold = call(api, "/v1/admin/holds", "{\"ttl\":\"PT1H\"}");
     model.holds.put(hold.json().get("id").asString(), hold.json().get("revision").asLong());
-    boolean holdsVersions = RandomWrites.KEYS.stream().anyMatch(model.newest()::containsKey);
+    boolean holdsVersions =
+        RandomWrites.KEYS.stream().anyMatch(key -> model.newest().containsKey(key));
     RandomWrites.KEYS.forEach(writes()::put);
     var _ = call(api, "/v1/admin/flush", "");
     await() // the pages that were read keep their revisions for a moment
