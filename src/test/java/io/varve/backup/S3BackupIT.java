@@ -237,8 +237,7 @@ final class S3BackupIT {
                 "s3",
                 root.toString(),
                 "--addr=127.0.0.1:" + port,
-                "--auth-key=" + S3Server.ACCESS_KEY + "," + S3Server.SECRET_KEY,
-                "--dir-cache-time=0")
+                "--auth-key=" + S3Server.ACCESS_KEY + "," + S3Server.SECRET_KEY)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("rclone.log").toFile())
             .start();
@@ -256,8 +255,9 @@ final class S3BackupIT {
       BackupCatalog catalog = location.list().getFirst();
       LogObject written =
           catalog.log().stream().filter(object -> !object.isHeartbeat()).findFirst().orElseThrow();
-      Files.write(
-          root.resolve("backups/store").resolve(written.path(catalog.storeId())), new byte[] {1});
+      try (ObjectStore objects = location.connect()) {
+        objects.replace(written.path(catalog.storeId()), ObjectStore.Content.of(new byte[] {1}));
+      }
 
       awaitLog(source, "It was uploaded again");
 
