@@ -285,7 +285,7 @@ final class FailureInjectionTest {
     assertThat(unknown.context()).containsEntry("outcome", "unknown");
     await().until(() -> meter("varve.writes.stuck") == 1);
     Health health = writes.health();
-    assertThat(health.getStatus()).isEqualTo(Status.DOWN);
+    assertThat(health.getStatus().getCode()).isEqualTo("REFUSED");
     assertThat(health.getDetails()).containsKey("reason");
     assertThat(read(key)).as("reads go on").isEqualTo("1");
 

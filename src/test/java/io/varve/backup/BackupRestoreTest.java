@@ -199,8 +199,19 @@ final class BackupRestoreTest {
   @ValueSource(strings = {"log", "files"})
   void cutChangedOrLongerObject_isRefused(String directory) throws IOException {
     backUpFourRevisions();
+    BackupManifest manifest =
+        BackupManifest.readEither(
+            new DirectoryObjectStore(source.bucket),
+            source.store().storeId(),
+            source.catalog().checkpoints().getLast());
+    List<String> dispensable =
+        manifest.files().stream()
+            .filter(file -> file.name().startsWith("OPTIONS-"))
+            .map(BackupManifest.File::sha256)
+            .toList();
     Path object =
         source.objects(directory).stream()
+            .filter(path -> !dispensable.contains(String.valueOf(path.getFileName())))
             .max(Comparator.comparingLong(path -> path.toFile().length()))
             .orElseThrow();
     byte[] intact = Files.readAllBytes(object);
