@@ -121,9 +121,15 @@ export async function readChanges(revision, start) {
   return {differences: differences.map(decodeDifference), next: next && ofJson(next)};
 }
 
-/** Takes back one commit. `options` may have `dryRun`. */
+/** Takes back one commit. `options` may have `dryRun` and `whole`. */
 export function revertCommit(revision, options, message) {
   return call('POST', '/v1/revert', {json: {commit: Number(revision), ...options}, message});
+}
+
+/** Makes the keys from `start` to before `end` what they were at a revision, as `revertPrefix` does. */
+export function revertRange({start, end}, revision, options, message) {
+  const range = {start: toJson(start), end: toJson(end)};
+  return call('POST', '/v1/revert', {json: {...range, revision: Number(revision), ...options}, message});
 }
 
 /** Makes the keys with a prefix what they were at a revision. `options` are `dryRun` and `ifUnchangedSince`. */

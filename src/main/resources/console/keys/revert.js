@@ -3,16 +3,23 @@
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {Problem} from '../core/api.js';
 import {counted, size, whole} from '../core/format.js';
-import {deleteEntry, prefixRange, readDifferences, readEntry, revertCommit, revertPrefix, writeEntry} from '../core/store.js';
+import {
+  deleteEntry, prefixRange, readDifferences, readEntry, revertCommit, revertPrefix, revertRange, writeEntry,
+} from '../core/store.js';
 import {ask} from '../ui/dialog.js';
 import {differenceList} from '../ui/diff.js';
 import {keyName, prefixName, textField} from '../ui/parts.js';
+
+const ETCD_TYPE = 'application/x-etcd;';
 
 /** Reverts a key to its `version` at a revision, or to its absence if that is null. Returns whether it wrote. */
 export async function revertKey(key, revision, version) {
   const now = await readEntry(key);
   if (now?.revision === version?.revision) {
     throw nothingToRevert(revision);
+  }
+  if ([now, version].some(entry => entry?.contentType?.startsWith(ETCD_TYPE))) {
+    return revertEtcdKey(key, revision, now, version);
   }
   const hasTimeLeft = Date.parse(version?.expiresAt) > Date.now();
   const after = version && {...version, expiresAt: hasTimeLeft ? version.expiresAt : undefined};
@@ -23,6 +30,21 @@ export async function revertKey(key, revision, version) {
   if (answer) {
     const tag = now?.tag ?? null;
     await unlessChanged(after ? writeEntry(key, after, tag, answer.message) : deleteEntry(key, tag, answer.message));
+  }
+  return answer !== null;
+}
+
+/** Only the server can write such a key, with its next version. */
+async function revertEtcdKey(key, revision, now, version) {
+  const range = {start: key, end: `${key}\0`};
+  const plan = await revertRange(range, revision, {dryRun: true});
+  if (!(plan.added + plan.changed + plan.removed)) {
+    throw plan.leftAlone ? Problem.of('This key is on a lease, now or then, so it stays.') : nothingToRevert(revision);
+  }
+  const summary = html`${keyName(key)} gets this change, as a new version.`;
+  const answer = await preview(revision, summary, [{key, before: now, after: version}]);
+  if (answer) {
+    await unlessChanged(revertRange(range, revision, {ifUnchangedSince: plan.revision}, answer.message));
   }
   return answer !== null;
 }
@@ -53,18 +75,23 @@ export async function revertFolder(prefix, revision) {
 
 /** Takes back one commit, of which `differences` are the first changes. Returns whether it wrote. */
 export async function undoCommit(revision, differences) {
-  const plan = await revertCommit(revision, {dryRun: true});
+  const scope = {};
+  const plan = await revertCommit(revision, {dryRun: true}).catch(problem => {
+    scope.whole = problem.code === 'REVISION_PRUNED';
+    return scope.whole ? revertCommit(revision, {...scope, dryRun: true}) : Promise.reject(problem);
+  });
   if (!(plan.added + plan.changed + plan.removed)) {
     throw Problem.of(`There is nothing to take back. ${leftAlone(plan)}`);
   }
   const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
   const body = html`
     <p>One new commit takes it back: ${counts(plan)} Later changes of other keys stay. ${leftAlone(plan)}</p>
+    ${scope.whole ? html`<p><b>The commit may also have changed keys whose history is gone. They stay.</b></p>` : nothing}
     ${differenceList(undone)}
     ${textField('Message', 'message', {value: `Undo revision ${revision}`})}`;
   const answer = await ask({title: `Undo commit ${revision}?`, body, confirm: 'Undo', isWide: true});
   if (answer) {
-    await revertCommit(revision, {}, answer.message);
+    await revertCommit(revision, scope, answer.message);
   }
   return answer !== null;
 }
@@ -72,7 +99,7 @@ export async function undoCommit(revision, differences) {
 const counts = plan => `${whole(plan.added)} added, ${whole(plan.changed)} changed, ${whole(plan.removed)} removed.`;
 
 const leftAlone = plan =>
-  plan.leftAlone ? `Left alone, as locks, claims or mere renewals: ${counted(plan.leftAlone, 'key')}.` : '';
+  plan.leftAlone ? `Left alone, as locks, claims, leases or mere renewals: ${counted(plan.leftAlone, 'key')}.` : '';
 
 /** Brings back the keys with a prefix that the commit of `revision` has deleted. */
 export async function undoDeletion(prefix, revision) {

@@ -7,6 +7,7 @@ import {toHex, toText} from '../core/bytes.js';
 import {counted, localTime, size} from '../core/format.js';
 import {diffJson} from '../core/json-diff.js';
 import {isStructured} from '../core/json.js';
+import {kubernetesText} from '../core/kubernetes.js';
 import {badge, keyName} from './parts.js';
 
 const MAX_TEXT_BYTES = 1024 * 1024;
@@ -46,8 +47,9 @@ function changeBadge(before, after) {
 
 function attributeChanges(before, after) {
   const expiry = ({expiresAt}) => expiresAt ? localTime(expiresAt) : 'never';
+  const type = ({contentType}) => contentType?.replace(/^(application\/x-etcd);v=\d+(;c=\d+)?/, '$1') ?? 'none';
   const attributes = [
-    {path: 'Content type', before: before.contentType ?? 'none', after: after.contentType ?? 'none'},
+    {path: 'Content type', before: type(before), after: type(after)},
     {path: 'Expiry', before: expiry(before), after: expiry(after)},
   ];
   return attributes.filter(each => each.before !== each.after).map(changeRow);
@@ -56,6 +58,12 @@ function attributeChanges(before, after) {
 function valueChanges(before, after) {
   if (before === after) {
     return remark(before ? 'The values are equal.' : 'The value is empty.');
+  }
+  const objects = [before, after].map(value => value && kubernetesText(value));
+  if (!objects.includes(null)) {
+    return objects[0] === objects[1]
+      ? remark(`${objects[0].split('\n')[0]} differs only in numbers, metadata or secrets.`)
+      : lineChanges(...objects);
   }
   const texts = [toText(before), toText(after)];
   const isBinary = texts.includes(null);

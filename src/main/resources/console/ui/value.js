@@ -1,10 +1,11 @@
-/* Shows a value as JSON, text, a picture or hex. */
+/* Shows a value as JSON, text, a picture, an object of Kubernetes or hex. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {guard} from '../lib/lit-html/directives/guard.js';
 import {head, toArray, toHex, toLine, toText} from '../core/bytes.js';
 import {size} from '../core/format.js';
 import {indent, isStructured, tokenize} from '../core/json.js';
+import {kubernetesText, kubernetesTitle} from '../core/kubernetes.js';
 import {update} from '../core/render.js';
 import {choice} from './parts.js';
 
@@ -16,7 +17,7 @@ const DOWNLOAD_START_MS = 60_000;
 /** Pictures that browsers show. SVG is among them since a picture runs no script. */
 const PICTURE = /^image\/(png|jpeg|gif|webp|avif|svg\+xml)\b/;
 
-export const preview = value => toLine(head(value, PREVIEW_BYTES));
+export const preview = value => kubernetesTitle(value) ?? toLine(head(value, PREVIEW_BYTES));
 
 /** Colors valid JSON. */
 export function highlight(json) {
@@ -45,6 +46,7 @@ function formatsOf({value, contentType = ''}) {
   const text = toText(head(value, SHOWN_BYTES));
   const suits = {
     Image: PICTURE.test(contentType),
+    Kubernetes: kubernetesTitle(value) !== null,
     JSON: text !== null && isStructured(text),
     Text: text !== null,
     Hex: true,
@@ -58,6 +60,9 @@ export function valueContent(entry, label, format = formatsOf(entry)[0]) {
     // A blob would have the origin of the console, also as an SVG with scripts in a tab of its own.
     const address = `data:${PICTURE.exec(entry.contentType)[0]};base64,${btoa(entry.value)}`;
     return html`<div class="picture"><img class="value" src=${address} alt=${label}></div>`;
+  }
+  if (format === 'Kubernetes') {
+    return codeBlock(label, kubernetesText(entry.value).slice(0, SHOWN_BYTES));
   }
   const shown = head(entry.value, SHOWN_BYTES);
   if (format === 'Hex') {

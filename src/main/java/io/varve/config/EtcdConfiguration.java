@@ -14,6 +14,7 @@ import io.varve.etcd.server.EtcdService;
 import io.varve.etcd.server.EtcdSettings;
 import io.varve.etcd.server.JsonGateway;
 import io.varve.etcd.store.RowLayout;
+import io.varve.etcd.store.RowRevertRule;
 import io.varve.model.Key;
 import io.varve.model.OwnedRange;
 import io.varve.model.capacity.TableUsage;
@@ -70,8 +71,9 @@ final class EtcdConfiguration {
   @Bean
   RowLayout etcdLayout(
       @Qualifier("etcdRange") OwnedRange range, LimitsProperties limits, WriteAdmission admission) {
-    admission.reserve(range);
-    return new RowLayout(range.prefix(), limits.keyBytesAsInt());
+    RowLayout layout = new RowLayout(range.prefix(), limits.keyBytesAsInt());
+    admission.reserve(range.revertedBy(new RowRevertRule(layout)));
+    return layout;
   }
 
   @Bean

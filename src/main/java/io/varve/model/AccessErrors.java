@@ -50,7 +50,7 @@ public final class AccessErrors {
   public static StoreException reservedForEtcd(Key prefix) {
     return StoreErrors.of(
         ErrorCode.RANGE_IS_RESERVED,
-        "Keys with the prefix %s belong to the etcd API. Write them with a client of etcd."
+        "Keys with the prefix %s belong to the etcd API. Write them with a client of etcd, or bring back earlier values with a revert."
             .formatted(prefix));
   }
 

@@ -59,8 +59,8 @@ public final class HistoryErrors {
         ? error(
             read.code(),
             "The history of some keys is pruned or erased at this commit, and the commit may have"
-                + " changed them. Nothing was reverted. To take back the rest, also name its key or"
-                + " prefix; varve show lists the keys.",
+                + " changed them. Nothing was reverted. To take back the keys that varve show"
+                + " lists, add --whole, or set whole to true.",
             read.context())
         : ofRevertTarget(read);
   }
@@ -81,7 +81,7 @@ public final class HistoryErrors {
         ErrorCode.TRANSACTION_TOO_LARGE,
         ("The revert would write %s keys and %s bytes; a transaction may write %s keys and %s"
                 + " bytes. Nothing was reverted. Revert smaller ranges, as varve revert --in-parts"
-                + " does.")
+                + " does. For a large commit, use --prefix, and --revision with the one before it.")
             .formatted(keys, bytes, maxKeys, maxBytes),
         keys > maxKeys
             ? context("limit", maxKeys, "actual", keys)

@@ -6,6 +6,7 @@ import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.model.Invariant;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.PruneOrder;
 import io.varve.mvcc.gc.GarbageCollector;
@@ -15,12 +16,16 @@ import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs flush and prune, and keeps them from running at the same time as each other, a checkpoint,
  * or the closing of the store. Thread-safe. Lock order: prune lock, step lock, commit lock.
  */
 final class MaintenanceCoordinator {
+  private static final Logger logger = LoggerFactory.getLogger(MaintenanceCoordinator.class);
+
   /** Held for a whole prune, and for closing. */
   private final ReentrantLock pruneLock = new ReentrantLock();
 
@@ -111,9 +116,22 @@ final class MaintenanceCoordinator {
     PruneOrder order = retention.order(request, flushed());
     pruneLock.lock();
     try {
+      if (order != null && request.clearsLog() && log.bounds().base() < order.cutoff()) {
+        sealLog();
+      }
       return pruneInSteps(request, order);
     } finally {
       pruneLock.unlock();
+    }
+  }
+
+  /** The newest file of the log is never trimmed, and a watch would get pruned values from it. */
+  private void sealLog() {
+    try {
+      var _ = log.local().seal();
+      var _ = flush();
+    } catch (StoreException e) { // a prune must work on a full disk; it is then not complete
+      logger.warn("The newest file of the commit log stays after this prune. {}", e.getMessage());
     }
   }
 

@@ -8,7 +8,6 @@ import io.varve.commit.LargeCommitLimiter;
 import io.varve.log.WriteSet;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
-import io.varve.model.KeyRange;
 import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -109,9 +108,8 @@ final class Committer implements AutoCloseable {
     };
   }
 
-  /** Throws the refusal of a mirror or a chain that owns a part of {@code range}. */
-  void requireUnowned(KeyRange range) {
-    owners.requireUnowned(range);
+  RangeOwners owners() {
+    return owners;
   }
 
   /** Gives every later commit a revision above {@code revision}. */

@@ -57,13 +57,20 @@ final class RangeOwners {
     return ranges;
   }
 
-  /** Throws the refusal of the first owned range that overlaps {@code range}. */
-  void requireUnowned(KeyRange range) {
+  /** Throws the refusal of the first owner in {@code range} that takes no reverts. */
+  void requireRevertible(KeyRange range) {
     for (OwnedRange owned : current()) {
-      if (KeyRange.prefix(owned.prefix()).overlaps(range)) {
+      if (owned.revertRule() == null && KeyRange.prefix(owned.prefix()).overlaps(range)) {
         throw owned.refusal().get();
       }
     }
+  }
+
+  /**
+   * Returns the range that takes reverts, or null. A commit has one owner, so there is no other.
+   */
+  @Nullable OwnedRange revertible() {
+    return current().stream().filter(owned -> owned.revertRule() != null).findAny().orElse(null);
   }
 
   private List<OwnedRange> current() {

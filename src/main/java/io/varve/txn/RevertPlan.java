@@ -5,14 +5,15 @@ import io.varve.model.Entry;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
-import io.varve.model.history.CoordinationKeys;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
+import io.varve.model.history.RevertRule;
 import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotDiff;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that bring keys back to an earlier state. A revert changes data, not who holds what:
- * it leaves the keys of locks and claims alone, and those that were only renewed. Once they exceed
- * the limits of a transaction, they are only counted. Used by one thread.
+ * it leaves the keys of locks, claims and leases alone, and those that were only renewed. Once they
+ * exceed the limits of a transaction, they are only counted. Used by one thread.
  */
 final class RevertPlan {
   private static final int PAGE_KEYS = 10_000;
@@ -36,6 +37,7 @@ final class RevertPlan {
   private static final int LISTED_KEYS = 20;
 
   private final TransactionLimits limits;
+  private final @Nullable OwnedRange owned;
   private final LongConsumer meter;
   private final List<Key> firstKeys = new ArrayList<>();
   private final long nowMs;
@@ -49,9 +51,11 @@ final class RevertPlan {
   /**
    * Creates an empty plan, in which a key that has expired at {@code nowMs} counts as absent.
    *
+   * @param owned the range that has a {@link RevertRule} of its own, or null
    * @param meter receives the heap bytes of each write that is kept, and may throw
    */
-  RevertPlan(TransactionLimits limits, long nowMs, LongConsumer meter) {
+  RevertPlan(TransactionLimits limits, long nowMs, @Nullable OwnedRange owned, LongConsumer meter) {
+    this.owned = owned;
     this.meter = meter;
     this.limits = limits;
     this.nowMs = nowMs;
@@ -61,19 +65,26 @@ final class RevertPlan {
    * Throws PRECONDITION_FAILED if a key of {@code range} was written after {@code since}, unless a
    * revert would leave it alone.
    */
-  static void requireUnchanged(Snapshot since, Snapshot current, KeyRange range) {
+  void requireUnchanged(Snapshot since, Snapshot current, KeyRange range) {
     for (KeyRange rest = range; rest != null; ) {
       ChangePage page =
           current.changes(
               rest, since.revision(), new ScanOptions(PAGE_KEYS, PAGE_BYTES, false, true));
       for (Change change : page.changes()) {
         Key key = change.key();
-        if (!CoordinationKeys.contains(key)
-            && !isRenewal(valueOf(since.get(key)), valueOf(current.get(key)))) {
+        if (ruleOf(key).isData(key)
+            && !isLeftAlone(key, valueOf(since.get(key)), valueOf(current.get(key)))) {
           throw HistoryErrors.changedSince(key, change.revision(), since.revision());
         }
       }
       rest = page.rest();
+    }
+  }
+
+  /** Throws if the owner of a part of {@code range} does not take {@code named} as a target. */
+  void requireOwnRevision(Revision named, Snapshot current, KeyRange range) {
+    if (owned != null && KeyRange.prefix(owned.prefix()).overlaps(range)) {
+      ruleOf(owned.prefix()).requireOwnRevision(named, current::get);
     }
   }
 
@@ -104,30 +115,39 @@ final class RevertPlan {
           Key key = difference.key();
           Value earlier = valueOf(difference.before());
           Value written = valueOf(difference.after());
-          if (CoordinationKeys.contains(key) || isRenewal(earlier, written)) {
+          Entry entry = current.get(key);
+          Value now = valueOf(entry);
+          if (isLeftAlone(key, earlier, written) || ruleOf(key).isHeld(key, now)) {
             leftAlone++;
-            return;
-          }
-          Value now = valueOf(current.get(key));
-          if (!Objects.equals(written, now) && !isRenewal(written, now)) {
+          } else if (isSame(key, written, now) || isRenewal(written, now)) {
+            undo(key, earlier, entry, commitMs);
+          } else {
             throw HistoryErrors.changedAfterCommit(key, after.revision());
           }
-          undo(key, earlier, now, commitMs);
         });
   }
 
-  private static void forEach(SnapshotDiff diff, KeyRange range, Consumer<Difference> action) {
+  /** Passes on the differences in data. */
+  private void forEach(SnapshotDiff diff, KeyRange range, Consumer<Difference> action) {
     for (KeyRange rest = range; rest != null; ) {
       DiffPage page = diff.page(rest, PAGE_KEYS, PAGE_BYTES);
-      page.differences().forEach(action);
+      for (Difference each : page.differences()) {
+        Key key = each.key();
+        if (ruleOf(key).isData(key)
+            && !isSame(key, valueOf(each.before()), valueOf(each.after()))) {
+          action.accept(each);
+        }
+      }
       rest = page.rest();
     }
   }
 
   /**
-   * Plans the write that replaces {@code now} with {@code earlier}, the value at {@code earlierMs}.
+   * Plans the write that replaces {@code current} with {@code earlier}, the value at {@code
+   * earlierMs}.
    */
-  private void undo(Key key, @Nullable Value earlier, @Nullable Value now, long earlierMs) {
+  private void undo(Key key, @Nullable Value earlier, @Nullable Entry current, long earlierMs) {
+    Value now = valueOf(current);
     Value wanted = earlier == null || earlier.isExpiredAt(nowMs) ? null : earlier;
     if (wanted == null
         && earlier != null
@@ -138,16 +158,31 @@ final class RevertPlan {
     }
     if (wanted == null && now == null) {
       return;
-    } else if (CoordinationKeys.contains(key)
-        || isRenewal(wanted, now)
-        || Objects.equals(wanted, now)) {
+    } else if (isLeftAlone(key, wanted, now) || isSame(key, wanted, now)) {
       leftAlone++;
       return;
     }
     added += now == null ? 1 : 0;
     changed += now != null && wanted != null ? 1 : 0;
     removed += wanted == null ? 1 : 0;
-    add(new Write(key, wanted));
+    add(new Write(key, wanted == null ? null : ruleOf(key).restore(wanted, current)));
+  }
+
+  private RevertRule ruleOf(Key key) {
+    return owned != null && key.startsWith(owned.prefix())
+        ? Objects.requireNonNull(owned.revertRule())
+        : RevertRule.DEFAULT;
+  }
+
+  private boolean isLeftAlone(Key key, @Nullable Value earlier, @Nullable Value later) {
+    RevertRule rule = ruleOf(key);
+    return rule.isHeld(key, earlier) || rule.isHeld(key, later) || isRenewal(earlier, later);
+  }
+
+  private boolean isSame(Key key, @Nullable Value one, @Nullable Value other) {
+    return one == null || other == null
+        ? Objects.equals(one, other)
+        : ruleOf(key).isSame(one, other);
   }
 
   private void add(Write write) {
@@ -180,8 +215,8 @@ final class RevertPlan {
         target, added, changed, removed, leftAlone, bytes, isTooLarge(), List.copyOf(firstKeys));
   }
 
-  private @Nullable Value unexpired(@Nullable Entry entry) {
-    return entry == null || entry.value().isExpiredAt(nowMs) ? null : entry.value();
+  private @Nullable Entry unexpired(@Nullable Entry entry) {
+    return entry == null || entry.value().isExpiredAt(nowMs) ? null : entry;
   }
 
   private boolean isTooLarge() {

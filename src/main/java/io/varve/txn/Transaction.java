@@ -10,6 +10,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
+import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
@@ -77,6 +78,11 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   /** Whether every deleted key is known to be stored, so that none has to be read. */
   private boolean deletesOnlyStored;
+
+  /** Set by a revert that may write for the owner of a range. Any further write makes it void. */
+  private @Nullable OwnedWrites ownedWrites;
+
+  private record OwnedWrites(String owner, WriteSet writes) {}
 
   Transaction(
       TransactionOptions options,
@@ -293,7 +299,8 @@ public final class Transaction implements WriteView, AutoCloseable {
     if (request.keys().ranges().stream().anyMatch(buffer::touches)) {
       throw new IllegalStateException("Cannot revert a range that this transaction has written.");
     }
-    RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs(), meter);
+    OwnedRange owned = buffer.hasWrites() ? null : committer.owners().revertible();
+    RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs(), owned, meter);
     Revision target =
         switch (request) {
           case RevertRequest.ToState toState -> plan(toState, plan);
@@ -308,6 +315,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     }
     if (!request.isDryRun()) {
       plan.writeTo(this);
+      ownedWrites = owned == null ? null : new OwnedWrites(owned.owner(), effectiveWrites());
     }
     return plan.summary(target);
   }
@@ -316,11 +324,14 @@ public final class Transaction implements WriteView, AutoCloseable {
   private Revision plan(RevertRequest.ToState request, RevertPlan plan) {
     KeyRange range = request.range();
     limits.check(range);
-    committer.requireUnowned(range);
+    committer.owners().requireRevertible(range);
+    if (request.target() instanceof ReadPoint.AtRevision named) {
+      plan.requireOwnRevision(named.revision(), snapshot, range);
+    }
     Revision unchangedSince = request.ifUnchangedSince();
     if (unchangedSince != null) {
       try (Snapshot since = committer.snapshot(new ReadPoint.AtRevision(unchangedSince))) {
-        RevertPlan.requireUnchanged(since, snapshot, range);
+        plan.requireUnchanged(since, snapshot, range);
       }
     }
     try (Snapshot target = committer.snapshot(request.target())) {
@@ -394,13 +405,14 @@ public final class Transaction implements WriteView, AutoCloseable {
         dependOnWrittenKeysOnly();
       }
       phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
-      return committer
-          .commit(
-              CommitRequest.ofTransaction(
-                      writes, records, options, buffer, snapshot, phases, reservation)
-                  .attributedTo(attribution),
-              standIn)
-          .await();
+      CommitRequest request =
+          CommitRequest.ofTransaction(
+                  writes, records, options, buffer, snapshot, phases, reservation)
+              .attributedTo(attribution);
+      if (ownedWrites != null && ownedWrites.writes().equals(writes)) {
+        request = request.byOwner(ownedWrites.owner(), null);
+      }
+      return committer.commit(request, standIn).await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
       List<Conflict> found = committer.conflicts(buffer, read);

@@ -12,11 +12,11 @@ import java.util.Map;
  * Runs commands in this process, as a shell would see them. On a terminal, a person types the
  * input, if there is any.
  */
-record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
+public record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
   /** How a command ended, and what it printed. */
-  record Ended(int code, String out, String err) {}
+  public record Ended(int code, String out, String err) {}
 
-  Ended run(String... arguments) {
+  public Ended run(String... arguments) {
     return runWith("", arguments);
   }
 

@@ -185,8 +185,8 @@ final class EraseIT {
     CommandLineRunner.Ended shown = run(0, "show " + mistake);
     assertThat(shown.out()).contains("+ config/limit\t0");
     assertThat(shown.err()).contains("pruned or erased are not shown");
-    assertThat(run(0, "revert --commit " + mistake).err()).contains("name its key or prefix");
-    assertThat(run(0, "revert --prefix config/ --commit " + mistake).out())
+    assertThat(run(0, "revert --commit " + mistake).err()).contains("add --whole");
+    assertThat(run(0, "revert --whole --commit " + mistake).out())
         .contains("revertedTo: " + limited);
   }
 

@@ -1198,7 +1198,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
     assertThat(result.position()).isEqualTo(rev(4));
     assertThat(result.complete()).isTrue();
-    assertThat(logged()).containsExactly(4L);
+    assertThat(logged()).isEmpty();
     assertThat(versions()).containsExactly("a@3", "b@4");
     reopenAfterCrash(settings);
     model.checkNewest(store());

@@ -33,7 +33,7 @@ final class RangeOwnersTest {
   @Test
   void reservedRange_isWrittenByItsOwnerAlone() {
     admission.reserve(OwnedRange.ofChain(Key.of("chain/")));
-    admission.reserve(new OwnedRange("third", PREFIX, StoreErrors::shuttingDown));
+    admission.reserve(new OwnedRange("third", PREFIX, StoreErrors::shuttingDown, null));
     try (var fixture = new TransactionFixture(directory, Durability.SYNC_ON_COMMIT)) {
       RangeOwners owners = new RangeOwners(fixture.store, admission);
 

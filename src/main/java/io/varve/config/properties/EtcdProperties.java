@@ -14,7 +14,7 @@ import org.springframework.util.unit.DataSize;
  * etcd's v3 API. Its port has the address, the TLS and the callers of the HTTP API.
  *
  * @param enabled serves the API; in a cluster, set it on all nodes
- * @param port port for gRPC; the JSON gateway is on server.port
+ * @param port port for gRPC and the JSON gateway, which is also on server.port
  * @param prefix prefix of the keys that hold its data, which only this API may write
  * @param advertiseUrl URL of the port in the list of members; by default derived from the address
  *     of this node

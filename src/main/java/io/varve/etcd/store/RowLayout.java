@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
  * docs/reference/on-disk-format.md. Immutable.
  *
  * <pre>
- * PREFIX k/KEY      the value; version, creation revision and lease are in its content type
+ * PREFIX k/KEY      the value; version, creation revision and lease are in its content type,
+ *                   and so is the mod_revision of an imported key
  * PREFIX l/ID       the TTL of a lease in seconds; its owner is in its content type
  * PREFIX a/ID/KEY   empty: the key is attached to the lease
  * PREFIX state      the id of the store, and the compacted revision
+ * PREFIX imported   the highest revision of an etcd that was imported
  * </pre>
  */
 public final class RowLayout {
@@ -37,12 +39,14 @@ public final class RowLayout {
   private static final int ID_DIGITS = 16;
   private static final Pattern LEASE_ID = Pattern.compile("[0-9a-f]{16}");
   private static final Pattern TTL = Pattern.compile("[0-9]{1,10}");
+  private static final String IMPORTED_REVISION = ";m=";
   private static final String OWNER_TYPE = "text/plain;owner=";
 
   private final byte[] keys;
   private final byte[] leases;
   private final byte[] attachments;
   private final Key state;
+  private final Key imported;
   private final KeyRange all;
   private final KeyRange allKeys;
   private final int maxKeyBytes;
@@ -53,6 +57,7 @@ public final class RowLayout {
     this.leases = concat(prefix.array(), LEASES);
     this.attachments = concat(prefix.array(), ATTACHMENTS);
     this.state = Key.wrap(concat(prefix.array(), ByteString.copyFromUtf8("state")));
+    this.imported = Key.wrap(concat(prefix.array(), ByteString.copyFromUtf8("imported")));
     this.all = KeyRange.prefix(prefix);
     this.allKeys = KeyRange.prefix(Key.wrap(keys));
     this.maxKeyBytes = maxStoredKeyBytes - attachmentsOf(0).length();
@@ -75,6 +80,16 @@ public final class RowLayout {
     return state;
   }
 
+  Key imported() {
+    return imported;
+  }
+
+  /** Returns 0 for a missing row, and for one that was written while the API was off. */
+  static long sourceRevisionOf(@Nullable Entry imported) {
+    String text = imported == null ? "" : String.valueOf(imported.value().utf8());
+    return text.matches("[0-9]{1,16}") ? Long.parseLong(text) : 0;
+  }
+
   /** A row that never exists. Deleting it makes a revision, even on a full disk. */
   Key absentRow() {
     return state.successor();
@@ -94,6 +109,10 @@ public final class RowLayout {
 
   Key rowOf(ByteString key) {
     return Key.wrap(concat(keys, key));
+  }
+
+  boolean isRowOfKey(Key row) {
+    return allKeys.contains(row);
   }
 
   /** Returns the rows of {@code interval}, to which grants apply too. */
@@ -154,6 +173,32 @@ public final class RowLayout {
 
   /** A creation revision of 0 is left out: it is that of the commit, which is not known yet. */
   static Value encode(KeyValue entry) {
+    return Value.wrap(entry.getValue().toByteArray(), typeOf(entry).toString());
+  }
+
+  /** Also stores the mod_revision of the source, if there is one. Otherwise it is the row's. */
+  static Value encodeImported(KeyValue entry) {
+    StringBuilder type = typeOf(entry);
+    if (entry.getModRevision() != 0) {
+      type.append(IMPORTED_REVISION).append(entry.getModRevision());
+    }
+    return Value.wrap(entry.getValue().toByteArray(), type.toString());
+  }
+
+  static boolean isImported(Value value) {
+    return parametersOf(value).contains(IMPORTED_REVISION);
+  }
+
+  static long leaseOf(Value value) {
+    return parameter(parametersOf(value), TemporaryKeys.LEASE_PARAMETER, 0);
+  }
+
+  private static String parametersOf(Value value) {
+    String type = value.contentType();
+    return type != null && type.startsWith(MEDIA_TYPE) ? type : "";
+  }
+
+  private static StringBuilder typeOf(KeyValue entry) {
     StringBuilder type = new StringBuilder(MEDIA_TYPE).append(";v=").append(entry.getVersion());
     if (entry.getCreateRevision() != 0) {
       type.append(";c=").append(entry.getCreateRevision());
@@ -161,17 +206,16 @@ public final class RowLayout {
     if (entry.getLease() != 0) {
       type.append(TemporaryKeys.LEASE_PARAMETER).append(entry.getLease());
     }
-    return Value.wrap(entry.getValue().toByteArray(), type.toString());
+    return type;
   }
 
   /** A row that was written while the API was off counts as the first version of its key. */
   KeyValue decode(Key row, Value value, long revision) {
-    String type = value.contentType();
-    String parameters = type != null && type.startsWith(MEDIA_TYPE) ? type : "";
+    String parameters = parametersOf(value);
     return KeyValue.newBuilder()
         .setKey(keyOf(row))
         .setValue(UnsafeByteOperations.unsafeWrap(value.array()))
-        .setModRevision(revision)
+        .setModRevision(parameter(parameters, IMPORTED_REVISION, revision))
         .setVersion(parameter(parameters, ";v=", 1))
         .setCreateRevision(parameter(parameters, ";c=", revision))
         .setLease(parameter(parameters, TemporaryKeys.LEASE_PARAMETER, 0))

@@ -47,7 +47,7 @@ class RowSnapshot implements Snapshot {
     return row == null ? null : layout.decode(row);
   }
 
-  private @Nullable Entry row(Key key) {
+  final @Nullable Entry row(Key key) {
     try {
       return rows.get(key);
     } catch (StoreException e) {

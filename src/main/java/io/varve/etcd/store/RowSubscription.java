@@ -131,7 +131,7 @@ record RowSubscription(
             .setType(Event.EventType.DELETE)
             .setKv(
                 KeyValue.newBuilder().setKey(owner.layout.keyOf(row)).setModRevision(revision()));
-      } else if (value.isRenewal()) {
+      } else if (value.isRenewal() || RowLayout.isImported(value)) { // etcd has no such event
         throw EtcdError.COMPACTED.exception();
       } else {
         event.setKv(owner.layout.decode(row, value, revision()));

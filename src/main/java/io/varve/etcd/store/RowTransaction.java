@@ -51,11 +51,20 @@ final class RowTransaction extends RowSnapshot implements Transaction {
 
   @Override
   public void put(KeyValue entry, long previousLease) {
+    put(entry, RowLayout.encode(entry), previousLease);
+  }
+
+  @Override
+  public void putImported(KeyValue entry, long previousLease) {
+    put(entry, RowLayout.encodeImported(entry), previousLease);
+  }
+
+  private void put(KeyValue entry, Value row, long previousLease) {
     ByteString key = entry.getKey();
     if (key.size() > layout.maxKeyBytes() || entry.getValue().size() > limits.maxValueBytes()) {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
     }
-    write(layout.rowOf(key), RowLayout.encode(entry));
+    write(layout.rowOf(key), row);
     if (entry.getLease() != previousLease) {
       attach(previousLease, key, null);
       attach(entry.getLease(), key, ATTACHMENT);
@@ -90,9 +99,11 @@ final class RowTransaction extends RowSnapshot implements Transaction {
   }
 
   @Override
-  public void continueAbove(long revision) {
+  public void continueAbove(long sourceRevision) {
+    long highest = Math.max(sourceRevision, RowLayout.sourceRevisionOf(row(layout.imported())));
+    write(layout.imported(), Value.of(Long.toString(highest)));
     try {
-      transaction.skipRevisionsUpTo(new Revision(revision));
+      transaction.skipRevisionsUpTo(new Revision(sourceRevision + 1));
     } catch (StoreException e) {
       throw EtcdErrors.translate(e);
     }

@@ -11,8 +11,8 @@ import java.util.List;
  * @param added the number of keys that it creates again
  * @param changed the number of keys that it overwrites
  * @param removed the number of keys that it deletes
- * @param leftAlone the number of keys that differ and stay: those of locks and claims, and those
- *     that were only renewed
+ * @param leftAlone the number of keys that differ and stay: those of locks, claims and leases, and
+ *     those that were only renewed
  * @param bytes the bytes of the keys and values that it writes
  * @param isTooLarge whether that exceeds the limits of a transaction
  * @param firstKeys the first keys that it writes

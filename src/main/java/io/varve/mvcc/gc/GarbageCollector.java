@@ -121,6 +121,7 @@ public final class GarbageCollector {
     boolean complete = pruner.prune(work.rules(), run);
     complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
     complete &= request.retention() == null || !oneTime.hasUnfinished();
+    complete &= !request.clearsLog() || logTrimmer.isTrimmedUpTo(work.orders().getFirst().cutoff());
     complete &=
         step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
     complete &= commitSweep.resume(step.flushed().getAsLong(), run);

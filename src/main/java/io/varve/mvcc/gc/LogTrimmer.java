@@ -43,6 +43,10 @@ public record LogTrimmer(
     }
   }
 
+  boolean isTrimmedUpTo(long revision) {
+    return log.bounds().base() >= revision;
+  }
+
   /** The revision below which the log is trimmed; 0 if it never was. */
   Revision trimmedBelow() {
     long base = log.bounds().base();

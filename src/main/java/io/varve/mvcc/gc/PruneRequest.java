@@ -35,6 +35,11 @@ public record PruneRequest(
     return new PruneRequest(retention, named, dryRun, budget, log);
   }
 
+  /** Whether the commit log must lose the versions that its rule removes. */
+  public boolean clearsLog() {
+    return retention != null && !dryRun && log == LogTrimPolicy.PRUNED;
+  }
+
   /** The key or the prefix that it names, or null. */
   public @Nullable Key prefix() {
     return keys.start();

@@ -12,8 +12,8 @@ import java.time.Duration;
  * @param logRecordsUpTo the log is trimmed below this revision
  * @param prunedTo the smallest revision at which every key can be read
  * @param position every write up to this revision has been dealt with
- * @param complete whether it has removed all that it may. Versions that snapshots need count only
- *     for a prune with a rule of its own
+ * @param complete whether it has removed all that it may. Versions that snapshots need, and their
+ *     copies in the commit log, count only for a prune with a rule of its own
  * @param dryRun whether nothing was actually removed
  * @param took time it took
  */

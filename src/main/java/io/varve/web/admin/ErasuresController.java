@@ -55,7 +55,8 @@ final class ErasuresController {
     this.stores = stores;
     this.options = options;
     this.backup = backup;
-    this.owned = owned.stream().toList();
+    // An erasure compacts all keys of the etcd API, but must not take their history too.
+    this.owned = owned.stream().filter(range -> !range.owner().equals(OwnedRange.ETCD)).toList();
     this.pools = pools;
   }
 

@@ -1,6 +1,7 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.OwnedRange;
 import io.varve.model.history.HoldLimits;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.TransactionLimits;
@@ -12,7 +13,9 @@ import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.watch.WatchSettings;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 @Schema(name = "Limits", description = "All limits that apply to requests.")
@@ -112,6 +115,11 @@ record LimitsJson(
             description = "The bytes per second of each caller; omitted if there is no limit.",
             example = "10485760")
         @Nullable Long byteRatePerCaller,
+    @Schema(
+            description =
+                "The prefix that only the etcd API and reverts write; omitted if that API is off.",
+            example = "etcd/")
+        @Nullable String etcdPrefix,
     @Schema(description = "The limits on concurrent calls.") ConcurrencyJson concurrency,
     @Schema(description = "The numbers of threads for long work.") PoolSettings threads) {
   /** A copy of the settings, whose validation must not appear in the OpenAPI document. */
@@ -146,7 +154,8 @@ record LimitsJson(
       HoldLimits holds,
       WatchSettings watch,
       WebLimits web,
-      CallerRateLimits callers) {
+      CallerRateLimits callers,
+      Stream<OwnedRange> owned) {
     return new LimitsJson(
         transactions.maxKeyBytes(),
         transactions.maxValueBytes(),
@@ -176,6 +185,11 @@ record LimitsJson(
         registry.maxPerOwner(),
         callers.requestsPerSecond(),
         callers.bytesPerSecond(),
+        owned
+            .filter(range -> range.owner().equals(OwnedRange.ETCD))
+            .map(range -> new String(range.prefix().array(), StandardCharsets.UTF_8))
+            .findAny()
+            .orElse(null),
         ConcurrencyJson.of(web.concurrency()),
         web.pools());
   }

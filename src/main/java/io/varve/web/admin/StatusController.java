@@ -8,6 +8,7 @@ import io.varve.health.NodeHealth;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
+import io.varve.model.OwnedRange;
 import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.status.LostRevisions;
@@ -63,6 +64,7 @@ final class StatusController {
       WatchSettings watch,
       WebLimits limits,
       CallerRateLimits callers,
+      ObjectProvider<OwnedRange> owned,
       InstantSource clock,
       ObjectProvider<BuildProperties> build) {
     this.stores = stores;
@@ -85,7 +87,8 @@ final class StatusController {
             holds,
             watch,
             limits,
-            callers);
+            callers,
+            owned.stream());
   }
 
   @Operation(summary = "Read the limits in force")

@@ -8,6 +8,8 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.RevertSummary;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.RevertRequest;
@@ -64,10 +66,11 @@ final class RevertController {
       summary = "Revert a range or a commit",
       description =
           "Makes the range what it was at a revision or a time, in one new commit, with content"
-              + " types and expiries. With `commit`, takes back only that commit. Keys of locks and"
-              + " claims, and keys that were only renewed, stay as they are. Any other key whose"
-              + " expiry has passed counts as absent. If nothing differs, no revision is created. A"
-              + " revert that is larger than a transaction is refused whole.")
+              + " types and expiries. With `commit`, takes back only that commit. Keys of locks,"
+              + " claims and etcd's leases, and keys that were only renewed, stay as they are. Any"
+              + " other key whose expiry has passed counts as absent. If nothing differs, no"
+              + " revision is created. A revert that is larger than a transaction is refused"
+              + " whole.")
   @ApiErrors({
     ErrorCode.PRECONDITION_FAILED,
     ErrorCode.NOT_FOUND,
@@ -92,7 +95,9 @@ final class RevertController {
     List<Operation> revert =
         List.of(
             new Operation.Revert(
-                ofCommit == null ? body.toStateRequest() : narrow(ofCommit, request)));
+                ofCommit == null
+                    ? body.toStateRequest()
+                    : narrow(ofCommit, body.selectsAll(), request)));
     request.caller().requireOperations(revert);
     ByteBudget.Share share = request.budget();
     long bodyBytes = share.bytes();
@@ -117,16 +122,15 @@ final class RevertController {
   /**
    * Narrows a request to the keys of its commit, so that the caller needs rights on those alone. A
    * refusal names the range that was asked for, because the caller may not know those keys.
+   *
+   * @param skipsPruned whether to leave out the keys whose history is gone at that commit
    */
-  private RevertRequest narrow(RevertRequest.OfCommit asked, ApiRequest request) {
+  private RevertRequest narrow(
+      RevertRequest.OfCommit asked, boolean skipsPruned, ApiRequest request) {
     Caller caller = request.caller();
     Action action = asked.isDryRun() ? Action.READ : Action.WRITE;
     caller.requireSome(action);
-    KeyRanges keys =
-        bulkheads.read(
-            () ->
-                pools.work(
-                    () -> stores.store().commitReader().keysOf(asked.commit(), asked.keys())));
+    KeyRanges keys = bulkheads.read(() -> pools.work(() -> keysOf(asked, skipsPruned)));
     for (Action needed : List.of(Action.READ, action)) {
       if (!keys.ranges().stream().allMatch(range -> caller.principal().allows(needed, range))) {
         asked.keys().ranges().forEach(range -> caller.require(needed, range));
@@ -134,6 +138,19 @@ final class RevertController {
     }
     request.budget().add(keys.ranges().stream().mapToLong(KeyRange::heapBytes).sum());
     return new RevertRequest.OfCommit(keys, asked.commit(), asked.isDryRun());
+  }
+
+  private KeyRanges keysOf(RevertRequest.OfCommit asked, boolean skipsPruned) {
+    MvccStore store = stores.store();
+    KeyRanges keys = store.commitReader().keysOf(asked.commit(), asked.keys());
+    if (!skipsPruned) {
+      return keys;
+    }
+    try (Snapshot after = store.snapshotEvenIfPruned(asked.commit());
+        Snapshot before = after.previous()) {
+      KeyRanges retained = keys.intersection(before.exactKeys()).intersection(after.exactKeys());
+      return retained.isEmpty() ? keys : retained;
+    }
   }
 
   @Schema(description = "The writes of a revert.")
@@ -156,8 +173,8 @@ final class RevertController {
       @Schema(description = "The number of keys that are deleted.", example = "2") long removed,
       @Schema(
               description =
-                  "The number of keys that differ and stay as they are: those of locks and claims,"
-                      + " and those that were only renewed.",
+                  "The number of keys that differ and stay as they are: those of locks, claims and"
+                      + " etcd's leases, and those that were only renewed.",
               example = "0")
           long leftAlone,
       @Schema(description = "The bytes of the keys and values that are written.", example = "4096")

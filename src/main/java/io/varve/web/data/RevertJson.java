@@ -32,7 +32,8 @@ record RevertJson(
     @Schema(
             description =
                 "`true` reverts every key. Required if the prefix is empty or missing, and there"
-                    + " are no bounds.",
+                    + " are no bounds. With `commit`, it leaves out the keys whose history is"
+                    + " pruned or erased there, which otherwise get 410.",
             example = "false")
         @Nullable Boolean whole,
     @Schema(description = "The revision to go back to.", minimum = "0", example = "905")
@@ -71,9 +72,13 @@ record RevertJson(
           "commit", "Give commit without revision, at and ifUnchangedSince.");
     }
     boolean hasRange = prefix != null || start != null || end != null;
-    KeyRanges keys = KeyRanges.of(List.of(hasRange ? range() : KeyRange.ALL));
+    KeyRanges keys = KeyRanges.of(List.of(hasRange || selectsAll() ? range() : KeyRange.ALL));
     return new RevertRequest.OfCommit(
         keys, FieldValidation.revision("commit", commit), Boolean.TRUE.equals(dryRun));
+  }
+
+  boolean selectsAll() {
+    return Boolean.TRUE.equals(whole);
   }
 
   RevertRequest toStateRequest() {
@@ -91,7 +96,7 @@ record RevertJson(
       throw StoreErrors.malformed("prefix", "Give prefix, or start and end, not both.");
     }
     KeyRange range = new RangeJson(prefix, start, end).toRange("body");
-    boolean isWhole = Boolean.TRUE.equals(whole);
+    boolean isWhole = selectsAll();
     if (isWhole != range.equals(KeyRange.ALL)) {
       throw StoreErrors.malformed(
           isWhole ? "whole" : "prefix",

@@ -16,6 +16,7 @@ import io.varve.web.data.TxnRequest.CompareJson;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.Upkeep;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
@@ -86,6 +87,7 @@ final class TxnController {
         TxnRequest.convert("compare", body.compare(), CompareJson::toCondition);
     List<Operation> success = OperationJson.toOperations("success", body.success(), limits, clock);
     List<Operation> failure = OperationJson.toOperations("failure", body.failure(), limits, clock);
+    request.admit(() -> Upkeep.isTransaction(conditions, success, failure));
     Caller caller = request.caller();
     caller.requireConditions(conditions);
     caller.requireOperations(success);

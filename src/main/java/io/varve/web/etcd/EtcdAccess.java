@@ -19,6 +19,7 @@ import io.varve.security.access.Action;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.filter.RateLimitFilter;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,8 +143,8 @@ public final class EtcdAccess {
     }
 
     @Override
-    public void admit() {
-      require(() -> rates.admit(id()));
+    public void admit(BooleanSupplier isUpkeep) {
+      require(() -> rates.admit(id(), isUpkeep));
     }
 
     private static void require(Runnable check) {

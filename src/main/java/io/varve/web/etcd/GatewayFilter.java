@@ -9,6 +9,7 @@ import io.varve.web.http.RawRequestPath;
 import io.varve.web.http.RequestOrigin;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.tomcat.ChunkWriter;
 import io.varve.web.tomcat.ClientDisconnectValve;
 import io.varve.web.tomcat.OpenConnections;
 import jakarta.servlet.ServletException;
@@ -16,10 +17,11 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
-import org.springframework.http.MediaType;
 
 /**
  * Serves the paths of the {@link JsonGateway}. It comes before the authentication of the HTTP API,
@@ -56,6 +58,16 @@ public final class GatewayFilter implements ApiFilter {
     @Override
     public String path() {
       return RawRequestPath.of(request);
+    }
+
+    @Override
+    public String query() {
+      return Objects.requireNonNullElse(request.getQueryString(), "");
+    }
+
+    @Override
+    public boolean isOnHttpPort() {
+      return true;
     }
 
     @Override
@@ -97,10 +109,15 @@ public final class GatewayFilter implements ApiFilter {
     }
 
     @Override
-    public OutputStream respond(int status) throws IOException {
+    public OutputStream respond(int status, String mediaType) throws IOException {
       response.setStatus(status);
-      response.setContentType(MediaType.APPLICATION_JSON_VALUE);
+      response.setContentType(mediaType);
       return response.getOutputStream();
+    }
+
+    @Override
+    public void sendChunk(ByteBuffer bytes) throws IOException {
+      ChunkWriter.write(request, response, bytes);
     }
 
     @Override

@@ -197,7 +197,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
         rpc.handle(
             request.body.toByteArray(),
             hostOf(caller, request.share),
-            () -> shared.rates().admit(callerId));
+            () -> shared.rates().admit(callerId, () -> false));
     if (caller.denial() != null) {
       shared
           .audit()

@@ -6,6 +6,7 @@ import io.varve.model.LimitErrors;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.CallerTokenBuckets;
+import io.varve.web.limits.Upkeep;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
@@ -13,15 +14,25 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Limits each caller of the API to the {@link CallerRateLimits}. A refusal comes before the body is
- * read, so it has no effect on the store.
+ * Limits each caller of the API to the {@link CallerRateLimits}. A refusal has no effect on the
+ * store. {@link Upkeep} has an allowance of its own beyond those limits.
  */
 @Component
 public final class RateLimitFilter implements ApiFilter {
+  /**
+   * Renews about 3,000 locks of a caller with the default lease, and still stops a runaway loop.
+   */
+  private static final long UPKEEP_PER_SECOND = 1000;
+
+  /** A transaction up to this size is read although its caller is over a limit. */
+  private static final long MAX_UPKEEP_BYTES = 32 << 10;
+
+  private final CallerTokenBuckets upkeep;
   private final @Nullable CallerTokenBuckets requests;
   private final @Nullable CallerTokenBuckets bytes;
   private final Counter overRequests;
@@ -30,6 +41,7 @@ public final class RateLimitFilter implements ApiFilter {
   RateLimitFilter(CallerRateLimits limits, MeterRegistry registry) {
     this.requests = rate(limits.requestsPerSecond(), limits.burst());
     this.bytes = rate(limits.bytesPerSecond(), limits.burst());
+    this.upkeep = new CallerTokenBuckets(UPKEEP_PER_SECOND, limits.burst(), System::nanoTime);
     this.overRequests = counter("requests", registry);
     this.overBytes = counter("bytes", registry);
   }
@@ -58,7 +70,7 @@ public final class RateLimitFilter implements ApiFilter {
       return;
     }
     String caller = request.caller().principal().id();
-    admit(caller);
+    admit(caller, request);
     if (bytes == null) {
       chain.proceed(response);
     } else {
@@ -68,10 +80,31 @@ public final class RateLimitFilter implements ApiFilter {
     }
   }
 
-  /** Counts a request of the caller with this id. Throws {@code TOO_MANY_REQUESTS}. */
-  public void admit(String caller) {
-    require(bytes, caller, 0, overBytes);
-    require(requests, caller, 1, overRequests);
+  /** Only the body tells whether a transaction is upkeep, so its controller decides. */
+  private void admit(String caller, ApiRequest request) {
+    Excess excess = take(caller);
+    if (excess == null) {
+      return;
+    }
+    String path = RawRequestPath.of(request);
+    long length = request.getContentLengthLong();
+    if (path.equals("/v1/txn") && length > 0 && length <= MAX_UPKEEP_BYTES) {
+      request.deferAdmission(isUpkeep -> requireUpkeep(caller, isUpkeep, excess));
+    } else {
+      requireUpkeep(caller, () -> Upkeep.isCall(request.getMethod(), path), excess);
+    }
+  }
+
+  /**
+   * Counts a request of the caller with this id. Throws {@code TOO_MANY_REQUESTS}.
+   *
+   * @param isUpkeep is asked only if the caller is over a limit
+   */
+  public void admit(String caller, BooleanSupplier isUpkeep) {
+    Excess excess = take(caller);
+    if (excess != null) {
+      requireUpkeep(caller, isUpkeep, excess);
+    }
   }
 
   /** Counts bytes that have not passed this filter. Beyond the rate, later requests are refused. */
@@ -81,19 +114,29 @@ public final class RateLimitFilter implements ApiFilter {
     }
   }
 
-  private static void require(
-      @Nullable CallerTokenBuckets rate, String caller, long units, Counter over) {
-    if (rate == null) {
-      return;
-    }
-    long waitNanos = rate.tryTake(caller, units);
-    if (waitNanos > 0) {
-      over.increment();
+  /** The limit that a caller is over, and for how long. */
+  private record Excess(CallerTokenBuckets rate, Counter refusals, long waitNanos) {}
+
+  /** Counts a request and returns null, unless the caller is over a limit. */
+  private @Nullable Excess take(String caller) {
+    Excess excess = take(bytes, caller, 0, overBytes);
+    return excess != null ? excess : take(requests, caller, 1, overRequests);
+  }
+
+  private static @Nullable Excess take(
+      @Nullable CallerTokenBuckets rate, String caller, long units, Counter refusals) {
+    long waitNanos = rate == null ? 0 : rate.tryTake(caller, units);
+    return rate == null || waitNanos == 0 ? null : new Excess(rate, refusals, waitNanos);
+  }
+
+  private void requireUpkeep(String caller, BooleanSupplier isUpkeep, Excess excess) {
+    if (!isUpkeep.getAsBoolean() || upkeep.tryTake(caller, 1) > 0) {
+      excess.refusals().increment();
       throw LimitErrors.tooManyRequests(
           "This caller is over the limit of %s %s per second. Try again later."
-              .formatted(rate.perSecond(), over.getId().getTag("type")),
-          rate.perSecond(),
-          TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1);
+              .formatted(excess.rate().perSecond(), excess.refusals().getId().getTag("type")),
+          excess.rate().perSecond(),
+          TimeUnit.NANOSECONDS.toMillis(excess.waitNanos()) + 1);
     }
   }
 }

@@ -15,6 +15,8 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
   private @Nullable String storedContentType;
   private @Nullable ErrorCode errorCode;
   private @Nullable Object jsonBody;
+  private @Nullable Consumer<BooleanSupplier> deferredAdmission;
   private boolean isAudited;
 
   private ApiRequest(HttpServletRequest received, ByteBudget.Share budget) {
@@ -87,6 +90,18 @@ public final class ApiRequest extends HttpServletRequestWrapper {
             return body;
           }
         });
+  }
+
+  /** Leaves the decision on a request over a rate limit to {@link #admit}. */
+  public void deferAdmission(Consumer<BooleanSupplier> decision) {
+    deferredAdmission = decision;
+  }
+
+  /** Throws {@code TOO_MANY_REQUESTS} if the caller is over a rate, unless this is upkeep. */
+  public void admit(BooleanSupplier isUpkeep) {
+    if (deferredAdmission != null) {
+      deferredAdmission.accept(isUpkeep);
+    }
   }
 
   /** Returns the part of the service that the path belongs to. */

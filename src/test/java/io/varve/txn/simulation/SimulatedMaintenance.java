@@ -101,7 +101,9 @@ final class SimulatedMaintenance {
     sim.safePoints = sim.store.store().safePoints();
     Retention rule = sim.policy.defaultRetention();
     PruneResult foretold = dryRun(new PruneRequest(rule, true, AMPLE));
-    PruneResult done = prune(new PruneRequest(rule, false, AMPLE));
+    // It must not flush, as one that clears the log does, or more versions would be prunable.
+    PruneResult done =
+        prune(new PruneRequest(rule, KeyRange.ALL, false, AMPLE, LogTrimPolicy.BY_SETTINGS));
     assertThat(done.versions()).as("versions removed").isEqualTo(foretold.versions());
     assertThat(done.bytes()).as("bytes removed").isEqualTo(foretold.bytes());
     sim.count("dry run and the real one");
@@ -131,8 +133,11 @@ final class SimulatedMaintenance {
         .anyMatch(RetentionStatus.Range::isShortened)) {
       sim.count("history that is cut by size");
     }
-    assertThat(result.logRecordsUpTo().value()).isLessThanOrEqualTo(flushed + 1);
-    assertThat(result.position().value()).isLessThanOrEqualTo(flushed);
+    // A prune that clears the log flushes the file that it has sealed.
+    long flushedNow =
+        request.clearsLog() ? sim.store.store().status().revisions().flushed().value() : flushed;
+    assertThat(result.logRecordsUpTo().value()).isLessThanOrEqualTo(flushedNow + 1);
+    assertThat(result.position().value()).isLessThanOrEqualTo(flushedNow);
     if (result.complete()) {
       if (sim.held().isEmpty()) {
         sim.requestedPrunes.clear();

@@ -59,6 +59,20 @@ final class HoldsIT {
   }
 
   @Test
+  void pruneWithARule_isComplete_onlyOnceNoWatchGetsTheValue() {
+    long leaked = api.put("/v1/kv/leaked", "secret").revision();
+    var _ = api.put("/v1/kv/leaked", "replaced");
+    String hold = api.post("/v1/admin/holds", "{\"ttl\":\"PT1M\"}").header("Location");
+    String prune = "{\"key\":\"leaked\",\"keepVersions\":1,\"keepAge\":\"PT0S\"}";
+
+    assertThat(api.post("/v1/admin/prune", prune).body()).contains("\"complete\":false");
+    var _ = api.delete(hold);
+    assertThat(api.post("/v1/admin/prune", prune).body()).contains("\"complete\":true");
+
+    assertThat(api.get("/v1/watch?prefix=leaked&after=" + (leaked - 1)).status()).isEqualTo(410);
+  }
+
+  @Test
   void add_tellsWhatIsHeldAndUntilWhen() {
     long revision = api.put("/v1/kv/held/add", "v").revision();
     Response made =

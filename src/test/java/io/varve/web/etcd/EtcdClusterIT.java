@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.varve.FreePorts;
@@ -51,7 +52,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The etcd API on three nodes with TLS, tokens and client certificates. */
 @Tag("system")
@@ -112,6 +116,8 @@ final class EtcdClusterIT {
             "--varve.security.forwarders.all=CN=node",
             tokens + "kube.certificate-subject=CN=kube",
             tokens + "kube.roles=writer,admin",
+            tokens + "model.sha256=" + TokenFixture.sha256("of-model"),
+            tokens + "model.roles=writer",
             tokens + "app.sha256=" + TokenFixture.sha256("of-app"),
             tokens + "app.roles=writer",
             tokens + "app.prefixes=etcd/k/app/"));
@@ -151,19 +157,96 @@ final class EtcdClusterIT {
   }
 
   /** Sends a request of the gateway or of the HTTP API with the certificate. */
-  private String https(EtcdNode node, String path) throws Exception {
+  private String https(EtcdNode node, String path) {
+    var request = HttpRequest.newBuilder(URI.create("https://localhost:" + node.httpPort() + path));
+    return send(path.startsWith("/v3/")
+            ? request.POST(HttpRequest.BodyPublishers.noBody())
+            : request)
+        .body();
+  }
+
+  private HttpResponse<String> send(HttpRequest.Builder request) {
     var tls =
         SslContextBuilder.forClient()
             .trustManager(temp.resolve("node.crt").toFile())
             .keyManager(temp.resolve("kube.crt").toFile(), temp.resolve("kube.key").toFile());
-    var request = HttpRequest.newBuilder(URI.create("https://localhost:" + node.httpPort() + path));
     try (HttpClient http =
         HttpClient.newBuilder().sslContext(((JdkSslContext) tls.build()).context()).build()) {
-      if (path.startsWith("/v3/")) {
-        request.POST(HttpRequest.BodyPublishers.noBody());
-      }
-      return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+      return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void etcdPort_servesTheGatewayToACertificate(HttpClient.Version version) {
+    var put =
+        HttpRequest.newBuilder(
+                URI.create("https://localhost:" + find(false).etcdPort() + "/v3/kv/put"))
+            .version(version)
+            .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"Z3c=\"}"));
+
+    assertThat(send(put))
+        .returns(200, HttpResponse::statusCode)
+        .returns(version, HttpResponse::version);
+  }
+
+  @Test
+  void clientOfGrpcThatAlsoOffersHttp1_getsGrpc() throws IOException {
+    var both =
+        new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            "h2",
+            "http/1.1");
+    var tls =
+        GrpcSslContexts.forClient()
+            .trustManager(temp.resolve("node.crt").toFile())
+            .applicationProtocolConfig(both);
+    var channel =
+        NettyChannelBuilder.forAddress("localhost", find(true).etcdPort()).sslContext(tls.build());
+
+    try (EtcdClient client = new EtcdClient(channel)) {
+      assertThat(client.with("token", "of-app").put("app/alpn", "")).isPositive();
+    }
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE - 1) // it restarts nodes
+  void randomReverts_areOrdinaryTransactions_acrossFailovers() {
+    var model =
+        new RevertModel(Long.getLong("varve.model.seed", 2), connect(find(true), true).revision());
+    for (int round = 0; round < 2; round++) {
+      EtcdNode leader = find(true);
+      int index = nodes.indexOf(leader);
+      EtcdNode follower = nodes.get((index + 1) % SIZE);
+      model.run(60, connect(follower, true), body -> revert(follower, body));
+
+      leader.close();
+
+      EtcdClient survivor = connect(follower, true);
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .ignoreExceptions()
+          .until(() -> survivor.put("failover", "") > 0);
+      model.run(60, survivor, body -> revert(follower, body));
+      nodes.set(index, startNode(index));
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(nodes.get(index).bean(ClusterNode.class)::isReady);
+    }
+    assertThat(model.revertedKeys()).isGreaterThan(20);
+  }
+
+  private JsonNode revert(EtcdNode node, String body) {
+    var request =
+        HttpRequest.newBuilder(URI.create("https://localhost:" + node.httpPort() + "/v1/revert"))
+            .header("Content-Type", "application/json")
+            .header("Authorization", "Bearer of-model")
+            .POST(HttpRequest.BodyPublishers.ofString(body));
+    return JsonMapper.shared().readTree(send(request).body());
   }
 
   @Test

@@ -280,7 +280,7 @@ final class EtcdKeysIT {
     try (var call = new CallStream<>(etcd.channel(), method.build())) {
       call.send(RangeRequest.getDefaultInstance()).halfClose();
 
-      assertThat(call.end()).startsWith("UNIMPLEMENTED");
+      assertThat(call.end()).startsWith("UNIMPLEMENTED: Varve ");
     }
   }
 

@@ -219,26 +219,36 @@ final class EtcdRestartIT {
   void import_continuesAboveTheSourceAlsoAfterARestart() {
     long source = 5_000_000_000L;
     KeyValue.Builder entry =
-        KeyValue.newBuilder().setKey(bytes("a/key")).setVersion(7).setCreateRevision(9).setLease(3);
+        KeyValue.newBuilder()
+            .setKey(bytes("a/key"))
+            .setVersion(7)
+            .setCreateRevision(9)
+            .setModRevision(20)
+            .setLease(3);
     ImportRequest request =
         ImportRequest.newBuilder()
             .setRevision(source)
             .addLeases(LeaseGrantRequest.newBuilder().setID(3).setTTL(600))
             .addKvs(entry)
             .build();
+    long imported;
     try (EtcdNode node = new EtcdNode(directory)) {
       var migration = MigrationGrpc.newBlockingStub(node.client().channel());
-      entry.setModRevision(migration.import_(request).getHeader().getRevision());
+      imported = migration.import_(request).getHeader().getRevision();
     }
 
     try (EtcdNode node = new EtcdNode(directory);
         Watches resumed = node.client().watches()) {
       EtcdClient etcd = node.client();
       assertThat(etcd.get("a/key").getKvsList()).containsExactly(entry.build());
+      assertThat(node.api().post("/v1/revert", "{\"prefix\":\"etcd/k/a/\",\"revision\":20}").body())
+          .contains("revert to revision " + imported);
       assertThat(etcd.keepAlive(3)).isEqualTo(600);
       var _ = resumed.create(watchOf("a").setStartRevision(source + 1));
-      assertThat(resumed.next().getCompactRevision()).isEqualTo(entry.getModRevision());
-      assertThat(etcd.put("a/key", "")).isGreaterThan(source);
+      assertThat(resumed.next().getCompactRevision()).isEqualTo(imported);
+      assertThat(etcd.put("a/key", ""))
+          .isGreaterThan(source)
+          .isEqualTo(etcd.get("a/key").getKvs(0).getModRevision());
     }
   }
 

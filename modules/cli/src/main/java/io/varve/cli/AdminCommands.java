@@ -119,7 +119,7 @@ final class AdminCommands {
       description = {
         "Removes old versions now, by their rule or a stricter one.",
         "--keep-* reach keys under a retention rule only if these are named.",
-        "Pruned values stay in the commit log and in files for a while; see erase."
+        "Pruned values stay in files for a while, and in the logs of followers; see erase."
       })
   static void prune(
       @Mixin CommandContext context,

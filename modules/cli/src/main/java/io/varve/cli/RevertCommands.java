@@ -87,8 +87,8 @@ final class RevertCommands {
           .shell()
           .err()
           .println(
-              "Keys that differ and were left alone, because they belong to locks or claims, or"
-                  + " were only renewed: "
+              "Keys that differ and were left alone, because they belong to locks, claims or"
+                  + " leases, or were only renewed: "
                   + result.leftAlone());
     }
   }
@@ -166,7 +166,11 @@ final class RevertCommands {
                 + " since.")
     private @Nullable Long commit;
 
-    @Option(names = "--whole", description = "Revert every key, in place of a range.")
+    @Option(
+        names = "--whole",
+        description =
+            "Revert every key, in place of a range. With --commit: every key whose history is"
+                + " retained.")
     private boolean isWhole;
 
     @Option(names = "--dry-run", description = "Count the writes, and change nothing.")
@@ -190,9 +194,10 @@ final class RevertCommands {
               ExitCode.USAGE,
               "--commit takes none of --revision, --at, --if-unchanged-since and --in-parts.");
         }
-        return range.equals(Scan.all())
-            ? Revert.commit(commit)
-            : Revert.commit(commit).within(range);
+        if (!range.equals(Scan.all())) {
+          return Revert.commit(commit).within(range);
+        }
+        return isWhole ? Revert.retainedPartOf(commit) : Revert.commit(commit);
       }
       if (isWhole != range.equals(Scan.all())) {
         throw new CommandException(

@@ -4,6 +4,7 @@ import io.varve.cli.formats.CountingEntryIterator;
 import io.varve.cli.formats.EntryFormat;
 import io.varve.cli.formats.EtcdApiImport;
 import io.varve.cli.formats.EtcdGateway;
+import io.varve.cli.formats.EtcdKeyImport;
 import io.varve.cli.formats.EtcdSource;
 import io.varve.cli.formats.ImportResumeFile;
 import io.varve.cli.formats.SkippedEntries;
@@ -199,36 +200,26 @@ final class TransferCommands {
     String target = storeId + ' ' + format + ' ' + skipped.limits();
     var position = new ImportResumeFile(regular, target + ' ' + noEndMark);
     long before = position.resume(context.client());
+    if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
+      try (InputStream in = open(regular, context.shell())) {
+        preview(
+            context,
+            confirmation,
+            format.read(in, skipped.empty(), !noEndMark).stream().filter(skipped.empty()::isData));
+      }
+    }
     long entries;
     if (isAddress) {
       try (EtcdGateway etcd =
           new EtcdGateway(URI.create(source), context.shell().environment(), skipped)) {
-        entries =
-            load(
-                context,
-                message,
-                new CountingEntryIterator(etcd.read().filter(skipped::isData)),
-                position);
+        entries = load(context, message, etcd.read(), skipped, position);
         var _ = warnIfWritten(context, etcd.end());
       }
     } else {
-      if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
-        try (InputStream in = open(regular, context.shell())) {
-          preview(
-              context,
-              confirmation,
-              format.read(in, skipped.empty(), !noEndMark).stream()
-                  .filter(skipped.empty()::isData));
-        }
-      }
       try (InputStream in = open(file, context.shell())) {
         entries =
             load(
-                context,
-                message,
-                new CountingEntryIterator(
-                    format.read(in, skipped, !noEndMark).stream().filter(skipped::isData)),
-                position);
+                context, message, format.read(in, skipped, !noEndMark).stream(), skipped, position);
       }
     }
     requireSameStore(context, storeId);
@@ -348,8 +339,23 @@ final class TransferCommands {
     return isCompressed ? new GZIPInputStream(in, BUFFER_BYTES) : in;
   }
 
-  /** Loads the rest of a source, in batches: at the end of each, the server reports what it has. */
+  /** Writes the entries that are data, each through the API that may write its key. */
   private static long load(
+      CommandContext context,
+      MessageOption message,
+      Stream<VarveOperation.Put> source,
+      SkippedEntries skipped,
+      ImportResumeFile position) {
+    try (var etcdKeys =
+        new EtcdKeyImport(context.connection(), context.admin().limits(), skipped)) {
+      var others =
+          new CountingEntryIterator(source.filter(etcdKeys::passesOn).filter(skipped::isData));
+      return loadInBulk(context, message, others, position) + etcdKeys.finish();
+    }
+  }
+
+  /** Loads the rest of a source, in batches: at the end of each, the server reports what it has. */
+  private static long loadInBulk(
       CommandContext context,
       MessageOption message,
       CountingEntryIterator source,

@@ -42,8 +42,9 @@ final class RequestJson {
 
   static byte[] of(Revert revert, @Nullable Long ifUnchangedSince) {
     Scan range = revert.range();
+    boolean isWhole = range == null ? !revert.isOfCommit() : range.isAll();
     ObjectNode body =
-        range != null ? keys(range) : revert.isOfCommit() ? object() : object().put("whole", true);
+        isWhole ? object().put("whole", true) : range == null ? object() : keys(range);
     body =
         revert.target() instanceof StorePoint.AtRevision at
             ? body.put(revert.isOfCommit() ? "commit" : "revision", at.revision())

@@ -16,10 +16,8 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
    * named by a time.
    */
   public Revert {
-    if (range != null && range.isAll()) {
-      throw new IllegalArgumentException(
-          "The range has no bound, as with an empty prefix. To revert every key, use"
-              + " Revert.whole.");
+    if (range != null && !isOfCommit) {
+      requireBound(range);
     }
     if (isOfCommit && !(target instanceof StorePoint.AtRevision)) {
       throw new IllegalArgumentException("A commit is named by its revision, not by a time.");
@@ -32,6 +30,14 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
    */
   public Revert(@Nullable Scan range, StorePoint target, boolean dryRun) {
     this(range, target, false, dryRun);
+  }
+
+  private static void requireBound(Scan range) {
+    if (range.isAll()) {
+      throw new IllegalArgumentException(
+          "The range has no bound, as with an empty prefix. To revert every key, use"
+              + " Revert.whole.");
+    }
   }
 
   /** Reverts a range, which must have a bound. */
@@ -52,8 +58,18 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
     return new Revert(null, StorePoint.of(revision), true, false);
   }
 
+  /**
+   * Takes back one commit as {@link #commit} does, but leaves out the keys whose history is pruned
+   * or erased at that commit. With such keys, {@link #commit} fails with status 410, unless the
+   * commit log shows that the commit has not changed them.
+   */
+  public static Revert retainedPartOf(long revision) {
+    return new Revert(Scan.all(), StorePoint.of(revision), true, false);
+  }
+
   /** Returns this request for the keys of a range only, which must have a bound. */
   public Revert within(Scan keys) {
+    requireBound(keys);
     return new Revert(keys, target, isOfCommit, dryRun);
   }
 

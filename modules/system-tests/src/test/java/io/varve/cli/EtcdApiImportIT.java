@@ -41,7 +41,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs {@code varve import --from etcd --etcd-api} from a real etcd to a server with TLS and
@@ -192,16 +191,12 @@ final class EtcdApiImportIT {
     assertThat(ended.err()).contains(message);
   }
 
-  /** The keys are equal in all fields but {@code mod_revision}, which is above the source's. */
+  /** The keys are equal in all fields, and the revision is above the source's. */
   private void assertCopied(String sourceOptions) {
     JsonNode original = dump("source " + sourceOptions);
     JsonNode copy = dump("target");
     long revision = original.at("/header/revision").asLong();
     assertThat(copy.at("/header/revision").asLong()).isGreaterThan(revision);
-    for (JsonNode kv : copy.path("kvs")) {
-      assertThat(((ObjectNode) kv).remove("mod_revision").asLong()).isGreaterThan(revision);
-    }
-    original.path("kvs").forEach(kv -> ((ObjectNode) kv).remove("mod_revision"));
     assertThat(copy.path("kvs").size()).isEqualTo(original.path("kvs").size());
     assertThat(copy.path("kvs").equals(original.path("kvs"))).as("the keys are equal").isTrue();
   }
@@ -229,11 +224,14 @@ final class EtcdApiImportIT {
   }
 
   private void forward(HttpExchange exchange) throws IOException {
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(source + exchange.getRequestURI()))
-            .POST(HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()))
-            .build();
-    var response = http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
+            .POST(HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
+    exchange
+        .getRequestHeaders()
+        .getOrDefault("Authorization", List.of())
+        .forEach(token -> request.header("Authorization", token));
+    var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()).join();
     exchange.sendResponseHeaders(response.statusCode(), response.body().length);
     exchange.getResponseBody().write(response.body());
   }
@@ -284,6 +282,25 @@ final class EtcdApiImportIT {
     assertEnded(importFrom(source), 0, "");
 
     assertCopied("--user=root:se:cret");
+  }
+
+  @Test
+  void tokenThatEndsDuringTheImport_isReplaced() throws IOException {
+    startEtcd("http");
+    type(FILL + "source user add root:secret; source auth enable");
+    environment.put("ETCDCTL_USER", "root:secret");
+    // etcd ends the tokens of a user whose password is set.
+    String ending =
+        proxy(
+            request ->
+                request != 3
+                    || !type("echo secret | source --user=root:secret user passwd root"
+                                 + " --interactive=false")
+                        .isEmpty());
+
+    assertEnded(importFrom(ending), 0, "");
+
+    assertCopied("--user=root:secret");
   }
 
   @Test

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -34,8 +35,8 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A real API server of Kubernetes with its store, on loopback. It has no controllers and no nodes,
- * so nothing changes unless a test or Helm changes it.
+ * A real API server of Kubernetes with its store, on loopback. It has no nodes, and no controllers
+ * unless a test starts them, so nothing changes unless a test or Helm changes it.
  */
 final class ApiServer implements AutoCloseable {
   /** The limit of each wait. It ends a test that hangs, and measures nothing. */
@@ -112,6 +113,34 @@ final class ApiServer implements AutoCloseable {
         .ignoreExceptions()
         .until(() -> !server.isAlive() || send("GET", "readyz", "").status() == 200);
     assertThat(server.isAlive()).as(Files.readString(dir.resolve("kube-apiserver.log"))).isTrue();
+  }
+
+  /** Starts the controllers. Pods stay pending, since there is no scheduler. */
+  void startControllers() throws IOException {
+    var _ =
+        launch(
+            "kube-controller-manager",
+            "--kubeconfig=kubeconfig",
+            "--secure-port=0",
+            "--leader-elect=false",
+            "--controllers=deployment,replicaset,namespace,garbagecollector",
+            "--flex-volume-plugin-dir=volumes");
+  }
+
+  int varvePort() throws IOException {
+    return Objects.requireNonNull(varve).port();
+  }
+
+  /** Returns the commands that give a shell a {@code kubectl} for this server alone. */
+  String shellPrologue() {
+    return "kubectl() { '%s' --kubeconfig='%s' --cache-dir='%s' \"$@\"; }"
+        .formatted(find("kubectl").orElseThrow(), dir.resolve("kubeconfig"), dir.resolve("cache"));
+  }
+
+  /** Runs a program of Kubernetes to its end, and returns what it has printed. */
+  String run(String program, String... arguments) throws IOException {
+    launch(program, arguments).onExit().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return Files.readString(dir.resolve(program + ".log"));
   }
 
   /** Kills the API server, and leaves its etcd running. */
@@ -247,6 +276,11 @@ final class ApiServer implements AutoCloseable {
         exchange("GET", bounded, "", HttpResponse.BodyHandlers.ofLines()).body()) {
       return lines.limit(events).map(Node::parseOne).toList();
     }
+  }
+
+  /** Returns the lines of a response, as they arrive. */
+  Stream<String> stream(String path) {
+    return exchange("GET", path, "", HttpResponse.BodyHandlers.ofLines()).body();
   }
 
   private <T> HttpResponse<T> exchange(

@@ -267,6 +267,22 @@ final class ConsoleIT {
   }
 
   @Test
+  void objectOfKubernetes_isShownByKindAndName_andRevertedByTheServer() {
+    String stored = "k8s\0\n\5\22\3Pod\22\26\n\13\n\3web\32\4shop\22\7\22\5web:";
+    api.put("/v1/kv/pod", stored + "1", "Content-Type", "application/x-etcd;v=1");
+    api.put("/v1/kv/pod", stored + "2", "Content-Type", "application/x-etcd;v=2;c=9");
+    open("#history?key=pod");
+
+    assertThat(browser.find(".diff").getText())
+        .contains("Pod shop/web", "web:1", "web:2")
+        .doesNotContain("Content type");
+    browser.clickOn(".versions li:nth-child(2) button");
+    browser.click("Revert …");
+    browser.answer("Revert");
+    awaitValue("pod", stored + "1");
+  }
+
+  @Test
   void history_withTheLongestMessage_keepsTheDiffInView() {
     api.put("/v1/kv/note", "v".repeat(100), "Varve-Message", "x".repeat(256));
     open("#history?key=note");

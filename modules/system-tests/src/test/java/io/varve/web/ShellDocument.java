@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * a backslash; what follows, up to the next command or the end of the block, is what it prints. All
  * commands of a document run in one shell, one after the other.
  */
-final class ShellDocument {
+public final class ShellDocument {
   private static final String PROMPT = "$ ";
   private static final String FENCE = "```";
   private static final String MARK = "<<<<the end of command>>>>";
@@ -59,7 +59,7 @@ final class ShellDocument {
     }
   }
 
-  static ShellDocument read(Path file) throws IOException {
+  public static ShellDocument read(Path file) throws IOException {
     ShellDocument document = new ShellDocument();
     List<String> lines = Files.readAllLines(file);
     boolean inBlock = false;
@@ -113,7 +113,8 @@ final class ShellDocument {
   }
 
   /** Runs like {@link #runWithCli(int)}, after the shell commands in {@code prologue}. */
-  ShellDocument runWithCli(int port, String prologue) throws IOException, InterruptedException {
+  public ShellDocument runWithCli(int port, String prologue)
+      throws IOException, InterruptedException {
     String command =
         ServerProcess.commandWithoutCache(List.of("-XX:+UseSerialGC")).stream()
             .map(word -> '\'' + word + '\'')
@@ -172,7 +173,7 @@ final class ShellDocument {
     }
   }
 
-  void write(Path file) throws IOException {
+  public void write(Path file) throws IOException {
     StringBuilder all = new StringBuilder();
     for (Part part : parts) {
       switch (part) {
@@ -189,7 +190,7 @@ final class ShellDocument {
   }
 
   /** Each command with what it prints, apart from what differs from run to run. */
-  List<String> comparable() {
+  public List<String> comparable() {
     return examples().stream()
         .map(example -> example.command() + "\n" + comparable(example.printed()))
         .toList();

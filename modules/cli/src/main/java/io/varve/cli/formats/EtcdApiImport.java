@@ -6,9 +6,7 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -18,8 +16,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Copies an etcd into the keys of Varve's etcd API, with versions, creation revisions and leases.
- * Each request can be repeated, and so can a whole import. Not thread-safe.
+ * Copies an etcd into the keys of Varve's etcd API, with versions, revisions and leases. Each
+ * request can be repeated, and so can a whole import. Not thread-safe.
  */
 public final class EtcdApiImport implements AutoCloseable {
   /**
@@ -41,24 +39,12 @@ public final class EtcdApiImport implements AutoCloseable {
   /** The TTL of all leases until the last key is stored, so that none loses a part of its keys. */
   private static final Duration PROVISIONAL_TTL = Duration.ofDays(1);
 
-  /** Enough for a change of leader or a write stall. */
-  private static final int ATTEMPTS = 15;
-
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
-
-  private final List<JsonGateway> nodes = new ArrayList<>();
+  private final GatewayNodes nodes;
   private final Set<String> usedLeases = new HashSet<>();
-  private int current;
   private long entries;
 
   public EtcdApiImport(ConnectionSettings connection) {
-    for (var url : connection.urls()) {
-      var node = new JsonGateway(url, connection.sslContext(), JsonGateway.TIMEOUT);
-      if (connection.token() != null) {
-        node.authorize("Bearer " + connection.token());
-      }
-      nodes.add(node);
-    }
+    nodes = new GatewayNodes(connection);
   }
 
   /**
@@ -78,10 +64,10 @@ public final class EtcdApiImport implements AutoCloseable {
           leases.entrySet().stream().gather(Gatherers.windowFixed(BATCH_ENTRIES)).toList()) {
         ObjectNode request = CommandOutput.object().put("revision", end.revision());
         part.forEach(lease -> addLease(request, lease.getKey(), lease.getValue()));
-        var _ = post(IMPORT, request);
+        var _ = nodes.post(IMPORT, request);
       }
       // This raises the revision for an empty source too, and for one whose leases have expired.
-      JsonNode last = post(IMPORT, CommandOutput.object().put("revision", end.revision()));
+      JsonNode last = nodes.post(IMPORT, CommandOutput.object().put("revision", end.revision()));
       long revision = last.path("header").path("revision").asLong();
       return new Result(entries, leases.size(), end, revision, otherKeys);
     } catch (CommandException e) {
@@ -96,7 +82,7 @@ public final class EtcdApiImport implements AutoCloseable {
     ObjectNode range =
         CommandOutput.object().put("key", all).put("range_end", all).put("count_only", true);
     try {
-      return post("/v3/kv/range", range).path("count").asLong(0);
+      return nodes.post("/v3/kv/range", range).path("count").asLong(0);
     } catch (CommandException e) {
       throw e.exitCode() == ExitCode.NOT_FOUND
           ? new CommandException(
@@ -139,7 +125,7 @@ public final class EtcdApiImport implements AutoCloseable {
 
   private void store(ObjectNode request, ArrayNode kvs) {
     try {
-      var _ = post(IMPORT, request);
+      var _ = nodes.post(IMPORT, request);
     } catch (CommandException e) {
       if (!String.valueOf(e.getMessage()).matches(".*(too large|larger than|got 413).*")) {
         throw e;
@@ -153,28 +139,8 @@ public final class EtcdApiImport implements AutoCloseable {
     }
   }
 
-  /** Sends a request; while the server is unavailable, again, to each of its URLs in turn. */
-  private JsonNode post(String path, JsonNode body) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return nodes.get(current).post(path, body);
-      } catch (CommandException e) {
-        if (e.exitCode() != ExitCode.UNAVAILABLE || attempt == ATTEMPTS) {
-          throw e;
-        }
-        current = (current + 1) % nodes.size();
-        try {
-          Thread.sleep(RETRY_PAUSE);
-        } catch (InterruptedException _) {
-          Thread.currentThread().interrupt();
-          throw e;
-        }
-      }
-    }
-  }
-
   @Override
   public void close() {
-    nodes.forEach(JsonGateway::close);
+    nodes.close();
   }
 }

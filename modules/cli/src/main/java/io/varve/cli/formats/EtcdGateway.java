@@ -203,7 +203,22 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
     return Math.max(1, post("/v3/lease/timetolive", request, Long.MAX_VALUE).path(field).asLong(0));
   }
 
+  /** A long import outlasts etcd's token, so it logs in again. */
   private JsonNode post(String path, JsonNode body, long maxBytes) {
+    logIn();
+    try {
+      return etcd.post(path, body, maxBytes);
+    } catch (CommandException e) {
+      if (!isLoggedIn || !String.valueOf(e.getMessage()).contains("invalid auth token")) {
+        throw e;
+      }
+      isLoggedIn = false;
+      logIn();
+      return etcd.post(path, body, maxBytes);
+    }
+  }
+
+  private void logIn() {
     String user = environment.getOrDefault("ETCDCTL_USER", "");
     if (!isLoggedIn && !user.isEmpty()) {
       String password = environment.get("ETCDCTL_PASSWORD");
@@ -212,10 +227,10 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
           CommandOutput.object()
               .put("name", parts[0])
               .put("password", parts.length > 1 ? parts[1] : "");
+      etcd.authorize(null); // etcd refuses even a login that has an expired token
       etcd.authorize(etcd.post("/v3/auth/authenticate", login).path("token").asString(""));
       isLoggedIn = true;
     }
-    return etcd.post(path, body, maxBytes);
   }
 
   @Override

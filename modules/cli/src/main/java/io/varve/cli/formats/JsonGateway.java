@@ -2,6 +2,7 @@ package io.varve.cli.formats;
 
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -9,6 +10,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,6 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** Calls the JSON gateway of etcd's v3 API, in etcd or in Varve. Not thread-safe. */
 final class JsonGateway implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private static final int SHOWN_BYTES = 200;
 
   private final String base;
   private final Duration timeout;
@@ -44,8 +48,8 @@ final class JsonGateway implements AutoCloseable {
     return base;
   }
 
-  /** Sets the header {@code Authorization} of all further requests. */
-  void authorize(String header) {
+  /** Sets the header {@code Authorization} of all further requests; null sends none. */
+  void authorize(@Nullable String header) {
     authorization = header;
   }
 
@@ -66,8 +70,17 @@ final class JsonGateway implements AutoCloseable {
     try {
       json = JsonMapper.shared().readTree(response.body());
     } catch (JacksonException _) {
+      byte[] start = Arrays.copyOf(response.body(), Math.min(response.body().length, SHOWN_BYTES));
+      String refusal =
+          status < 400
+              ? ""
+              : " It says: "
+                  + KeyEscaping.show(start)
+                  + " If its gateway is off or refuses you, import the output of: etcdctl get"
+                  + " --prefix '' -w json";
       throw new CommandException(
-          ExitCode.ofStatus(status), status + ": The response is not JSON. Is " + base + " etcd?");
+          ExitCode.ofStatus(status),
+          status + ": The response is not JSON. Is " + base + " etcd?" + refusal);
     }
     if (status >= 300) {
       String message = json.path("message").asString(json.path("detail").asString(""));

@@ -147,13 +147,22 @@ public record CommandOutput(JsonNode json, String text) {
     List<String> lines = new ArrayList<>();
     if (before != null) {
       json.set("before", withValue(object().put(REVISION, before.revision()), before.value()));
-      lines.add("- " + entry(before).text() + (hasSameBytes ? attributes(before.value()) : ""));
+      lines.add("- " + side(before, after) + (hasSameBytes ? attributes(before.value()) : ""));
     }
     if (after != null) {
       json.set("after", withValue(object().put(REVISION, after.revision()), after.value()));
-      lines.add("+ " + entry(after).text() + (hasSameBytes ? attributes(after.value()) : ""));
+      lines.add("+ " + side(after, before) + (hasSameBytes ? attributes(after.value()) : ""));
     }
     return new CommandOutput(json, String.join("\n", lines));
+  }
+
+  /** An object of Kubernetes is shown by what the other side does not have. */
+  private static String side(VarveEntry entry, @Nullable VarveEntry other) {
+    KubernetesObject own = KubernetesObject.of(entry.value().bytes());
+    KubernetesObject theirs = other == null ? null : KubernetesObject.of(other.value().bytes());
+    return own == null || theirs == null
+        ? entry(entry).text()
+        : KeyEscaping.writeLine(entry.key().bytes()) + '\t' + own.contrastedWith(theirs);
   }
 
   private static String attributes(VarveValue value) {
@@ -249,6 +258,11 @@ public record CommandOutput(JsonNode json, String text) {
   }
 
   private static String shown(@Nullable VarveValue value) {
-    return value == null ? "(deleted)" : KeyEscaping.show(value.bytes());
+    if (value == null) {
+      return "(deleted)";
+    }
+    byte[] bytes = value.bytes();
+    KubernetesObject object = KubernetesObject.of(bytes);
+    return object == null ? KeyEscaping.show(bytes) : object.title();
   }
 }

@@ -68,7 +68,7 @@ public final class KeyEscaping {
   }
 
   /** Writes a value on one line for people, with {@code \n} for a line end. */
-  static String show(byte[] bytes) {
+  public static String show(byte[] bytes) {
     String text = write(bytes).replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
     return text.chars().anyMatch(Character::isISOControl) ? base64(bytes) : text;
   }

@@ -1,6 +1,7 @@
 package io.varve.etcd.backend;
 
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +38,13 @@ public interface Caller {
   /** Whether its share lets it add to a table, of whose {@code used} units it has {@code own}. */
   boolean mayAdd(long own, long used, long limit);
 
-  /** Counts a request against its rates. Throws {@link EtcdError#TOO_MANY_REQUESTS}. */
-  void admit();
+  /**
+   * Counts a request against its rates. Throws {@link EtcdError#TOO_MANY_REQUESTS}.
+   *
+   * @param isUpkeep whether the request only gives back a lock or a lease, which has an allowance
+   *     beyond the rates; asked only if the caller is over one
+   */
+  void admit(BooleanSupplier isUpkeep);
 
   /** Counts bytes against its rate; beyond it, later requests are refused. */
   void countBytes(long bytes);

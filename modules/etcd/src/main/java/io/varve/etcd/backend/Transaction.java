@@ -18,6 +18,9 @@ public interface Transaction extends Snapshot {
    */
   void put(KeyValue entry, long previousLease);
 
+  /** Stores a key of another etcd as {@link #put} does, but keeps its mod_revision. */
+  void putImported(KeyValue entry, long previousLease);
+
   /** Deletes a key, and takes it off {@code lease} unless that is 0. */
   void delete(ByteString key, long lease);
 
@@ -28,8 +31,11 @@ public interface Transaction extends Snapshot {
   /** Records a compaction at {@code revision}. */
   void compact(long revision);
 
-  /** Gives the commit a revision above {@code revision}, and compacts all revisions before it. */
-  void continueAbove(long revision);
+  /**
+   * Records the revision of an imported etcd. Gives the commit a revision above the one that
+   * follows it, and compacts all revisions before the commit.
+   */
+  void continueAbove(long sourceRevision);
 
   /**
    * Initializes the store, or makes a commit that changes nothing if it is initialized. After a

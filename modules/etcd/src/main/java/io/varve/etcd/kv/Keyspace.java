@@ -1,6 +1,7 @@
 package io.varve.etcd.kv;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.varve.etcd.api.CompactionRequest;
 import io.varve.etcd.api.CompactionResponse;
 import io.varve.etcd.api.Compare;
@@ -11,13 +12,16 @@ import io.varve.etcd.api.ImportResponse;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.LeaseKeepAliveRequest;
 import io.varve.etcd.api.LeaseKeepAliveResponse;
+import io.varve.etcd.api.LeaseRevokeRequest;
 import io.varve.etcd.api.PutRequest;
 import io.varve.etcd.api.PutResponse;
 import io.varve.etcd.api.RangeRequest;
 import io.varve.etcd.api.RangeResponse;
 import io.varve.etcd.api.RequestOp;
+import io.varve.etcd.api.ResignRequest;
 import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.api.TxnResponse;
+import io.varve.etcd.api.UnlockRequest;
 import io.varve.etcd.backend.Caller;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
@@ -209,6 +213,37 @@ public final class Keyspace {
     }
   }
 
+  /**
+   * Whether a request ends a lease, or only deletes single keys on leases, as the clients' own
+   * recipes do to unlock and to resign. Judges by the state on this node.
+   */
+  public boolean isRelease(Message request, Caller caller) {
+    return switch (request) {
+      case LeaseRevokeRequest _ -> true;
+      case UnlockRequest unlock -> isLeased(unlock.getKey(), caller);
+      case ResignRequest resign -> isLeased(resign.getLeader().getKey(), caller);
+      case DeleteRangeRequest delete ->
+          delete.getRangeEnd().isEmpty() && isLeased(delete.getKey(), caller);
+      case TxnRequest txn ->
+          txn.getSuccessCount() == 1
+              && txn.getFailureCount() == 0
+              && txn.getCompareList().stream().allMatch(compare -> compare.getRangeEnd().isEmpty())
+              && isRelease(txn.getSuccess(0).getRequestDeleteRange(), caller);
+      default -> false;
+    };
+  }
+
+  /** The rights come first, or a refusal would tell which keys exist. */
+  private boolean isLeased(ByteString key, Caller caller) {
+    if (key.isEmpty() || !caller.mayWrite(KeyInterval.single(key))) {
+      return false;
+    }
+    try (Snapshot snapshot = store.snapshot()) {
+      KeyValue entry = snapshot.get(key);
+      return entry != null && entry.getLease() != 0;
+    }
+  }
+
   public LeaseKeepAliveResponse keepAlive(LeaseKeepAliveRequest request, RequestContext context) {
     context.caller().requireSomeWrite();
     return LeaseKeepAliveResponse.newBuilder()
@@ -253,7 +288,7 @@ public final class Keyspace {
     if (imports.containsKey(0L)) {
       throw EtcdException.malformed("An imported lease must have its id.");
     }
-    leases().requireRoom(imports.size());
+    leases().requireRoom(imports.keySet());
     Function<Transaction, Boolean> write =
         transaction -> {
           imports.values().forEach(transaction::putLease);
@@ -265,7 +300,7 @@ public final class Keyspace {
             checkImported(entry, request.getRevision());
             importKey(entry, imports.keySet(), transaction);
           }
-          transaction.continueAbove(request.getRevision() + 1);
+          transaction.continueAbove(request.getRevision());
           return true;
         };
     var imported =
@@ -278,9 +313,11 @@ public final class Keyspace {
       throw EtcdError.EMPTY_KEY.exception();
     }
     if (Math.min(entry.getVersion(), entry.getCreateRevision()) < 1
-        || Math.max(entry.getVersion(), entry.getCreateRevision()) > revision) {
+        || entry.getModRevision() < 0
+        || Math.max(entry.getModRevision(), entry.getCreateRevision()) > revision
+        || entry.getVersion() > MAX_IMPORTED_REVISION) {
       throw EtcdException.malformed(
-          "The version and create_revision of a key must be 1 to the revision of the source.");
+          "The version of a key must be 1 to 2^52, and its revisions 1 to that of the source.");
     }
   }
 
@@ -290,6 +327,6 @@ public final class Keyspace {
       throw EtcdError.LEASE_NOT_FOUND.exception();
     }
     KeyValue previous = transaction.get(entry.getKey());
-    transaction.put(entry, previous == null ? 0 : previous.getLease());
+    transaction.putImported(entry, previous == null ? 0 : previous.getLease());
   }
 }

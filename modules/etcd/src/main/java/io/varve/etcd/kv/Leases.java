@@ -11,6 +11,7 @@ import io.varve.etcd.api.LeaseTimeToLiveRequest;
 import io.varve.etcd.api.LeaseTimeToLiveResponse;
 import io.varve.etcd.backend.Caller;
 import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.backend.KeyInterval;
 import io.varve.etcd.backend.Lease;
 import io.varve.etcd.backend.Snapshot;
@@ -112,10 +113,13 @@ public final class Leases {
         .build();
   }
 
-  /** Throws {@link EtcdError#TOO_MANY_REQUESTS} unless so many more deadlines fit in the heap. */
-  void requireRoom(int leases) {
-    if ((deadlines.size() + (long) leases) * LEASE_BYTES > maxHeapBytes) {
-      throw EtcdError.TOO_MANY_REQUESTS.exception();
+  /** Throws unless the deadlines of these imported leases fit in the heap, beside all others. */
+  void requireRoom(Set<Long> ids) {
+    long added = ids.stream().filter(id -> deadlines.get(id) == null).count();
+    if (deadlines.size() + added > maxCount(maxHeapBytes)) {
+      throw EtcdException.malformed(
+          "The heap of this server has room for %s leases, and the source has more. Raise VARVE_MEMORY."
+              .formatted(maxCount(maxHeapBytes)));
     }
   }
 
@@ -167,13 +171,16 @@ public final class Leases {
   public void expireOverdue() {
     Map<Long, Supplier<Writer.Committed<Boolean>>> ordered = new LinkedHashMap<>();
     long[] orderedBytes = {0};
-    for (long id : deadlines.overdue(EXPIRIES_AT_A_TIME)) {
-      ordered.put(id, expire(id, bytes -> orderedBytes[0] += bytes));
-      if (orderedBytes[0] >= maxCommitBytes()) {
-        break;
+    try {
+      for (long id : deadlines.overdue(EXPIRIES_AT_A_TIME)) {
+        ordered.put(id, expire(id, bytes -> orderedBytes[0] += bytes));
+        if (orderedBytes[0] >= maxCommitBytes()) {
+          break;
+        }
       }
+    } finally { // a later one may have conflicted with a revert
+      ordered.forEach(this::awaitEnd);
     }
-    ordered.forEach(this::awaitEnd);
   }
 
   /** The id may have been revoked and granted again meanwhile, so it is checked in the commit. */

@@ -26,8 +26,7 @@ import java.util.function.Predicate;
 public record RequestCheck(int maxTxnOps) {
   public void check(RangeRequest range) {
     requireKey(range.getKey());
-    if (range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
-        || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
+    if (range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
       throw EtcdError.INVALID_SORT_OPTION.exception();
     }
   }

@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the transactions of a store one at a time, so that none conflicts. Each waits for its sync
- * after the next has begun, so they share syncs. Thread-safe.
+ * Runs the transactions of a store one at a time, so that none conflicts with another. Each waits
+ * for its sync after the next has begun, so they share syncs. One that a revert overtakes is
+ * refused for now, and its caller repeats it. Thread-safe.
  */
 final class Writer {
   /** Bounds the wait behind transactions that the store stalls, one after the other. */

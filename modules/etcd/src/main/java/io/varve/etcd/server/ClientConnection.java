@@ -2,20 +2,28 @@ package io.varve.etcd.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.NetUtil;
 import io.varve.etcd.backend.Connection;
 import io.varve.etcd.backend.Credentials;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to the gRPC port. Thread-safe. */
+/** A connection to the etcd port. Thread-safe. */
 final class ClientConnection implements Connection {
   /**
    * A connection without a call for so long loses its caller, whose token may have been revoked.
    */
   private static final long IDLE_NANOS = Duration.ofMinutes(5).toNanos();
+
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+]):[0-9]{1,5}");
 
   private final Channel channel;
   private final String address;
@@ -23,6 +31,7 @@ final class ClientConnection implements Connection {
   /** What its calls without valid credentials hold. */
   private final AtomicLong strangerBytes = new AtomicLong();
 
+  private volatile Credentials.@Nullable Certificate certificate;
   private volatile @Nullable Verified verified;
   private volatile @Nullable String callerId;
   private volatile long usedNanos;
@@ -31,6 +40,29 @@ final class ClientConnection implements Connection {
   ClientConnection(Channel channel, InetSocketAddress client) {
     this.channel = channel;
     this.address = client.getAddress().getHostAddress();
+  }
+
+  /** Notes the certificate of the client, once the TLS handshake is complete. */
+  void setSession(SSLSession session) {
+    try {
+      if (session.getPeerCertificates()[0] instanceof X509Certificate own) {
+        certificate = Credentials.Certificate.of(own);
+      }
+    } catch (SSLPeerUnverifiedException _) {
+      // The client has sent no certificate.
+    }
+  }
+
+  /** Returns the credentials of a call whose header has this token, or none. */
+  Credentials credentials(@Nullable String tokenHeader) {
+    return new Credentials(Credentials.tokenOf(tokenHeader), certificate, address);
+  }
+
+  /** Returns the host and port that a call names, or else those of this end of the connection. */
+  String authority(@Nullable String sent) {
+    return sent != null && HOST_AND_PORT.matcher(sent).matches()
+        ? sent
+        : NetUtil.toSocketAddressString((InetSocketAddress) channel.localAddress());
   }
 
   private record Verified(Credentials credentials, String callerId) {}

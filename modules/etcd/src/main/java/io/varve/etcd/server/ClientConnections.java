@@ -1,22 +1,29 @@
 package io.varve.etcd.server;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.varve.etcd.backend.Connection;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of the gRPC port, from before their handshakes on. While the port is full, new
+ * The connections of the etcd port, from before their handshakes on. While the port is full, new
  * ones wait in the queue of the operating system. Thread-safe.
  */
 final class ClientConnections {
@@ -24,10 +31,12 @@ final class ClientConnections {
 
   private final Map<Endpoints, ClientConnection> open = new ConcurrentHashMap<>();
   private final int maxConnections;
+  private final ConnectionSetup setup;
   private final Consumer<List<Connection>> shares;
 
   /** {@code shares} closes those of the connections that exceed a share. */
-  ClientConnections(int maxConnections, Consumer<List<Connection>> shares) {
+  ClientConnections(int maxConnections, Consumer<List<Connection>> shares, ConnectionSetup setup) {
+    this.setup = setup;
     this.maxConnections = maxConnections;
     this.shares = shares;
   }
@@ -45,6 +54,21 @@ final class ClientConnections {
     var listening = new NioServerSocketChannel();
     listening.pipeline().addLast(new Acceptor());
     return listening;
+  }
+
+  /** Returns the threads of the port. They take an accepted channel a second time, from gRPC. */
+  static EventLoopGroup newThreads() {
+    return new MultiThreadIoEventLoopGroup(
+        Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+        new DefaultThreadFactory("varve-etcd-io", true),
+        NioIoHandler.newFactory()) {
+      @Override
+      public ChannelFuture register(Channel channel) {
+        return channel instanceof ServerChannel
+            ? super.register(channel)
+            : channel.newSucceededFuture();
+      }
+    };
   }
 
   private final class Acceptor extends ChannelInboundHandlerAdapter {
@@ -72,12 +96,31 @@ final class ClientConnections {
         var connection = new ClientConnection(channel, client);
         var endpoints = new Endpoints(channel.localAddress(), client);
         open.put(endpoints, connection);
-        context.fireChannelRead(channel);
+        channel.config().setAllocator(context.alloc()).setOption(ChannelOption.SO_KEEPALIVE, true);
+        setup.begin(channel, connection, then -> passToGrpc(context, channel, then));
+        var _ =
+            Objects.requireNonNull(context.channel().eventLoop().parent()).next().register(channel);
         var _ = channel.closeFuture().addListener(_ -> open.remove(endpoints, connection));
         acceptWhileThereIsRoom(context.channel());
       } else {
-        context.fireChannelRead(channel);
+        channel.unsafe().closeForcibly();
       }
+    }
+
+    /** gRPC adds its handlers in a task of the channel's thread, so {@code then} follows that. */
+    private static void passToGrpc(
+        ChannelHandlerContext listening, Channel channel, Runnable then) {
+      listening
+          .executor()
+          .execute(
+              () -> {
+                if (listening.channel().isOpen()) {
+                  listening.fireChannelRead(channel);
+                  channel.eventLoop().execute(then);
+                } else {
+                  var _ = channel.close();
+                }
+              });
     }
 
     private void acceptWhileThereIsRoom(Channel listening) {

@@ -12,8 +12,11 @@ import io.varve.etcd.api.CampaignRequest;
 import io.varve.etcd.api.CompactionRequest;
 import io.varve.etcd.api.DefragmentRequest;
 import io.varve.etcd.api.DeleteRangeRequest;
+import io.varve.etcd.api.HealthCheckRequest;
+import io.varve.etcd.api.HealthCheckResponse;
 import io.varve.etcd.api.ImportRequest;
 import io.varve.etcd.api.LeaderRequest;
+import io.varve.etcd.api.LeaseKeepAliveRequest;
 import io.varve.etcd.api.LockRequest;
 import io.varve.etcd.api.MemberListRequest;
 import io.varve.etcd.api.PeerRequest;
@@ -99,9 +102,9 @@ public final class EtcdService {
     return backend.allocate();
   }
 
-  ClientConnections newConnections() {
+  ClientConnections newConnections(ConnectionSetup setup) {
     int max = settings.maxConnections(requiresCredentials());
-    return new ClientConnections(max, backend.connectionShares(max));
+    return new ClientConnections(max, backend.connectionShares(max), setup);
   }
 
   boolean requiresCredentials() {
@@ -133,10 +136,10 @@ public final class EtcdService {
   }
 
   /** Returns, in etcd's words, why calls would fail now; empty if they would not. */
-  String healthProblem() {
+  String healthProblem(boolean needsLeader, boolean needsSpace) {
     try {
-      if (!isStopping && backend.node().awaitCurrent()) {
-        return backend.store().isDiskFull() ? "ALARM NOSPACE" : "";
+      if (!isStopping && (!needsLeader || backend.node().awaitCurrent())) {
+        return backend.store().isDiskFull() && needsSpace ? "ALARM NOSPACE" : "";
       }
     } catch (EtcdException _) {
       // No store is open.
@@ -198,10 +201,12 @@ public final class EtcdService {
   }
 
   /** Authenticates, applies the limits of the caller, and writes the audit log. */
-  private static Message asCaller(Call call, Message request, Supplier<Message> work) {
+  private Message asCaller(Call call, Message request, Supplier<Message> work) {
     Caller caller = call.authenticate();
     try {
-      caller.admit();
+      if (!(request instanceof LeaseKeepAliveRequest)) { // a renewal takes no commit
+        caller.admit(() -> keyspaces.current().isRelease(request, caller));
+      }
       Message response = work.get();
       caller.countBytes((long) request.getSerializedSize() + response.getSerializedSize());
       caller.audit(null, parametersOf(request));
@@ -237,10 +242,24 @@ public final class EtcdService {
       case StatusRequest _ -> statusCalls.status(call);
       case AlarmRequest alarm -> statusCalls.alarm(call, alarm);
       case DefragmentRequest _ -> statusCalls.defragment(call);
+      case HealthCheckRequest check -> checkHealth(check);
       case AuthStatusRequest _ -> statusCalls.authStatus(call);
       case AuthenticateRequest authenticate -> statusCalls.authenticate(call, authenticate);
       default -> router.onLeader(call, call.method(), request);
     };
+  }
+
+  /** As in etcd, the server counts as serving also without a leader. */
+  private HealthCheckResponse checkHealth(HealthCheckRequest request) {
+    if (!request.getService().isEmpty()) {
+      throw new EtcdException(Status.Code.NOT_FOUND, "unknown service");
+    }
+    return HealthCheckResponse.newBuilder()
+        .setStatus(
+            healthProblem(false, false).isEmpty()
+                ? HealthCheckResponse.ServingStatus.SERVING
+                : HealthCheckResponse.ServingStatus.NOT_SERVING)
+        .build();
   }
 
   private void keepAlive(Call call) {

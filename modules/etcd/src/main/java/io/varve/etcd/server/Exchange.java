@@ -22,8 +22,8 @@ interface Exchange {
   /** Whether the client wants the call to end when this node has no leader. */
   boolean requiresLeader();
 
-  /** Whether the call has come through the JSON gateway. */
-  boolean isJson();
+  /** Whether the call has come through the HTTP port of the service, not the etcd port. */
+  boolean isOnHttpPort();
 
   /** The host and port at which the client has reached this node. */
   String authority();

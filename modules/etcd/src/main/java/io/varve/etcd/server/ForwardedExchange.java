@@ -32,7 +32,7 @@ record ForwardedExchange(Credentials credentials, Allocation allocation, Signal 
   }
 
   @Override
-  public boolean isJson() {
+  public boolean isOnHttpPort() {
     return false;
   }
 

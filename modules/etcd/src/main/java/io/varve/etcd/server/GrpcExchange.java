@@ -3,22 +3,18 @@ package io.varve.etcd.server;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.netty.util.NetUtil;
 import io.varve.etcd.backend.Allocation;
 import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.backend.EtcdException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +25,6 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   private static final Metadata.Key<String> TOKEN = key("token");
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
   private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
-  private static final Pattern HOST_AND_PORT =
-      Pattern.compile("(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+]):[0-9]{1,5}");
   private static final ThreadFactory THREADS = Thread.ofVirtual().name("varve-etcd").factory();
 
   /** Requests of a stream that are received before the first is served. */
@@ -202,11 +196,7 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   @Override
   public Credentials credentials() {
     String token = headers.get(TOKEN);
-
-    return new Credentials(
-        Credentials.tokenOf(token == null ? headers.get(AUTHORIZATION) : token),
-        call.getAttributes().get(GrpcServer.CERTIFICATE),
-        connection().address());
+    return connection().credentials(token == null ? headers.get(AUTHORIZATION) : token);
   }
 
   @Override
@@ -237,19 +227,14 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   }
 
   @Override
-  public boolean isJson() {
+  public boolean isOnHttpPort() {
     return false;
   }
 
   /** Some clients send a made-up authority; then it is the address of their connection. */
   @Override
   public String authority() {
-    String sent = call.getAuthority();
-    if (sent != null && HOST_AND_PORT.matcher(sent).matches()) {
-      return sent;
-    }
-    var local = (InetSocketAddress) call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
-    return NetUtil.toSocketAddressString(Objects.requireNonNull(local));
+    return connection().authority(call.getAuthority());
   }
 
   @Override

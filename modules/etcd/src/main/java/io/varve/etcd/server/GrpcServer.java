@@ -4,51 +4,50 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.grpc.HandlerRegistry;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.ResourceLeakDetector;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.varve.etcd.backend.Credentials;
 import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.EtcdException;
 import io.varve.etcd.backend.KeyInterval;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC port of an {@link EtcdService}. Thread-safe. */
+/** The port of an {@link EtcdService}: gRPC, and beside it the JSON gateway. Thread-safe. */
 public final class GrpcServer implements AutoCloseable {
-  static final Attributes.Key<Credentials.Certificate> CERTIFICATE =
-      Attributes.Key.create("varve-certificate");
   static final Attributes.Key<ClientConnection> CONNECTION =
       Attributes.Key.create("varve-connection");
 
   /** Fits a large JSON Web Token. */
-  private static final int MAX_METADATA_BYTES = 32 << 10;
+  static final int MAX_METADATA_BYTES = 32 << 10;
 
   /** Clients ping every 5 s or more; gRPC's default would close their connections. */
   private static final long MIN_PING_SECONDS = 1;
@@ -87,14 +86,10 @@ public final class GrpcServer implements AutoCloseable {
       throws IOException {
     // It records a stack trace for one buffer in 128. Only this API uses this copy of Netty.
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
-    threads =
-        new MultiThreadIoEventLoopGroup(
-            Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-            new DefaultThreadFactory("varve-etcd-io", true),
-            NioIoHandler.newFactory());
+    var setup = new ConnectionSetup(service, tls == null ? null : sslContext(tls));
+    threads = ClientConnections.newThreads();
     try {
-      NettyServerBuilder builder = builder(service, address);
-      server = (tls == null ? builder : builder.sslContext(sslContext(tls))).build().start();
+      server = builder(service, address, service.newConnections(setup)).build().start();
     } catch (IOException | RuntimeException e) {
       var _ = threads.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw e;
@@ -102,13 +97,14 @@ public final class GrpcServer implements AutoCloseable {
     service.setPort(server.getPort());
   }
 
-  private NettyServerBuilder builder(EtcdService service, InetSocketAddress address) {
+  private NettyServerBuilder builder(
+      EtcdService service, InetSocketAddress address, ClientConnections connections) {
     long maxReceivedBytes = OVERSIZE_FACTOR * service.settings().maxMessageBytes();
-    ClientConnections connections = service.newConnections();
     return NettyServerBuilder.forAddress(address)
         .channelFactory(connections::newChannel)
         .bossEventLoopGroup(threads)
         .workerEventLoopGroup(threads)
+        .withChildOption(ChannelOption.SO_KEEPALIVE, null) // set earlier, while it cannot fail
         .directExecutor()
         .maxInboundMessageSize((int) Math.min(maxReceivedBytes, Integer.MAX_VALUE))
         .maxInboundMetadataSize(MAX_METADATA_BYTES)
@@ -123,7 +119,29 @@ public final class GrpcServer implements AutoCloseable {
                 return new InboundBytes(service.allocate());
               }
             })
+        .fallbackHandlerRegistry(new UnimplementedRegistry())
         .addServices(definitions(service));
+  }
+
+  /** Refuses the calls that Varve lacks with a text that names its own way. */
+  private static final class UnimplementedRegistry extends HandlerRegistry {
+    @Override
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+        String name, @Nullable String authority) {
+      EtcdException error = UnimplementedCalls.errorOf("/" + name);
+      if (error == null) {
+        return null;
+      }
+      return ServerMethodDefinition.create(
+          MethodDescriptor.newBuilder(new StreamMarshaller(), new StreamMarshaller())
+              .setFullMethodName(name)
+              .setType(MethodDescriptor.MethodType.UNKNOWN)
+              .build(),
+          (call, _) -> {
+            call.close(error.code().toStatus().withDescription(error.text()), new Metadata());
+            return new ServerCall.Listener<>() {};
+          });
+    }
   }
 
   private static List<ServerServiceDefinition> definitions(EtcdService service) {
@@ -180,7 +198,10 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private static SslContext sslContext(Tls tls) throws IOException {
-    var builder = GrpcSslContexts.configure(SslContextBuilder.forServer(tls.own()));
+    var builder =
+        SslContextBuilder.forServer(tls.own())
+            .sslProvider(SslProvider.JDK)
+            .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE);
     if (tls.trusted() != null) {
       builder
           .trustManager(tls.trusted())
@@ -190,12 +211,12 @@ public final class GrpcServer implements AutoCloseable {
       builder.protocols(tls.protocols());
     }
     if (tls.ciphers() != null) {
-      builder.ciphers(tls.ciphers());
+      builder.ciphers(tls.ciphers(), IdentityCipherSuiteFilter.INSTANCE);
     }
     return builder.build();
   }
 
-  /** Notes the connection and the certificate for the calls. */
+  /** Notes the connection for the calls. */
   private static final class ConnectionFilter extends ServerTransportFilter {
     private final ClientConnections connections;
 
@@ -212,16 +233,7 @@ public final class GrpcServer implements AutoCloseable {
       if (client == null) {
         throw EtcdError.CANCELED.exception();
       }
-      Attributes.Builder noted = connection.toBuilder().set(CONNECTION, client);
-      SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-      try {
-        if (session != null && session.getPeerCertificates()[0] instanceof X509Certificate own) {
-          noted.set(CERTIFICATE, Credentials.Certificate.of(own));
-        }
-      } catch (SSLPeerUnverifiedException _) {
-        // The client has sent no certificate.
-      }
-      return noted.build();
+      return connection.toBuilder().set(CONNECTION, client).build();
     }
   }
 

@@ -4,6 +4,7 @@ import io.varve.etcd.backend.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request to the {@link JsonGateway}, with its response. Used by one thread. */
@@ -12,6 +13,9 @@ public interface HttpCall {
 
   /** The path as it was sent, without the query. */
   String path();
+
+  /** The query as it was sent; empty if there is none. */
+  String query();
 
   @Nullable String header(String name);
 
@@ -23,10 +27,19 @@ public interface HttpCall {
   /** The host and port at which the client has reached this node. */
   String authority();
 
+  /** Whether it has come through the HTTP port of the service, not the etcd port. */
+  boolean isOnHttpPort();
+
   InputStream body() throws IOException;
 
-  /** Begins a response of JSON, and returns its body. Called once. */
-  OutputStream respond(int status) throws IOException;
+  /** Begins the response, and returns its body. Called once. */
+  OutputStream respond(int status, String mediaType) throws IOException;
+
+  /**
+   * Sends a message of a stream as one HTTP chunk, uncompressed, since some clients parse each
+   * chunk by itself. Called after {@link #respond}, instead of writing to its body.
+   */
+  void sendChunk(ByteBuffer bytes) throws IOException;
 
   /** Whether the client has closed its connection. Does not block. */
   boolean isClosedByClient();

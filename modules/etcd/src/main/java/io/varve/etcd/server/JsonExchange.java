@@ -15,9 +15,11 @@ import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.HttpURLConnection;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of the JSON gateway. All its requests are read before the first is served. */
 final class JsonExchange implements Exchange {
-  private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
@@ -41,7 +42,7 @@ final class JsonExchange implements Exchange {
   private final Queue<Message> requests = new ArrayDeque<>();
 
   /** Null until the response has begun. */
-  private @Nullable Writer body;
+  private @Nullable OutputStream body;
 
   private boolean hasFailed;
   private boolean isStranger;
@@ -64,9 +65,7 @@ final class JsonExchange implements Exchange {
     try {
       JsonStreamParser values = new JsonStreamParser(text);
       while (!text.isBlank() && values.hasNext()) {
-        Message.Builder request = method.newRequest();
-        PARSER.merge(values.next().toString(), request);
-        requests.add(request.build());
+        requests.add(GatewayJson.parse(values.next(), method.newRequest()));
         if (method.hasOneRequest() || isStranger) {
           break; // etcd ignores the rest
         }
@@ -111,13 +110,18 @@ final class JsonExchange implements Exchange {
 
   /** Sends a line of JSON, with {@code status} if it is the first. */
   void sendLine(int status, String json) throws IOException {
-    body(status).append(json).append('\n').flush();
+    byte[] line = (json + '\n').getBytes(StandardCharsets.UTF_8);
+    OutputStream out = body(status);
+    if (method.hasOneResponse()) {
+      out.write(line);
+    } else {
+      http.sendChunk(ByteBuffer.wrap(line));
+    }
   }
 
-  private Writer body(int status) throws IOException {
+  private OutputStream body(int status) throws IOException {
     if (body == null) {
-      body =
-          new BufferedWriter(new OutputStreamWriter(http.respond(status), StandardCharsets.UTF_8));
+      body = http.respond(status, JsonGateway.JSON);
     }
     return body;
   }
@@ -126,18 +130,44 @@ final class JsonExchange implements Exchange {
   @Override
   public void send(Message response) {
     try {
-      Writer out = body(HttpURLConnection.HTTP_OK);
       if (method.hasOneResponse()) {
-        PRINTER.appendTo(response, out);
-        out.close();
+        try (Writer out = writerOf(body(HttpURLConnection.HTTP_OK))) {
+          PRINTER.appendTo(response, out);
+        }
       } else {
-        PRINTER.appendTo(response, out.append("{\"result\":"));
-        out.append("}\n").flush();
+        sendInStream(response);
       }
     } catch (IOException _) {
       hasFailed = true;
       throw EtcdError.CANCELED.exception();
     }
+  }
+
+  /** A chunk begins with its length, so the whole message is encoded first. */
+  private void sendInStream(Message response) throws IOException {
+    var json = new Chunk(response.getSerializedSize());
+    Writer out = writerOf(json);
+    PRINTER.appendTo(response, out.append("{\"result\":"));
+    out.append("}\n").flush();
+    var _ = body(HttpURLConnection.HTTP_OK);
+    http.sendChunk(json.bytes());
+  }
+
+  /** Has room for large values in base64 from the start, and is sent without a copy. */
+  private static final class Chunk extends ByteArrayOutputStream {
+    private static final int HEADER_BYTES = 1024;
+
+    Chunk(int serializedBytes) {
+      super(serializedBytes / 3 * 4 + HEADER_BYTES);
+    }
+
+    ByteBuffer bytes() {
+      return ByteBuffer.wrap(buf, 0, count);
+    }
+  }
+
+  private static Writer writerOf(OutputStream out) {
+    return new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
   }
 
   @Override
@@ -174,8 +204,8 @@ final class JsonExchange implements Exchange {
   }
 
   @Override
-  public boolean isJson() {
-    return true;
+  public boolean isOnHttpPort() {
+    return http.isOnHttpPort();
   }
 
   @Override

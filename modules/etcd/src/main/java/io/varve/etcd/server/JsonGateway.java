@@ -8,22 +8,25 @@ import io.varve.etcd.backend.EtcdException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The API as JSON over HTTP, in the form of etcd's gateway. Thread-safe. */
 public final class JsonGateway {
-  /** etcd 3.5 still serves the prefix of its older clients. */
-  private static final Pattern PREFIX = Pattern.compile("/v3(?:beta)?/");
-
-  /** The services of which Varve lacks some calls. */
-  private static final Pattern PARTIAL_SERVICES = Pattern.compile("auth/|cluster/|maintenance/");
+  /** Also those of older clients. Debian's etcd3gw uses the oldest by default. */
+  private static final Pattern PREFIX = Pattern.compile("/v3(?:alpha|beta)?/");
 
   /** The OpenAPI document is below the same prefix. */
   private static final String OPENAPI = "/v3/api-docs";
 
   private static final String VERSION = "/version";
   private static final String HEALTH = "/health";
+
+  /** On the HTTP port, the service has probes of its own at these paths. */
+  private static final Pattern PROBE = Pattern.compile("/(livez|readyz)(?:/[a-z_]+)?");
+
+  static final String JSON = "application/json";
 
   private final EtcdService service;
 
@@ -48,11 +51,11 @@ public final class JsonGateway {
     String path = http.path().substring(prefix.end());
     Method method = Method.at(path);
     if (method == null) {
-      fail(
-          http,
-          PARTIAL_SERVICES.matcher(path).lookingAt()
-              ? new EtcdException(Status.Code.UNIMPLEMENTED, "Varve does not have this call.")
-              : new EtcdException(Status.Code.NOT_FOUND, "Not Found"));
+      refusePath(http);
+    } else if ("websocket".equalsIgnoreCase(http.header("Upgrade"))) {
+      String text =
+          "Varve has no WebSocket for this call. Send a POST, whose response is a stream.";
+      fail(http, new EtcdException(Status.Code.UNIMPLEMENTED, text));
     } else if (!http.method().equals("POST")) {
       fail(http, new EtcdException(Status.Code.UNIMPLEMENTED, "Method Not Allowed"));
     } else {
@@ -60,6 +63,39 @@ public final class JsonGateway {
         serve(method, new JsonExchange(method, http, allocation));
       }
     }
+  }
+
+  /**
+   * Responds to any request on the etcd port. That port has none of the service's rules for
+   * browsers, so a page gets nothing there. Browsers send {@code Origin} with every POST.
+   */
+  void serveOnEtcdPort(HttpCall http) throws IOException {
+    Matcher probe = PROBE.matcher(http.path());
+    if (http.header("Origin") != null) {
+      String text = "This port does not serve web pages. Use the same path on the HTTP port.";
+      fail(http, new EtcdException(Status.Code.PERMISSION_DENIED, text));
+    } else if (serves(http.path())) {
+      serve(http);
+    } else if (!probe.matches()) {
+      refusePath(http);
+    } else {
+      boolean needsLeader =
+          probe.group(1).equals("readyz") && !has(http, "exclude=linearizable_read");
+      String problem = service.healthProblem(needsLeader, false);
+      int status =
+          problem.isEmpty() ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE;
+      String text = (problem.isEmpty() ? "ok" : problem) + "\n";
+      http.respond(status, "text/plain").write(text.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static boolean has(HttpCall http, String parameter) {
+    return List.of(http.query().split("&")).contains(parameter);
+  }
+
+  private static void refusePath(HttpCall http) throws IOException {
+    EtcdException error = UnimplementedCalls.errorOf(http.path());
+    fail(http, error == null ? new EtcdException(Status.Code.NOT_FOUND, "Not Found") : error);
   }
 
   private void serve(Method method, JsonExchange exchange) throws IOException {
@@ -85,7 +121,8 @@ public final class JsonGateway {
               .formatted(StatusAndAuthCalls.VERSION);
       respond(http, HttpURLConnection.HTTP_OK, versions);
     } else {
-      String reason = service.healthProblem();
+      String reason =
+          service.healthProblem(!has(http, "serializable=true"), !has(http, "exclude=NOSPACE"));
       respond(
           http,
           reason.isEmpty() ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
@@ -103,7 +140,7 @@ public final class JsonGateway {
   }
 
   private static void respond(HttpCall http, int status, String json) throws IOException {
-    http.respond(status).write(json.getBytes(StandardCharsets.UTF_8));
+    http.respond(status, JSON).write(json.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String json(EtcdException error) {

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.varve.etcd.api.AuthGrpc;
 import io.varve.etcd.api.ClusterGrpc;
 import io.varve.etcd.api.ElectionGrpc;
+import io.varve.etcd.api.HealthGrpc;
 import io.varve.etcd.api.KVGrpc;
 import io.varve.etcd.api.LeaseGrpc;
 import io.varve.etcd.api.LockGrpc;
@@ -48,6 +49,7 @@ enum Method {
   DEFRAGMENT(MaintenanceGrpc.getDefragmentMethod(), "other", "maintenance/defragment"),
   AUTH_STATUS(AuthGrpc.getAuthStatusMethod(), "other", "auth/status"),
   AUTHENTICATE(AuthGrpc.getAuthenticateMethod(), "other", "auth/authenticate"),
+  HEALTH_CHECK(HealthGrpc.getCheckMethod(), "other"),
   IMPORT(MigrationGrpc.getImportMethod(), "other", "varve/import");
 
   /** Each nested transaction takes two levels, and protobuf's default is 100. */
@@ -106,7 +108,10 @@ enum Method {
 
   /** Whether it needs no credentials: clients call these before they have authenticated. */
   boolean isPublic() {
-    return this == AUTHENTICATE || this == AUTH_STATUS || this == MEMBER_LIST;
+    return this == AUTHENTICATE
+        || this == AUTH_STATUS
+        || this == MEMBER_LIST
+        || this == HEALTH_CHECK;
   }
 
   Message.Builder newRequest() {

@@ -48,13 +48,13 @@ final class StatusAndAuthCalls {
     this.port = port;
   }
 
-  /** Clients replace their endpoints with these URLs, so the gateway names the HTTP ports. */
+  /** Clients replace their endpoints with these URLs, so an HTTP port names the HTTP ports. */
   MemberListResponse members(Call call) {
     var response = MemberListResponse.newBuilder().setHeader(call.header(revisionOrOne()));
     Exchange exchange = call.exchange();
     List<Node.Peer> members = node.peers();
     if (members.isEmpty()) {
-      URI advertised = exchange.isJson() ? null : settings.advertiseUrl();
+      URI advertised = exchange.isOnHttpPort() ? null : settings.advertiseUrl();
       String url =
           advertised == null ? settings.urlOf(exchange.authority()) : advertised.toString();
       return response
@@ -62,7 +62,7 @@ final class StatusAndAuthCalls {
               Member.newBuilder().setID(node.memberId()).setName("varve").addClientURLs(url))
           .build();
     }
-    Map<Long, String> urls = exchange.isJson() ? Map.of() : peers.clientUrls();
+    Map<Long, String> urls = exchange.isOnHttpPort() ? Map.of() : peers.clientUrls();
     for (Node.Peer peer : members) {
       Member.Builder member =
           response
@@ -71,7 +71,7 @@ final class StatusAndAuthCalls {
               .setName(peer.name())
               .addPeerURLs(settings.urlOf(peer.clusterAddress()));
       String url = peer.id() == node.memberId() ? clientUrl() : urls.get(peer.id());
-      url = exchange.isJson() ? settings.urlOf(peer.httpAddress()) : url;
+      url = exchange.isOnHttpPort() ? settings.urlOf(peer.httpAddress()) : url;
       if (url != null) {
         member.addClientURLs(url);
       }
@@ -128,7 +128,9 @@ final class StatusAndAuthCalls {
   /** The alarm follows the disk, so it cannot be raised, and disarming it does nothing. */
   AlarmResponse alarm(Call call, AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
-      throw new EtcdException(Status.Code.UNIMPLEMENTED, "Alarms cannot be raised by a client.");
+      throw new EtcdException(
+          Status.Code.UNIMPLEMENTED,
+          "Varve raises and clears its alarms by itself. Run varve status to see them.");
     }
     Store store = router.localStore(call);
     var response = AlarmResponse.newBuilder().setHeader(call.header(store.revision()));

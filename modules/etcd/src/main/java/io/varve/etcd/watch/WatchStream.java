@@ -177,7 +177,7 @@ public final class WatchStream implements AutoCloseable {
     }
     callerId = caller.id();
     try {
-      caller.admit();
+      caller.admit(() -> false);
       caller.requireRead(keys);
       return caller;
     } catch (EtcdException e) {

@@ -200,6 +200,32 @@ final class EtcdClientsIT {
         .contains("# pass 7");
   }
 
+  /** This client parses each HTTP chunk as JSON, and accepts gzip. */
+  @Test
+  void etcd3gw_watchesLargeValuesOnBothPorts() throws Exception {
+    String script =
+        """
+        import etcd3gw, itertools, os, sys
+        for port in sys.argv[1:]:
+            client = etcd3gw.client(host="127.0.0.1", port=int(port))
+            start = int(client.status()["header"]["revision"]) + 1
+            values = ["a", os.urandom(500).hex(), os.urandom(200_000).hex()] + ["b"] * 100
+            for value in values:
+                client.put("gw/key", value)
+            events, cancel = client.watch_prefix("gw/", start_revision=start)
+            seen = [event["kv"]["value"].decode() for event in itertools.islice(events, len(values))]
+            print("equal:", seen == values, flush=True)
+        os._exit(0)
+        """;
+    String python = Program.find("/usr/bin/python3");
+
+    Program client =
+        Program.start(
+            directory, python, "-c", script, "" + server.httpPort(), "" + server.grpcPort());
+
+    assertThat(client.finish()).isEqualTo("equal: True\nequal: True\n");
+  }
+
   @Test
   void traefik_routesByKeysAndFollowsAChange() throws Exception {
     String traefik = Program.find("target/traefik/bin/traefik", "traefik");

@@ -1,0 +1,150 @@
+package io.varve.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.web.ShellDocument;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Runs {@code docs/use/undo-kubectl.md} against kube-apiserver and its controllers. With {@code
+ * -Dvarve.documents.write=true} the document is rewritten with what its commands print.
+ */
+@Tag("system")
+@Timeout(900)
+@SuppressWarnings("NullAway.Init") // start() sets the fields
+final class KubernetesUndoIT {
+  private static final Path DOCUMENT = Path.of("docs", "use", "undo-kubectl.md");
+  private static final String LAST = "last-event";
+
+  @TempDir private static Path dir;
+  private static ApiServer server;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = new ApiServer(dir);
+    server.startOnVarve();
+    server.startControllers();
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @Test
+  void guide_printsWhatItSays_andAnInformerEndsEqualToAList() throws Exception {
+    String path = ApiServer.path("", "ConfigMap");
+    JsonNode first = list(path);
+    Map<String, JsonNode> cache = byName(first);
+    Stream<String> events =
+        server.stream(
+            path
+                + "?watch=true&resourceVersion="
+                + first.at("/metadata/resourceVersion").asString());
+    var informer =
+        CompletableFuture.runAsync(() -> follow(events, cache), Thread::startVirtualThread);
+    ShellDocument written = ShellDocument.read(DOCUMENT);
+
+    ShellDocument real = written.runWithCli(server.varvePort(), server.shellPrologue());
+
+    var _ =
+        server
+            .send("POST", ApiServer.path("default", "ConfigMap"), "metadata: {name: " + LAST + "}")
+            .object();
+    informer.join();
+    assertThat(cache).containsKey("shop/prices").isEqualTo(byName(list(path)));
+    if (Boolean.getBoolean("varve.documents.write")) {
+      real.write(DOCUMENT);
+      return;
+    }
+    assertThat(masked(real)).isEqualTo(masked(written));
+  }
+
+  private static JsonNode list(String path) {
+    return JsonMapper.shared().readTree(server.send("GET", path, "").body());
+  }
+
+  private static Map<String, JsonNode> byName(JsonNode list) {
+    Map<String, JsonNode> objects = new HashMap<>();
+    list.path("items").forEach(item -> objects.put(nameOf(item), item.path("metadata")));
+    return objects;
+  }
+
+  private static String nameOf(JsonNode object) {
+    return object.at("/metadata/namespace").asString()
+        + "/"
+        + object.at("/metadata/name").asString();
+  }
+
+  /** Applies the events of one watch, which must not break, up to the last one. */
+  private static void follow(Stream<String> lines, Map<String, JsonNode> cache) {
+    try (lines) {
+      for (var each = lines.iterator(); !cache.containsKey("default/" + LAST); ) {
+        JsonNode event = JsonMapper.shared().readTree(each.next());
+        String type = event.path("type").asString();
+        String name = nameOf(event.path("object"));
+        assertThat(cache.remove(name) == null)
+            .as("%s %s", type, name)
+            .isEqualTo(type.equals("ADDED"));
+        if (!type.equals("DELETED")) {
+          cache.put(name, event.at("/object/metadata"));
+        }
+      }
+    }
+  }
+
+  /** The controllers write beside the commands, so revisions and statuses differ. */
+  private static List<String> masked(ShellDocument document) {
+    return document.comparable().stream()
+        .map(text -> text.replaceAll("(?m)^(revision: |revertedTo: |bytes: |)\\d+\\b", "$1<n>"))
+        .map(text -> text.replaceAll("(?m)(\\tnginx:[^,\\n]*).*$", "$1"))
+        .toList();
+  }
+
+  @Test
+  void kubeadm_acceptsVarveAsItsExternalEtcd() throws Exception {
+    Files.writeString(
+        dir.resolve("kubeadm.yml"),
+        """
+        apiVersion: kubeadm.k8s.io/v1beta4
+        kind: ClusterConfiguration
+        kubernetesVersion: v1.34.3
+        etcd: {external: {endpoints: ["%s"]}}
+        ---
+        apiVersion: kubeadm.k8s.io/v1beta4
+        kind: InitConfiguration
+        localAPIEndpoint: {advertiseAddress: 192.0.2.1}
+        """
+            .formatted(server.etcdUrl()));
+
+    // A dry run changes nothing on this machine, which lacks other things that kubeadm checks.
+    String printed =
+        server.run(
+            "kubeadm",
+            "init",
+            "phase",
+            "preflight",
+            "--dry-run",
+            "--config=kubeadm.yml",
+            "-v=1",
+            "--ignore-preflight-errors=IsPrivilegedUser");
+
+    assertThat(printed)
+        .contains("validating the external etcd version")
+        .doesNotContain("ExternalEtcd");
+  }
+}

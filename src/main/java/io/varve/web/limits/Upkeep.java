@@ -1,0 +1,56 @@
+package io.varve.web.limits;
+
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.history.CoordinationKeys;
+import io.varve.txn.ops.Condition;
+import io.varve.txn.ops.Operation;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes the requests that only keep or give back what a caller already has: renewals, unlocks
+ * and rollbacks. They pass a rate limit, because their refusal would cost the caller a lock.
+ */
+public final class Upkeep {
+  private static final Pattern CALL =
+      Pattern.compile(
+          "POST /v1/transactions/[^/]+/rollback|(?:PUT|DELETE) /v1/admin/holds/[^/]+"
+              + "|DELETE /v1/kv/.*/_(?:holder|leases/.*|claims/.*)");
+
+  private Upkeep() {}
+
+  /** Whether a request is upkeep whatever its body is. {@code path} is as it was sent. */
+  public static boolean isCall(String method, String path) {
+    return CALL.matcher(method + " " + path).matches();
+  }
+
+  /** Whether a transaction only renews keys, or writes the keys of existing locks and claims. */
+  public static boolean isTransaction(
+      List<Condition> conditions, List<Operation> success, List<Operation> failure) {
+    return !success.isEmpty()
+        && conditions.stream().map(Condition::range).allMatch(Upkeep::isSmall)
+        && Stream.concat(success.stream(), failure.stream()).allMatch(Upkeep::isOperation);
+  }
+
+  private static boolean isOperation(Operation operation) {
+    return switch (operation) {
+      case Operation.Touch _ -> true;
+      case Operation.Put put -> CoordinationKeys.contains(put.key());
+      case Operation.Delete(Key key) ->
+          CoordinationKeys.contains(key) || CoordinationKeys.isJob(key);
+      case Operation.Scan scan -> scan.limit() == 1 && isOfLock(scan.range());
+      default -> false;
+    };
+  }
+
+  private static boolean isSmall(KeyRange range) {
+    return range.isSingle() || isOfLock(range);
+  }
+
+  private static boolean isOfLock(KeyRange range) {
+    return Stream.of(range.start(), range.end())
+        .allMatch(bound -> bound != null && CoordinationKeys.contains(bound));
+  }
+}
