@@ -2,7 +2,7 @@ package io.varve.admission;
 
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.history.CoordinationKeys;

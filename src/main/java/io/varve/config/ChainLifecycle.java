@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.varve.config.properties.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainException;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccSettings;
 import io.varve.session.StoreManager;
 import org.slf4j.Logger;

@@ -16,7 +16,7 @@ import io.varve.etcd.server.JsonGateway;
 import io.varve.etcd.store.RowLayout;
 import io.varve.etcd.store.RowRevertRule;
 import io.varve.model.Key;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccSettings;

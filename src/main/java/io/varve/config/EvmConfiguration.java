@@ -15,7 +15,7 @@ import io.varve.evm.rpc.RpcMethod;
 import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.RpcMeters;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.process.MemoryBudget;
 import io.varve.session.StoreManager;
 import io.varve.web.evm.EvmPools;

@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.history.RetentionPolicy;
 import java.util.List;
 import java.util.Objects;

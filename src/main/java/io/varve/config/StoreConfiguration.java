@@ -19,7 +19,7 @@ import io.varve.log.BackupPin;
 import io.varve.log.LogReplication;
 import io.varve.metrics.CommitLogMeters;
 import io.varve.metrics.TransactionMeters;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.evm.block.ParallelExecutor;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreException;
 import io.varve.txn.OwnedRangeTransaction;
 import io.varve.txn.ReadPoint;

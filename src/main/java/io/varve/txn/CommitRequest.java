@@ -2,7 +2,7 @@ package io.varve.txn;
 
 import io.varve.log.WriteSet;
 import io.varve.model.IdempotencyRecord;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.history.Attribution;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.event.PhaseTimes;

@@ -8,7 +8,7 @@ import io.varve.commit.LargeCommitLimiter;
 import io.varve.log.WriteSet;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;

@@ -4,7 +4,7 @@ import io.varve.admission.WriteAdmission;
 import io.varve.log.WriteSet;
 import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;

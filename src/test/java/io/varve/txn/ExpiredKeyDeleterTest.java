@@ -8,7 +8,7 @@ import io.varve.log.Write;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.Value;

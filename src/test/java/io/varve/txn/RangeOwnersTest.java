@@ -9,7 +9,7 @@ import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.MirroredRange;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;

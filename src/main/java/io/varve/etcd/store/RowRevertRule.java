@@ -7,7 +7,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.model.history.RevertRule;
+import io.varve.model.ownership.RevertRule;
 import io.varve.model.history.TemporaryKeys;
 import java.util.Arrays;
 import java.util.function.Function;

@@ -8,7 +8,7 @@ import io.varve.etcd.backend.Subscription;
 import io.varve.etcd.backend.Transaction;
 import io.varve.feed.Watcher;
 import io.varve.model.KeyRange;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;

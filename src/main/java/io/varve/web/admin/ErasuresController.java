@@ -7,7 +7,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.backup.ContinuousBackup;
 import io.varve.jobs.ErasureJob;
 import io.varve.model.ErrorCode;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Erasure;
 import io.varve.security.access.Action;

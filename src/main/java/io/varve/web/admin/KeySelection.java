@@ -2,7 +2,7 @@ package io.varve.web.admin;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.web.json.Bytes;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.history.HoldLimits;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.TransactionLimits;

@@ -11,7 +11,7 @@ import io.varve.jobs.PruneJob;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;

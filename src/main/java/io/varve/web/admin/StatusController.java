@@ -8,7 +8,7 @@ import io.varve.health.NodeHealth;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
-import io.varve.model.OwnedRange;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.status.LostRevisions;

@@ -1,6 +1,10 @@
-package io.varve.model;
+package io.varve.model.ownership;
 
-import io.varve.model.history.RevertRule;
+import io.varve.model.StoreException;
+import io.varve.model.MirroredRange;
+import io.varve.model.MirrorErrors;
+import io.varve.model.Key;
+import io.varve.model.AccessErrors;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
-package io.varve.model.history;
+package io.varve.model.ownership;
 
+import io.varve.model.history.CoordinationKeys;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
