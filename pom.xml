@@ -29,6 +29,9 @@
     <module>modules/test-support</module>
     <module>modules/client</module>
     <module>modules/cli</module>
+    <module>modules/core</module>
+    <module>modules/cluster</module>
+    <module>modules/backup</module>
     <module>modules/evm</module>
     <module>modules/etcd</module>
     <!-- The service. -->
@@ -53,6 +56,7 @@
     <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <!-- Springdoc is built on Jackson 2 and needs a newer one than Spring Boot names; Varve itself uses Jackson 3. -->
     <jackson-2-bom.version>2.22.4</jackson-2-bom.version>
@@ -66,8 +70,10 @@
 
     <!-- RocksDB and the JDK's own memory access need native access. -->
     <varve.jvm-args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.jvm-args>
-    <varve.test.jvm-args>${varve.jvm-args} -Xmx1g -XX:+UseSerialGC</varve.test.jvm-args>
-    <!-- Most tests run code a few times, so the second JIT compiler costs more than it saves. See "races" in src/pom.xml. -->
+    <varve.test.jvm-args>${varve.jvm-args} -Xmx1g -XX:+UseSerialGC ${varve.test.logging}</varve.test.jvm-args>
+    <!-- Modules whose tests start Spring Boot clear this. -->
+    <varve.test.logging>-Dlogback.configurationFile=modules/test-support/logback.xml</varve.test.logging>
+    <!-- Most tests run code a few times, so the second JIT compiler costs more than it saves. See "races" below. -->
     <varve.test.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</varve.test.c1>
     <!-- The profile "coverage" puts JaCoCo's agent here. -->
     <argLine/>
@@ -81,6 +87,9 @@
     <varve.tags.system>system | seeded</varve.tags.system>
     <varve.tags.smoke>(!system &amp; !lab) | smoke</varve.tags.smoke>
     <varve.test.processes>1</varve.test.processes>
+    <!-- A module that has tests with the tag "race" sets this to ${skipTests}. -->
+    <varve.races.skip>true</varve.races.skip>
+    <skipTests>false</skipTests>
   </properties>
 
   <dependencyManagement>
@@ -194,6 +203,25 @@
             <varve.version>${project.version}</varve.version>
           </systemPropertyVariables>
         </configuration>
+        <!-- Tests of races get the second JIT compiler, because it reorders memory accesses as it does in production. -->
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>race</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>races</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <skipTests>${varve.races.skip}</skipTests>
+              <argLine>@{argLine} ${varve.test.jvm-args}</argLine>
+              <groups>(${varve.tags}) &amp; race</groups>
+              <reportNameSuffix>race</reportNameSuffix>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -14,12 +14,11 @@
   <description>Transactional multi-version key-value store over HTTP on embedded RocksDB</description>
 
   <properties>
+    <varve.test.logging/>
     <start-class>io.varve.VarveApplication</start-class>
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <varve.run.memory/>
-    <aws-sdk.version>2.61.4</aws-sdk.version>
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <varve.races.skip>${skipTests}</varve.races.skip>
   </properties>
 
   <dependencies>
@@ -35,6 +34,21 @@
     </dependency>
     <dependency>
       <groupId>io.varve</groupId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-cluster</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-backup</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
       <artifactId>varve-evm</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -42,22 +56,6 @@
       <groupId>io.varve</groupId>
       <artifactId>varve-etcd</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-      <version>${rocksdb.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-      <version>${commons-compress.version}</version>
-    </dependency>
-    <!-- For commons-compress. The validators of the tests need a newer version than it names. -->
-    <dependency>
-      <groupId>commons-io</groupId>
-      <artifactId>commons-io</artifactId>
-      <version>${commons-io.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -111,54 +109,6 @@
       <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Raft. Its gRPC, Netty and protobuf have package names of their own. -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <!-- Ratis looks for it by name, and does not start without. -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
-      <scope>runtime</scope>
-    </dependency>
-    <!-- For continuous backup. Only its synchronous HTTP client is used. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <version>${aws-sdk.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>apache5-client</artifactId>
-      <version>${aws-sdk.version}</version>
-    </dependency>
-    <!-- The chain of credentials needs it for a web identity, such as a Kubernetes service account. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <version>${aws-sdk.version}</version>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-ui</artifactId>
@@ -204,6 +154,27 @@
       <scope>runtime</scope>
     </dependency>
 
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-cluster</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-backup</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-evm</artifactId>
@@ -287,27 +258,6 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
-      </plugin>
-      <!-- Tests of races get the second JIT compiler, because it reorders memory accesses as it does in production. -->
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>race</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>races</id>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <argLine>@{argLine} ${varve.test.jvm-args}</argLine>
-              <groups>(${varve.tags}) &amp; race</groups>
-              <reportNameSuffix>race</reportNameSuffix>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <!-- The jars without libraries, on which other modules depend. -->
       <plugin>

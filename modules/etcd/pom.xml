@@ -12,7 +12,7 @@
 
   <artifactId>varve-etcd</artifactId>
   <name>Varve etcd API</name>
-  <description>etcd's v3 API over gRPC and JSON; the service provides its store, its cluster and its access rules</description>
+  <description>etcd's v3 API over gRPC and JSON, on a store or a cluster</description>
 
   <properties>
     <error-prone.module>-XepExcludedPaths:.*/generated-sources/.*</error-prone.module>
@@ -20,8 +20,14 @@
 
   <dependencies>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-cluster</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -54,8 +60,20 @@
     </dependency>
     <dependency>
       <groupId>io.varve</groupId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
       <artifactId>varve-test-support</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -12,12 +12,17 @@
 
   <artifactId>varve-evm</artifactId>
   <name>Varve EVM</name>
-  <description>The Ethereum Virtual Machine with its values, trie and curves; it knows nothing of the store</description>
+  <description>An Ethereum chain on a store: the virtual machine, blocks and JSON-RPC</description>
+
+  <properties>
+    <varve.races.skip>${skipTests}</varve.races.skip>
+  </properties>
 
   <dependencies>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <!-- Hashes and elliptic curves. -->
     <dependency>
@@ -45,12 +50,7 @@
       </exclusions>
     </dependency>
 
-    <!-- These three read the archives of Ethereum's state tests. -->
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <scope>test</scope>
-    </dependency>
+    <!-- These two read the archives of Ethereum's state tests. -->
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
@@ -65,15 +65,27 @@
     </dependency>
     <dependency>
       <groupId>io.varve</groupId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
       <artifactId>varve-test-support</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- The tests of the chain use the generator of bytecode. -->
+      <!-- The tests of other modules use the fixtures of these tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

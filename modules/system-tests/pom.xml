@@ -15,6 +15,7 @@
   <description>Tests of the image, the chart, the console, the documents and foreign clients</description>
 
   <properties>
+    <varve.test.logging/>
     <helm-java.version>0.0.21</helm-java.version>
     <selenium.version>4.54.0</selenium.version>
     <!-- Every test of this module is a system test, unless it is tagged for the lab. -->
@@ -33,6 +34,34 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-cluster</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-backup</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-evm</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -1,13 +1,13 @@
 package io.varve;
 
-import io.varve.carrier.CarrierScaler;
-import io.varve.check.CheckCommand;
-import io.varve.check.OfflineBackups;
 import io.varve.cli.Cli;
-import io.varve.process.DnsCacheTuning;
-import io.varve.process.MemoryTuning;
-import io.varve.process.PrivateFiles;
-import io.varve.process.SigtermHandler;
+import io.varve.offline.CheckCommand;
+import io.varve.offline.OfflineBackups;
+import io.varve.runtime.CarrierScaler;
+import io.varve.runtime.DnsCacheTuning;
+import io.varve.runtime.MemoryTuning;
+import io.varve.runtime.PrivateFiles;
+import io.varve.runtime.SigtermHandler;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -9,6 +9,7 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveOperation;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.client.BreakingNetwork;
 import io.varve.client.LoadPacer;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.io.IOException;

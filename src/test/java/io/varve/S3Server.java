@@ -1,5 +1,6 @@
 package io.varve;
 
+import io.varve.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.File;
 import java.io.IOException;

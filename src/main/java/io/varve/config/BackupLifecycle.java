@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.admission.WriteMonitorStats;
+import io.varve.backpressure.WriteMonitorStats;
 import io.varve.backup.ContinuousBackup;
 import io.varve.jobs.WriteMonitor;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.varve.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.varve.config.properties.EvmProperties;
+import io.varve.config.settings.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainException;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccSettings;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Qualifier;

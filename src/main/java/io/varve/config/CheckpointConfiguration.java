@@ -1,25 +1,24 @@
 package io.varve.config;
 
-import io.varve.bootstrap.DataDirectory;
-import io.varve.bootstrap.RocksDbCheckpointEngine;
-import io.varve.bootstrap.StorePreparation;
+import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.BootstrapPreflight;
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.config.properties.CheckpointProperties;
-import io.varve.config.properties.ClusterProperties;
-import io.varve.config.properties.StoreProperties;
+import io.varve.config.settings.CheckpointProperties;
+import io.varve.config.settings.ClusterProperties;
+import io.varve.config.settings.StoreProperties;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
-import io.varve.jobs.JobSchedules;
 import io.varve.log.LogReplication;
 import io.varve.model.StoreId;
-import io.varve.session.StoreManager;
-import io.varve.session.checkpoint.CheckpointEngine;
-import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointService;
-import io.varve.session.checkpoint.CheckpointSettings;
-import io.varve.session.checkpoint.RestoreSource;
+import io.varve.schedules.JobSchedules;
+import io.varve.store.DataDirectory;
+import io.varve.store.RocksDbCheckpointEngine;
+import io.varve.store.StoreManager;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -79,7 +78,7 @@ final class CheckpointConfiguration {
   }
 
   @Bean
-  StorePreparation storePreparation(
+  DirectoryPreparation storePreparation(
       StoreProperties store,
       CheckpointService checkpoints,
       @Nullable RestoreSource backup,
@@ -99,7 +98,7 @@ final class CheckpointConfiguration {
     boolean restores =
         store.checkpointToRestore() != null
             && (!store.restoreIfEmpty() || isNewStore(store.dataDir(), member, clock));
-    return new StorePreparation(
+    return new DirectoryPreparation(
         store.dataDir(),
         checkpoints,
         restores && backup == null ? store.checkpointToRestore() : null,

@@ -1,15 +1,15 @@
 package io.varve.config;
 
-import io.varve.admission.WriteAdmission;
+import io.varve.backpressure.WriteAdmission;
+import io.varve.checkpoint.CheckpointEngine;
 import io.varve.clock.StoreClock;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.replica.ReplicatedStore;
-import io.varve.config.properties.ClusterProperties;
-import io.varve.config.properties.StoreProperties;
+import io.varve.config.settings.ClusterProperties;
+import io.varve.config.settings.StoreProperties;
 import io.varve.metrics.ClusterMeters;
-import io.varve.session.StoreManager;
-import io.varve.session.checkpoint.CheckpointEngine;
+import io.varve.store.StoreManager;
 import io.varve.web.forward.ForwardingTlsSettings;
 import io.varve.web.watch.ReadinessMonitor;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.varve.config;
 
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.config.properties.ClusterProperties;
-import io.varve.process.ListenerLog;
-import io.varve.session.StoreManager;
+import io.varve.config.settings.ClusterProperties;
+import io.varve.runtime.ListenerLog;
+import io.varve.store.StoreManager;
 import java.time.Duration;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;

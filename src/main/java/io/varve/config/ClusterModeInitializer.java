@@ -2,8 +2,8 @@ package io.varve.config;
 
 import io.varve.cluster.StandaloneMode;
 import io.varve.cluster.model.Member;
-import io.varve.config.properties.ClusterProperties;
-import io.varve.config.properties.StoreProperties;
+import io.varve.config.settings.ClusterProperties;
+import io.varve.config.settings.StoreProperties;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

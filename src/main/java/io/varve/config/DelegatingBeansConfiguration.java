@@ -1,9 +1,9 @@
 package io.varve.config;
 
-import io.varve.session.DelegatingTransactionManager;
-import io.varve.session.StoreManager;
 import io.varve.storage.DelegatingStorageService;
 import io.varve.storage.StorageService;
+import io.varve.store.DelegatingTransactionManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.MvccTransactionManager;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;

@@ -1,17 +1,17 @@
 package io.varve.config;
 
-import io.varve.admission.WriteRules;
+import io.varve.backpressure.WriteRules;
+import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.LocalCopies;
 import io.varve.cluster.ClusterNode;
 import io.varve.jobs.ErasureJob;
 import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.WriteMonitor;
-import io.varve.session.StoreManager;
-import io.varve.session.checkpoint.CheckpointEngine;
-import io.varve.session.checkpoint.CheckpointService;
-import io.varve.session.checkpoint.CheckpointSettings;
-import io.varve.session.checkpoint.LocalCopies;
+import io.varve.store.StoreManager;
 import io.varve.web.data.ResponseRedaction;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.varve.config;
 
-import io.varve.admission.WriteAdmission;
+import io.varve.backpressure.WriteAdmission;
 import io.varve.cluster.ClusterNode;
-import io.varve.config.properties.EvmProperties;
+import io.varve.config.settings.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
@@ -16,8 +16,8 @@ import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.RpcMeters;
 import io.varve.model.ownership.OwnedRange;
-import io.varve.process.MemoryBudget;
-import io.varve.session.StoreManager;
+import io.varve.runtime.MemoryBudget;
+import io.varve.store.StoreManager;
 import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;
 import io.varve.web.evm.LeaderCheck;

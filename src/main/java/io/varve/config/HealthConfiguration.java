@@ -2,7 +2,7 @@ package io.varve.config;
 
 import io.varve.backup.ContinuousBackup;
 import io.varve.cluster.ClusterNode;
-import io.varve.config.properties.BackupProperties;
+import io.varve.config.settings.BackupProperties;
 import io.varve.health.AllocatorInfoContributor;
 import io.varve.health.NodeHealth;
 import io.varve.health.StorageHealthIndicator;
@@ -12,7 +12,7 @@ import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.jobs.WriteMonitor;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

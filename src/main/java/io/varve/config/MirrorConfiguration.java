@@ -1,10 +1,10 @@
 package io.varve.config;
 
 import io.varve.client.VarveClient;
-import io.varve.config.properties.MirrorProperties;
+import io.varve.config.settings.MirrorProperties;
 import io.varve.mirror.Mirror;
 import io.varve.mirror.MirrorRegistry;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,14 +1,14 @@
 package io.varve.config;
 
-import io.varve.config.properties.ScrubProperties;
-import io.varve.config.properties.StoreProperties;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.config.settings.ScrubProperties;
+import io.varve.config.settings.StoreProperties;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.ScrubJob;
-import io.varve.jobs.ScrubSchedule;
 import io.varve.metrics.ScrubMeters;
-import io.varve.session.StoreManager;
-import io.varve.session.checkpoint.CheckpointService;
+import io.varve.schedules.ScrubSchedule;
+import io.varve.store.StoreManager;
 import java.time.InstantSource;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;

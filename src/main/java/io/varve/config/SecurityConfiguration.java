@@ -2,10 +2,10 @@ package io.varve.config;
 
 import io.varve.clock.StoreClock;
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.config.properties.AuditProperties;
-import io.varve.config.properties.LimitsProperties;
-import io.varve.config.properties.StoreProperties;
-import io.varve.process.PrivateFiles;
+import io.varve.config.settings.AuditProperties;
+import io.varve.config.settings.LimitsProperties;
+import io.varve.config.settings.StoreProperties;
+import io.varve.runtime.PrivateFiles;
 import io.varve.security.AccessRules;
 import io.varve.security.AccessRules.Listener;
 import io.varve.security.AuditLogFile;

@@ -1,17 +1,14 @@
 package io.varve.config;
 
-import io.varve.admission.WriteAdmission;
-import io.varve.bootstrap.DataDirectory;
-import io.varve.bootstrap.StoreOpener;
-import io.varve.bootstrap.StorePreparation;
+import io.varve.backpressure.WriteAdmission;
 import io.varve.clock.StoreClock;
 import io.varve.cluster.raft.RaftOptions;
-import io.varve.config.properties.BatchProperties;
-import io.varve.config.properties.ClusterProperties;
-import io.varve.config.properties.LimitsProperties;
-import io.varve.config.properties.LogProperties;
-import io.varve.config.properties.StoreProperties;
-import io.varve.config.properties.TransactionProperties;
+import io.varve.config.settings.BatchProperties;
+import io.varve.config.settings.ClusterProperties;
+import io.varve.config.settings.LimitsProperties;
+import io.varve.config.settings.LogProperties;
+import io.varve.config.settings.StoreProperties;
+import io.varve.config.settings.TransactionProperties;
 import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.FlushSignal;
@@ -19,18 +16,20 @@ import io.varve.log.BackupPin;
 import io.varve.log.LogReplication;
 import io.varve.metrics.CommitLogMeters;
 import io.varve.metrics.TransactionMeters;
-import io.varve.model.ownership.OwnedRange;
 import io.varve.model.history.TemporaryKeys;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
-import io.varve.process.MemoryBudget;
-import io.varve.process.MemoryLimit;
+import io.varve.runtime.MemoryBudget;
+import io.varve.runtime.MemoryLimit;
 import io.varve.security.AccessRules;
-import io.varve.session.StoreManager;
-import io.varve.session.StoreSession;
 import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.store.DataDirectory;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreOpener;
+import io.varve.store.StoreSession;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
@@ -127,7 +126,7 @@ final class StoreConfiguration {
       WriteAdmission admission,
       MemoryBudget memory,
       AccessRules access,
-      StorePreparation preparation,
+      DirectoryPreparation preparation,
       ObjectProvider<OwnedRange> owned) {
     access.check();
     memory.check();

@@ -1,11 +1,11 @@
 package io.varve.config;
 
-import io.varve.config.properties.LimitsProperties;
-import io.varve.config.properties.StoreProperties;
+import io.varve.config.settings.LimitsProperties;
+import io.varve.config.settings.StoreProperties;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
-import io.varve.process.MemoryBudget;
-import io.varve.session.StoreManager;
+import io.varve.runtime.MemoryBudget;
+import io.varve.store.StoreManager;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

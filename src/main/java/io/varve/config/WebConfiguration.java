@@ -1,17 +1,17 @@
 package io.varve.config;
 
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.config.properties.LimitsProperties;
-import io.varve.config.properties.StoreProperties;
-import io.varve.config.properties.TransactionProperties;
-import io.varve.config.properties.WatchProperties;
+import io.varve.config.settings.LimitsProperties;
+import io.varve.config.settings.StoreProperties;
+import io.varve.config.settings.TransactionProperties;
+import io.varve.config.settings.WatchProperties;
 import io.varve.model.history.HoldLimits;
 import io.varve.mvcc.MvccSettings;
-import io.varve.process.ListenerLog;
+import io.varve.runtime.ListenerLog;
 import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.web.data.scan.PageTokenCodec;
 import io.varve.web.filter.AllowedHosts;

@@ -4,7 +4,7 @@ import io.varve.backup.ContinuousBackup;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.MemberState;
 import io.varve.model.status.StoreState;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

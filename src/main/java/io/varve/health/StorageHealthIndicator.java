@@ -3,7 +3,7 @@ package io.varve.health;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;

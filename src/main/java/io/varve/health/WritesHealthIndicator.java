@@ -1,10 +1,10 @@
 package io.varve.health;
 
-import io.varve.admission.WriteAdmission.Admitted;
-import io.varve.admission.WriteMonitorStats;
+import io.varve.backpressure.WriteAdmission.Admitted;
+import io.varve.backpressure.WriteMonitorStats;
 import io.varve.jobs.WriteMonitor;
 import io.varve.model.status.StoreState;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 

@@ -1,12 +1,12 @@
 package io.varve.metrics;
 
+import io.varve.checkpoint.Checkpoint;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointService;
 import io.varve.model.StoreException;
 import io.varve.model.history.RetentionStatus;
-import io.varve.session.StoreManager;
-import io.varve.session.StoreSession;
-import io.varve.session.checkpoint.Checkpoint;
-import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointService;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreSession;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

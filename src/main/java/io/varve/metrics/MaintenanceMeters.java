@@ -4,12 +4,12 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointService;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
-import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointService;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 

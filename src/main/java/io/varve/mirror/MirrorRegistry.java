@@ -3,7 +3,7 @@ package io.varve.mirror;
 import io.varve.model.ErrorCode;
 import io.varve.model.MirroredRange;
 import io.varve.model.StoreErrors;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.MirroredRangeManager;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.varve.security;
 
-import io.varve.settings.ValueCheck;
+import io.varve.config.settings.binding.ValueCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

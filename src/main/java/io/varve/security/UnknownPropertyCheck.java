@@ -1,7 +1,7 @@
 package io.varve.security;
 
-import io.varve.settings.KnownSettings;
-import io.varve.settings.RawSetting;
+import io.varve.config.settings.binding.KnownSettings;
+import io.varve.config.settings.binding.RawSetting;
 import java.util.List;
 import org.springframework.core.env.ConfigurableEnvironment;
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.aging.Growth.Allowance;
 import io.varve.backup.ContinuousBackup;
@@ -14,6 +13,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.testing.FreePorts;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;

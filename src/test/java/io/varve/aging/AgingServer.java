@@ -1,12 +1,12 @@
 package io.varve.aging;
 
-import io.varve.FreePorts;
 import io.varve.VarveApplication;
 import io.varve.clock.StoreClock;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.PruneThenCompactTask;
 import io.varve.mvcc.MvccStore;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
+import io.varve.testing.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

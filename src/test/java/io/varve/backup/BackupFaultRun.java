@@ -3,7 +3,6 @@ package io.varve.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.S3Server;
 import io.varve.ServerProcess;
 import io.varve.client.Scan;
@@ -11,6 +10,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.model.StoreException;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.net.URI;

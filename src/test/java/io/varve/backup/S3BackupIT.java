@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.S3Server;
 import io.varve.ServerProcess;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.varve.cli;
 
-import io.varve.check.CheckCommand;
-import io.varve.check.OfflineBackups;
+import io.varve.offline.CheckCommand;
+import io.varve.offline.OfflineBackups;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

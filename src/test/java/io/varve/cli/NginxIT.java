@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
-import io.varve.check.CheckCommand;
-import io.varve.check.OfflineBackups;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
+import io.varve.offline.CheckCommand;
+import io.varve.offline.OfflineBackups;
+import io.varve.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.net.URI;

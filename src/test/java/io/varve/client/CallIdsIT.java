@@ -5,7 +5,7 @@ import static io.varve.client.RawCalls.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.clock.StoreClock;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.testing.TestSize;
 import io.varve.web.EmptyStore;
 import io.varve.web.TokenFixture;

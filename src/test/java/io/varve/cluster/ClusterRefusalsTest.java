@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.check.CheckCommand;
 import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.model.StoreException;
+import io.varve.offline.CheckCommand;
+import io.varve.testing.LogLines;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What does not fit a cluster is kept out of it, is told why, and harms nothing. */
 @Tag("system")
 final class ClusterRefusalsTest {
-  private final LogLines log = new LogLines();
+  private final LogLines log = new LogLines(ClusterNode.class);
 
   @TempDir Path temp;
 

@@ -3,9 +3,9 @@ package io.varve.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.nio.file.Path;

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.check.CheckCommand;
 import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.consistency.DigestComparison;
 import io.varve.cluster.model.MemberState;
@@ -28,6 +27,8 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.offline.CheckCommand;
+import io.varve.testing.LogLines;
 import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.WriteView;
 import io.varve.txn.options.TransactionOptions;
@@ -66,7 +67,7 @@ final class RepairTest {
   /** Long enough that a busy machine does not change the leader. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-  private final LogLines log = new LogLines();
+  private final LogLines log = new LogLines(ClusterNode.class);
 
   @TempDir private Path directory;
 

@@ -3,12 +3,12 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
 import io.varve.security.AccessRules;
 import io.varve.security.TestCertificate;
 import io.varve.security.TokenAuthenticator;
+import io.varve.testing.FreePorts;
 import io.varve.web.TokenFixture;
 import java.net.URI;
 import java.net.http.HttpClient;

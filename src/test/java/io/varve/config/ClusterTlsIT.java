@@ -3,12 +3,12 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.RawMessage;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.security.TestCertificate;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

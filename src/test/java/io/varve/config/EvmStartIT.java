@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
@@ -13,6 +12,7 @@ import io.varve.evm.rpc.TestRpc;
 import io.varve.evm.rpc.TestSocket;
 import io.varve.model.StoreException;
 import io.varve.security.TestCertificate;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.evm.EvmPortFactory;
 import java.io.IOException;

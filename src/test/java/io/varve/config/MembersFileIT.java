@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
-import io.varve.process.SigtermHandler;
+import io.varve.runtime.SigtermHandler;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;

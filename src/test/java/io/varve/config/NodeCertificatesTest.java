@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.peer.NodeCertificates;
-import io.varve.config.properties.ClusterProperties;
+import io.varve.config.settings.ClusterProperties;
 import io.varve.security.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
+import io.varve.checkpoint.Checkpoint;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.checkpoint.CheckpointService;
 import io.varve.jobs.CheckpointJob;
-import io.varve.session.StoreManager;
-import io.varve.session.checkpoint.Checkpoint;
-import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointOrigin;
-import io.varve.session.checkpoint.CheckpointService;
+import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import java.nio.file.Files;
 import java.nio.file.Path;

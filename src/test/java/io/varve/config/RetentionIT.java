@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.FreePorts;
 import io.varve.VarveApplication;
 import io.varve.metrics.CachedStoreStats;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.io.IOException;

@@ -3,13 +3,13 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.varve.FreePorts;
 import io.varve.VarveApplication;
-import io.varve.session.StoreManager;
-import io.varve.session.checkpoint.CheckpointOrigin;
-import io.varve.session.checkpoint.CheckpointService;
-import io.varve.session.checkpoint.ForeignCheckpoints;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.ForeignCheckpoints;
 import io.varve.storage.rocksdb.ForeignStores;
+import io.varve.store.StoreManager;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package io.varve.crossing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.client.HeldLock;
 import io.varve.client.QueueConsumer;
@@ -11,6 +10,7 @@ import io.varve.client.QueueJob;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.varve.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.mvcc.MvccSettings;
-import io.varve.session.StoreManager;
-import io.varve.session.TestSessions;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.store.StoreManager;
+import io.varve.store.TestSessions;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.varve.admission.WriteAdmission;
+import io.varve.backpressure.WriteAdmission;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;

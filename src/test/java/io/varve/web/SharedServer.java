@@ -1,6 +1,6 @@
 package io.varve.web;
 
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.varve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

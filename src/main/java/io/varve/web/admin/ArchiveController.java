@@ -8,9 +8,14 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.admission.WriteMonitorStats;
+import io.varve.backpressure.WriteMonitorStats;
 import io.varve.backup.archive.ArchiveStream;
 import io.varve.backup.archive.ArchiveWriter;
+import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointReader;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.TemporaryCheckpoint;
 import io.varve.jobs.WriteMonitor;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
@@ -18,11 +23,6 @@ import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.security.access.Action;
-import io.varve.session.checkpoint.CheckpointEngine;
-import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointReader;
-import io.varve.session.checkpoint.CheckpointService;
-import io.varve.session.checkpoint.TemporaryCheckpoint;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.RevisionHeaders;
@@ -66,7 +66,7 @@ final class ArchiveController {
   private final WorkPools pools;
   private final AuditLog audit;
   private final RevisionHeaders headers;
-  private final StoreReplacement replacement;
+  private final RestoreGuard replacement;
 
   ArchiveController(
       CheckpointService checkpoints,
@@ -75,7 +75,7 @@ final class ArchiveController {
       WorkPools pools,
       AuditLog audit,
       RevisionHeaders headers,
-      StoreReplacement replacement) {
+      RestoreGuard replacement) {
     this.checkpoints = checkpoints;
     this.reader = new CheckpointReader(engine);
 

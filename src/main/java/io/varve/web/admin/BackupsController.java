@@ -7,13 +7,13 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.backup.BackupLocation;
 import io.varve.backup.ContinuousBackup;
+import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.RestoreSource;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
-import io.varve.session.StoreManager;
-import io.varve.session.checkpoint.CheckpointEngine;
-import io.varve.session.checkpoint.CheckpointService;
-import io.varve.session.checkpoint.RestoreSource;
+import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
@@ -44,7 +44,7 @@ final class BackupsController {
   private final StoreManager stores;
 
   private final InstantSource clock;
-  private final StoreReplacement replacement;
+  private final RestoreGuard replacement;
 
   BackupsController(
       @Nullable ContinuousBackup backup,
@@ -52,7 +52,7 @@ final class BackupsController {
       CheckpointEngine engine,
       StoreManager stores,
       InstantSource clock,
-      StoreReplacement replacement) {
+      RestoreGuard replacement) {
     this.backup = backup;
     this.checkpoints = checkpoints;
     this.engine = engine;

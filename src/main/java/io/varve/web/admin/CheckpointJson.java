@@ -1,11 +1,11 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.session.checkpoint.Checkpoint;
-import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointOrigin;
-import io.varve.session.checkpoint.CheckpointVerification;
-import io.varve.session.checkpoint.RestoredCheckpoint;
+import io.varve.checkpoint.Checkpoint;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.checkpoint.CheckpointVerification;
+import io.varve.checkpoint.RestoredCheckpoint;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,12 +5,12 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.checkpoint.CheckpointService;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobRunner;
 import io.varve.model.ErrorCode;
-import io.varve.session.checkpoint.CheckpointManifest;
-import io.varve.session.checkpoint.CheckpointOrigin;
-import io.varve.session.checkpoint.CheckpointService;
 import io.varve.web.auth.Requires;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
@@ -45,14 +45,14 @@ final class CheckpointsController {
   private final JobRunner<CheckpointManifest> runner;
 
   private final WorkPools pools;
-  private final StoreReplacement replacement;
+  private final RestoreGuard replacement;
 
   CheckpointsController(
       CheckpointService checkpoints,
       CheckpointJob job,
       JobRunner<CheckpointManifest> runner,
       WorkPools pools,
-      StoreReplacement replacement) {
+      RestoreGuard replacement) {
     this.replacement = replacement;
 
     this.pools = pools;

@@ -1,11 +1,11 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.checkpoint.CheckpointManifest;
 import io.varve.jobs.CheckpointStats;
 import io.varve.jobs.JobTotals;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
-import io.varve.session.checkpoint.CheckpointManifest;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON responses with the results and totals of maintenance jobs. */

@@ -2,7 +2,7 @@ package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.Hidden;
 import io.varve.mvcc.MvccStore;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.idempotency.ClientId;

@@ -10,7 +10,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
 import io.varve.web.auth.Requires;
-import io.varve.web.http.KeyConverter;
+import io.varve.web.http.KeyParser;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.openapi.ApiErrors;
@@ -64,7 +64,7 @@ final class EntryController {
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   @DataCall
   void getEntry(ApiRequest request, HttpServletResponse response) throws IOException {
-    Key key = KeyConverter.fromPath(request);
+    Key key = KeyParser.fromPath(request);
     request.caller().require(Action.READ, key);
     QueryParameters query = request.query();
     Entry entry = responses.read(response, key, query);

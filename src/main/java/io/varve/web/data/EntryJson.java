@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.Entry;
 import io.varve.model.Value;
 import io.varve.model.history.Change;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.Bytes;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public record EntryJson(
         Bytes.of(entry.key()),
         keysOnly ? null : Bytes.of(entry.value()),
         keysOnly ? null : entry.value().contentType(),
-        keysOnly ? null : ExpiryConverter.expiresAt(entry.value()),
+        keysOnly ? null : ExpiryParser.expiresAt(entry.value()),
         written == 0 ? commit : written,
         null);
   }

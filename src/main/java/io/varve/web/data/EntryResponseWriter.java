@@ -6,11 +6,11 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.http.EntityTags;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.http.RevisionHeaders;
@@ -102,9 +102,9 @@ public final class EntryResponseWriter {
       response.setHeader(HttpHeaders.CACHE_CONTROL, SecurityHeaders.CACHE_REVALIDATE);
     }
     response.addHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
-    Instant expiresAt = ExpiryConverter.expiresAt(entry.value());
+    Instant expiresAt = ExpiryParser.expiresAt(entry.value());
     if (expiresAt != null) {
-      response.setHeader(ExpiryConverter.HEADER, expiresAt.toString());
+      response.setHeader(ExpiryParser.HEADER, expiresAt.toString());
     }
     if (notModified) {
       response.setStatus(NOT_MODIFIED);

@@ -7,7 +7,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation.Delete;
@@ -15,7 +15,7 @@ import io.varve.txn.ops.Operation.KeyWrite;
 import io.varve.txn.ops.Operation.Put;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
-import io.varve.web.http.KeyConverter;
+import io.varve.web.http.KeyParser;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.openapi.ApiParams;
@@ -68,7 +68,7 @@ final class KvController {
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   @DataCall
   void getKey(ApiRequest request, HttpServletResponse response) throws IOException {
-    Key key = KeyConverter.fromPath(request);
+    Key key = KeyParser.fromPath(request);
     request.caller().require(Action.READ, key);
     QueryParameters query = request.query();
     Representation.Negotiation negotiation = Representation.of(request, query);
@@ -91,7 +91,7 @@ final class KvController {
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @DataCall
   void putKey(ApiRequest request, HttpServletResponse response) throws IOException {
-    Key key = KeyConverter.fromPath(request);
+    Key key = KeyParser.fromPath(request);
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     Put put = new Put(key, values.read(request));
@@ -117,7 +117,7 @@ final class KvController {
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @DataCall
   void deleteKey(ApiRequest request, HttpServletResponse response) throws IOException {
-    Key key = KeyConverter.fromPath(request);
+    Key key = KeyParser.fromPath(request);
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     writes.run(

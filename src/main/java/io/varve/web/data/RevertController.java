@@ -11,7 +11,7 @@ import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.RevertRequest;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;

@@ -11,7 +11,7 @@ import io.varve.model.Value;
 import io.varve.txn.ops.Comparison;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.WebLimits;
@@ -292,7 +292,7 @@ public record TxnRequest(
       }
       Bytes bytes = required(field + ".value", value);
       Value stored =
-          bytes.toValue(contentType).expiringAt(ExpiryConverter.of(field, ttl, expiresAt, clock));
+          bytes.toValue(contentType).expiringAt(ExpiryParser.of(field, ttl, expiresAt, clock));
       PutKeyJson given = required(field + ".key", key);
       Key known = given.toKey(field + ".key");
       return given.isPrefix()
@@ -317,8 +317,7 @@ public record TxnRequest(
               example = "2030-01-01T00:00:00Z")
           @Nullable String expiresAt) {
     Operation.Touch toOperation(String field, InstantSource clock) {
-      return new Operation.Touch(
-          keyOf(field, key), ExpiryConverter.of(field, ttl, expiresAt, clock));
+      return new Operation.Touch(keyOf(field, key), ExpiryParser.of(field, ttl, expiresAt, clock));
     }
   }
 

@@ -3,8 +3,8 @@ package io.varve.web.data;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.session.StoreManager;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.store.StoreManager;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.input.BodySizeLimit;
 import io.varve.web.limits.WorkPools;
@@ -43,7 +43,7 @@ public final class ValueBodyReader {
           RequestFingerprint.digest(request, bytes);
           return true;
         });
-    return ExpiryConverter.apply(request, Value.wrap(bytes, contentType), clock);
+    return ExpiryParser.apply(request, Value.wrap(bytes, contentType), clock);
   }
 
   private static @Nullable String contentType(ApiRequest request) {

@@ -14,7 +14,7 @@ import io.varve.etcd.store.ScanPool;
 import io.varve.etcd.store.SessionStore;
 import io.varve.model.capacity.ConnectionShares;
 import io.varve.security.Identity;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.CallerScope;

@@ -8,7 +8,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.input.BodySizeLimit;

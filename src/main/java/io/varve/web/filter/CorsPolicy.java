@@ -1,6 +1,6 @@
 package io.varve.web.filter;
 
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.RevisionHeaders;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -25,7 +25,7 @@ final class CorsPolicy {
           RevisionHeaders.STORE_ID,
           RevisionHeaders.REVISION,
           RevisionHeaders.DURABLE_REVISION,
-          ExpiryConverter.HEADER,
+          ExpiryParser.HEADER,
           "Varve-Origins",
           "Idempotency-Replayed");
 

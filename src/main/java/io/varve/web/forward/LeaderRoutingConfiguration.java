@@ -1,7 +1,7 @@
 package io.varve.web.forward;
 
 import io.varve.cluster.ClusterNode;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;

@@ -7,7 +7,7 @@ import io.varve.evm.Chain;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.http.ForwardingHeaders;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.http.QueryParameters;

@@ -237,6 +237,6 @@ public final class QueryParameters {
     if (text == null || text.isEmpty()) {
       return null;
     }
-    return has(ENCODING) ? KeyConverter.fromBase64Url(name, text) : Key.of(text);
+    return has(ENCODING) ? KeyParser.fromBase64Url(name, text) : Key.of(text);
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.web.http;
 
 import io.varve.model.Revision;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 

@@ -1,6 +1,6 @@
 package io.varve.web.idempotency;
 
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.MessageHeader;
 import io.varve.web.request.ApiRequest;
 import java.io.InputStream;
@@ -57,7 +57,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     for (String condition : CONDITIONS) {
       add(digest, String.join(",", Collections.list(request.getHeaders(condition))));
     }
-    String expires = request.getHeader(ExpiryConverter.HEADER);
+    String expires = request.getHeader(ExpiryParser.HEADER);
     if (expires != null) { // without it the fingerprint is that of earlier versions
       add(digest, expires);
     }

@@ -4,7 +4,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.tracing.RequestTraceId;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.http.EntityTags;

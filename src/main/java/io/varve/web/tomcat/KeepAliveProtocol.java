@@ -1,7 +1,7 @@
 package io.varve.web.tomcat;
 
-import io.varve.carrier.BusyWait;
 import io.varve.model.capacity.ConnectionShares;
+import io.varve.runtime.BusyWait;
 import java.io.IOException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;

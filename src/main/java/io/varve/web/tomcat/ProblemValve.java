@@ -4,7 +4,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.web.http.HttpStatuses;
-import io.varve.web.http.KeyConverter;
+import io.varve.web.http.KeyParser;
 import io.varve.web.http.SecurityHeaders;
 import io.varve.web.problem.ProblemWriter;
 import java.io.IOException;
@@ -68,9 +68,9 @@ final class ProblemValve extends ErrorReportValve {
     String path = uri.substring(contextPath.length());
     try {
       if (KEY.matcher(path).lookingAt()) {
-        Key _ = KeyConverter.fromPath(path);
+        Key _ = KeyParser.fromPath(path);
       } else if (KEY_IN_TRANSACTION.matcher(path).lookingAt()) {
-        Key _ = KeyConverter.fromTransactionPath(path);
+        Key _ = KeyParser.fromTransactionPath(path);
       }
       return null;
     } catch (StoreException e) {

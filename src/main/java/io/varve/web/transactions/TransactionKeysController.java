@@ -8,7 +8,7 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation.Delete;
@@ -18,7 +18,7 @@ import io.varve.web.data.ApiEntryResponses;
 import io.varve.web.data.EntryResponseWriter;
 import io.varve.web.data.Preconditions;
 import io.varve.web.data.ValueBodyReader;
-import io.varve.web.http.KeyConverter;
+import io.varve.web.http.KeyParser;
 import io.varve.web.http.Representation;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.Bulkheads;
@@ -85,7 +85,7 @@ final class TransactionKeysController {
   void getKeyInTransaction(
       ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
-    Key key = KeyConverter.fromTransactionPath(request);
+    Key key = KeyParser.fromTransactionPath(request);
     Caller caller = request.caller();
     caller.require(Action.READ, key);
     Representation.Negotiation negotiation = Representation.of(request, request.query());
@@ -129,7 +129,7 @@ final class TransactionKeysController {
   private BufferedResponse write(
       ApiRequest request, HttpServletResponse response, String id, @Nullable ValueBodyReader body)
       throws IOException {
-    Key key = KeyConverter.fromTransactionPath(request);
+    Key key = KeyParser.fromTransactionPath(request);
     Caller caller = request.caller();
     caller.require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);

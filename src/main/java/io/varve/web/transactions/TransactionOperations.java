@@ -1,7 +1,7 @@
 package io.varve.web.transactions;
 
 import io.varve.model.StoreErrors;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionRegistry;

@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.WriteView;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;

@@ -11,7 +11,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.Executed;
 import io.varve.txn.interactive.CommittedTransaction;
 import io.varve.txn.interactive.FinalStep;

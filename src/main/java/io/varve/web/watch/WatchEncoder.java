@@ -16,7 +16,7 @@ import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.StoreTransactionManager;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.ByteBudget;
@@ -229,14 +229,14 @@ final class WatchEncoder {
     }
     if (value.isRenewal()) {
       return new Change(
-          Bytes.of(key), null, null, ExpiryConverter.expiresAt(value), null, null, previous);
+          Bytes.of(key), null, null, ExpiryParser.expiresAt(value), null, null, previous);
     }
     return request.values()
         ? new Change(
             Bytes.of(key),
             Bytes.of(value),
             value.contentType(),
-            ExpiryConverter.expiresAt(value),
+            ExpiryParser.expiresAt(value),
             null,
             null,
             previous)

@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.feed.FeedEndReason;
 import io.varve.model.Entry;
 import io.varve.web.data.EntryJson;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.problem.ProblemJson;
@@ -135,7 +135,7 @@ sealed interface WatchJson {
       return new Previous(
           values ? Bytes.of(entry.value()) : null,
           values ? entry.value().contentType() : null,
-          ExpiryConverter.expiresAt(entry.value()),
+          ExpiryParser.expiresAt(entry.value()),
           entry.revision().value(),
           null);
     }

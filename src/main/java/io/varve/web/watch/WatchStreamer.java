@@ -13,7 +13,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.security.Identity;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSession;
+import io.varve.store.StoreSession;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.data.EntryJson;

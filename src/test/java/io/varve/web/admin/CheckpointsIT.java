@@ -5,7 +5,7 @@ import static io.varve.web.Api.assertProblem;
 import static io.varve.web.Api.assertStateHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.session.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.CheckpointSettings;
 import io.varve.web.Api;
 import io.varve.web.Api.Problem;
 import io.varve.web.Api.Response;

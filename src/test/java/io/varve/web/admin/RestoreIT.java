@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.backup.archive.ArchiveFile;
-import io.varve.session.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.CheckpointSettings;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.RawHttp;

@@ -13,7 +13,7 @@ import io.varve.web.Api;
 import io.varve.web.Api.Problem;
 import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,12 +57,12 @@ final class ExpiryIT {
 
   @Test
   void header_letsTheKeyExpire_andTheEarlierRevisionStays() {
-    Response put = api.put("/v1/kv/expiry/short", "v", ExpiryConverter.HEADER, "PT0.2S");
+    Response put = api.put("/v1/kv/expiry/short", "v", ExpiryParser.HEADER, "PT0.2S");
     awaitGone("expiry/short");
 
     Response then = api.get("/v1/kv/expiry/short?revision=" + put.revision());
     assertThat(then.body()).isEqualTo("v");
-    assertThat(Instant.parse(then.header(ExpiryConverter.HEADER))).isBefore(Instant.now());
+    assertThat(Instant.parse(then.header(ExpiryParser.HEADER))).isBefore(Instant.now());
     var versions = api.get("/v1/history?key=expiry/short").json().get("versions");
     assertThat(versions.get(0).get("deleted").booleanValue()).isTrue();
     assertThat(versions.get(1).has("expiresAt")).isTrue();
@@ -72,7 +72,7 @@ final class ExpiryIT {
 
   @Test
   void put_withoutAnExpiry_letsTheKeyStay() {
-    api.put("/v1/kv/expiry/kept", "v", ExpiryConverter.HEADER, FAR);
+    api.put("/v1/kv/expiry/kept", "v", ExpiryParser.HEADER, FAR);
     assertThat(expiryOf("expiry/kept")).contains(FAR);
     api.put("/v1/kv/expiry/kept", "v");
     assertThat(expiryOf("expiry/kept")).isEmpty();
@@ -127,14 +127,14 @@ final class ExpiryIT {
 
   private void writeLiveAndExpiredKeys(String prefix) {
     for (int i = 1; i <= 4; i++) {
-      api.put("/v1/kv/" + prefix + i, "7", ExpiryConverter.HEADER, i % 2 == 0 ? OVER : FAR);
+      api.put("/v1/kv/" + prefix + i, "7", ExpiryParser.HEADER, i % 2 == 0 ? OVER : FAR);
     }
   }
 
   @Test
   void expiredKey_isAbsentForConditionalRequests() {
     String path = "/v1/kv/expiry/conditional";
-    String tag = api.put(path, "v", ExpiryConverter.HEADER, OVER).header("ETag");
+    String tag = api.put(path, "v", ExpiryParser.HEADER, OVER).header("ETag");
     assertThat(api.get(path).status()).isEqualTo(404);
     assertThat(api.put(path, "w", "If-Match", tag).status()).isEqualTo(412);
     assertThat(api.put(path, "w", "If-None-Match", "*").status()).isEqualTo(201);
@@ -171,9 +171,9 @@ final class ExpiryIT {
   @ParameterizedTest
   @ValueSource(strings = {"PT0S", "PT-1S", "soon", "1969-01-01T00:00:00Z", "P99999999D", ""})
   void header_thatIsNoExpiry(String text) {
-    Response refused = api.put("/v1/kv/expiry/refused", "v", ExpiryConverter.HEADER, text);
+    Response refused = api.put("/v1/kv/expiry/refused", "v", ExpiryParser.HEADER, text);
     assertThat(refused.status()).isEqualTo(400);
-    assertThat(refused.json().get("field").asString()).isEqualTo(ExpiryConverter.HEADER);
+    assertThat(refused.json().get("field").asString()).isEqualTo(ExpiryParser.HEADER);
   }
 
   @Test

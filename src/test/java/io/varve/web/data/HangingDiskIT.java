@@ -7,7 +7,7 @@ import io.varve.commit.CommitPipeline;
 import io.varve.log.segment.ControlledLogs;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;

@@ -1,7 +1,7 @@
 package io.varve.web.etcd;
 
-import io.varve.FreePorts;
 import io.varve.VarveApplication;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.varve.etcd.api.HealthGrpc;
 import io.varve.etcd.api.LockGrpc;
 import io.varve.etcd.api.UnlockRequest;
 import io.varve.model.Key;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import java.io.BufferedReader;
 import java.io.IOException;

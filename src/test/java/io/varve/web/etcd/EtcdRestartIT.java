@@ -23,7 +23,7 @@ import io.varve.etcd.api.RangeResponse;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.model.Key;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.MethodDescriptor;
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.etcd.api.AuthGrpc;
 import io.varve.etcd.api.AuthStatusRequest;
 import io.varve.etcd.api.AuthenticateRequest;
 import io.varve.etcd.api.KVGrpc;
 import io.varve.etcd.api.WatchCreateRequest;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.OpenConnection;
 import io.varve.web.TokenFixture;

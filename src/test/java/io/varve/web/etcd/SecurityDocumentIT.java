@@ -2,11 +2,11 @@ package io.varve.web.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.FreePorts;
 import io.varve.etcd.api.ClusterGrpc;
 import io.varve.etcd.api.MaintenanceGrpc;
 import io.varve.etcd.api.MemberListRequest;
 import io.varve.etcd.api.StatusRequest;
+import io.varve.testing.FreePorts;
 import io.varve.web.TokenFixture;
 import java.net.URI;
 import java.net.http.HttpClient;

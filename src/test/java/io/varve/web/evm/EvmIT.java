@@ -7,15 +7,15 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
-import io.varve.config.properties.EvmProperties;
+import io.varve.config.settings.EvmProperties;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
 import io.varve.evm.rpc.MethodKind;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.evm.rpc.TestSocket;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.TokenFixture;
 import io.varve.web.VarveServer;

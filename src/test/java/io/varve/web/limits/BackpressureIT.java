@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.HeldPermits;

@@ -3,9 +3,9 @@ package io.varve.web.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.RawMessage;
 import io.varve.VarveApplication;
+import io.varve.testing.FreePorts;
 import io.varve.testing.TestSize;
 import io.varve.web.Api;
 import io.varve.web.FuzzCall;

@@ -2,7 +2,7 @@ package io.varve.web.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.VarveServer;
 import io.varve.web.WatchedLines;

@@ -3,7 +3,7 @@ package io.varve.web.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;

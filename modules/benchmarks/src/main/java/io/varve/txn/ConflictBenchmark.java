@@ -2,6 +2,8 @@ package io.varve.txn;
 
 import io.varve.model.Durability;
 import io.varve.model.KeyRange;
+import io.varve.txn.buffer.TransactionBuffer;
+import io.varve.txn.conflict.ConflictDetector;
 import io.varve.txn.options.TransactionLimits;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.security.TestCertificate;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -295,7 +295,7 @@ final class EtcdApiImportIT {
             request ->
                 request != 3
                     || !type("echo secret | source --user=root:secret user passwd root"
-                                 + " --interactive=false")
+                            + " --interactive=false")
                         .isEmpty());
 
     assertEnded(importFrom(ending), 0, "");

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

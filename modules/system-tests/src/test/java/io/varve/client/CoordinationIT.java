@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

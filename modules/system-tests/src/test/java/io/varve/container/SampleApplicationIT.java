@@ -3,11 +3,11 @@ package io.varve.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.libraries.Java17Project;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,10 +2,10 @@ package io.varve.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.dashboard.Exposition.Family;
 import io.varve.evm.rpc.TestRpc;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;

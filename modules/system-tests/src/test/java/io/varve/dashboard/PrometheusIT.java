@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.chart.ChartGrid;
 import io.varve.dashboard.PrometheusProcess.Sample;
 import io.varve.evm.rpc.TestRpc;
+import io.varve.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

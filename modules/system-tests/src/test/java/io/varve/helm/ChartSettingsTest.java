@@ -3,7 +3,7 @@ package io.varve.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.varve.config.properties.StoreProperties;
+import io.varve.config.settings.StoreProperties;
 import java.io.IOException;
 import java.net.URL;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -10,11 +10,14 @@ import org.junit.platform.launcher.LauncherSessionListener;
  * and a busy machine can exceed Awaitility's 10 s. JUnit finds this listener as a service.
  */
 public final class AwaitilityDefaults implements LauncherSessionListener {
+  /** How long a test waits for something that must happen. */
+  public static final Duration PATIENCE = Duration.ofSeconds(90);
+
   /** Creates a listener. */
   public AwaitilityDefaults() {}
 
   @Override
   public void launcherSessionOpened(LauncherSession session) {
-    Awaitility.setDefaultTimeout(Duration.ofSeconds(90));
+    Awaitility.setDefaultTimeout(PATIENCE);
   }
 }

@@ -12,7 +12,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.web.auth.Requires;
 import io.varve.web.compression.DecompressingInputStream;

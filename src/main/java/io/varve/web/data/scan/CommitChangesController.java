@@ -16,7 +16,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;

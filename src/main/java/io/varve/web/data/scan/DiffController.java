@@ -11,7 +11,7 @@ import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;

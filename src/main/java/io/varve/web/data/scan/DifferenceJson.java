@@ -5,7 +5,7 @@ import io.varve.model.Entry;
 import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.Bytes;
 import java.time.Instant;
 import java.util.List;
@@ -56,8 +56,7 @@ record DifferenceJson(
       long revision = entry.revision().value();
       Value value = entry.value();
       return withValue
-          ? new Side(
-              revision, Bytes.of(value), value.contentType(), ExpiryConverter.expiresAt(value))
+          ? new Side(revision, Bytes.of(value), value.contentType(), ExpiryParser.expiresAt(value))
           : new Side(revision, null, null, null);
     }
   }

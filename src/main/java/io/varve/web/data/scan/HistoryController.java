@@ -21,9 +21,9 @@ import io.varve.model.history.CommitRecord.KeyWrite;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.MvccStore;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
-import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BoundsJson;
@@ -183,7 +183,7 @@ final class HistoryController {
           entry.revision().value(),
           value == null ? null : Bytes.of(value),
           value == null ? null : value.contentType(),
-          value == null ? null : ExpiryConverter.expiresAt(value),
+          value == null ? null : ExpiryParser.expiresAt(value),
           value == null,
           entry.time(),
           Attribution.authorOf(entry.attribution()),

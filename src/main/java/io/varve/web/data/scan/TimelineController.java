@@ -13,7 +13,7 @@ import io.varve.model.StoreErrors;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.Timeline;
 import io.varve.security.access.Action;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;

@@ -12,7 +12,7 @@ import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
-import io.varve.session.StoreManager;
+import io.varve.store.StoreManager;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;

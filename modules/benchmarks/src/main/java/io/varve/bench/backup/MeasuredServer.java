@@ -1,8 +1,8 @@
 package io.varve.bench.backup;
 
-import io.varve.FreePorts;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

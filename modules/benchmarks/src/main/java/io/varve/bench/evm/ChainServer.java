@@ -1,6 +1,6 @@
 package io.varve.bench.evm;
 
-import io.varve.FreePorts;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

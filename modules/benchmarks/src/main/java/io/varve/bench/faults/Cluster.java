@@ -2,7 +2,7 @@ package io.varve.bench.faults;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
-import io.varve.FreePorts;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

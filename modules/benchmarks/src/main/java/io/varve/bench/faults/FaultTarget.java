@@ -1,6 +1,6 @@
 package io.varve.bench.faults;
 
-import io.varve.FreePorts;
+import io.varve.testing.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;

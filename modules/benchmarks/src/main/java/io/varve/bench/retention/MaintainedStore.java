@@ -1,10 +1,8 @@
 package io.varve.bench.retention;
 
-import io.varve.admission.WriteAdmission;
-import io.varve.admission.WriteRules;
+import io.varve.backpressure.WriteAdmission;
+import io.varve.backpressure.WriteRules;
 import io.varve.bench.measure.RunDirectory;
-import io.varve.bootstrap.DataDirectory;
-import io.varve.bootstrap.StoreOpener;
 import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.CompactJob;
@@ -22,11 +20,13 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.session.StoreManager;
-import io.varve.session.StoreSession;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.store.DataDirectory;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreOpener;
+import io.varve.store.StoreSession;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;

@@ -1,7 +1,6 @@
 package io.varve.bench.retention;
 
 import io.varve.bench.measure.RunDirectory;
-import io.varve.bootstrap.DataDirectory;
 import io.varve.model.Durability;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
@@ -14,6 +13,7 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.store.DataDirectory;
 import io.varve.txn.BenchmarkStore;
 import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;

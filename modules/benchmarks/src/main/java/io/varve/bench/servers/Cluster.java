@@ -3,7 +3,7 @@ package io.varve.bench.servers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.varve.FreePorts;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;

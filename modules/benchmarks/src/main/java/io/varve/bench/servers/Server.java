@@ -1,10 +1,10 @@
 package io.varve.bench.servers;
 
-import io.varve.FreePorts;
 import io.varve.bench.http.LoadResult;
 import io.varve.bench.http.LoadRun;
 import io.varve.bench.http.LoadWorkload;
 import io.varve.bench.measure.ProcessTree;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;

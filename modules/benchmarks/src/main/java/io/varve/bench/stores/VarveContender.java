@@ -1,6 +1,6 @@
 package io.varve.bench.stores;
 
-import io.varve.admission.WriteAdmission;
+import io.varve.backpressure.WriteAdmission;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;

@@ -1,12 +1,12 @@
 package io.varve.bench.tuning;
 
-import io.varve.bootstrap.RocksDbCheckpointEngine;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.CheckpointSettings;
 import io.varve.model.StoreId;
 import io.varve.mvcc.MvccStore;
-import io.varve.session.checkpoint.CheckpointOrigin;
-import io.varve.session.checkpoint.CheckpointService;
-import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.store.RocksDbCheckpointEngine;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;

@@ -38,7 +38,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
   private static final int FIRST_PAGE_KEYS = 16;
   private static final int MAX_PAGE_KEYS = 1024;
 
-  private final JsonGateway etcd;
+  private final GatewayClient etcd;
   private final Map<String, String> environment;
   private final SkippedEntries skipped;
   private final Scan entries = new Scan(false);
@@ -50,7 +50,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
 
   /** Takes the certificates and the user from the variables that {@code etcdctl} reads. */
   public EtcdGateway(URI url, Map<String, String> environment, SkippedEntries skipped) {
-    this(url, environment, skipped, JsonGateway.TIMEOUT);
+    this(url, environment, skipped, GatewayClient.TIMEOUT);
   }
 
   /** Creates a gateway whose requests may each take {@code timeout}. */
@@ -58,7 +58,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
     this.environment = environment;
     this.skipped = skipped;
     var tls = new TlsFiles(file("ETCDCTL_CACERT"), file("ETCDCTL_CERT"), file("ETCDCTL_KEY"));
-    etcd = new JsonGateway(url, url.getScheme().equals("https") ? tls.read() : null, timeout);
+    etcd = new GatewayClient(url, url.getScheme().equals("https") ? tls.read() : null, timeout);
   }
 
   private @Nullable Path file(String variable) {

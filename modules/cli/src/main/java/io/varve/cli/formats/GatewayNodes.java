@@ -15,12 +15,12 @@ final class GatewayNodes implements AutoCloseable {
 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-  private final List<JsonGateway> nodes = new ArrayList<>();
+  private final List<GatewayClient> nodes = new ArrayList<>();
   private int current;
 
   GatewayNodes(ConnectionSettings connection) {
     for (var url : connection.urls()) {
-      var node = new JsonGateway(url, connection.sslContext(), JsonGateway.TIMEOUT);
+      var node = new GatewayClient(url, connection.sslContext(), GatewayClient.TIMEOUT);
       if (connection.token() != null) {
         node.authorize("Bearer " + connection.token());
       }
@@ -50,6 +50,6 @@ final class GatewayNodes implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.forEach(JsonGateway::close);
+    nodes.forEach(GatewayClient::close);
   }
 }

@@ -21,7 +21,7 @@ import io.etcd.jetcd.options.LeaseOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
-import io.varve.FreePorts;
+import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.varve.etcd.compatibility;
 import static io.varve.ServerProcess.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

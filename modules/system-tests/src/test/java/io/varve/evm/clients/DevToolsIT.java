@@ -2,9 +2,9 @@ package io.varve.evm.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.evm.rpc.TestRpc;
+import io.varve.testing.FreePorts;
 import io.varve.web.VarveServer;
 import java.io.IOException;
 import java.util.function.UnaryOperator;

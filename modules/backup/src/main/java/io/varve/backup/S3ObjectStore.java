@@ -1,0 +1,358 @@
+package io.varve.backup;
+
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.apache.commons.lang3.exception.ExceptionUtils;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Stores objects below a path in an S3 bucket, with the AWS SDK's default chain of credentials. */
+final class S3ObjectStore implements ObjectStore {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
+
+  /** A socket has no timeout for writes, so an upload that is slower than this is given up. */
+  private static final long MIN_BYTES_PER_SECOND = 128 << 10;
+
+  private static final int BAD_REQUEST = 400;
+  private static final int PRECONDITION_FAILED = 412;
+  private static final int NOT_IMPLEMENTED = 501;
+
+  /** The codes with which servers refuse a header that they do not know, beside status 501. */
+  private static final Set<String> UNSUPPORTED =
+      Set.of("InvalidArgument", "InvalidRequest", "NotImplemented", "UnsupportedHeader");
+
+  /** With these pauses, a patient client repeats a request for half a minute. */
+  private static final BackoffStrategy PATIENT_BACKOFF =
+      BackoffStrategy.exponentialDelayWithoutJitter(Duration.ofMillis(250), Duration.ofSeconds(8));
+
+  private static final int PATIENT_ATTEMPTS = 9;
+
+  /** The optional headers of an upload, from the most to the fewest. */
+  private enum PutHeaders {
+    CONDITION_AND_CHECKSUM(true, true),
+    CHECKSUM(false, true),
+    CONDITION(true, false),
+    NONE(false, false);
+
+    private final boolean hasCondition;
+    private final boolean hasChecksum;
+
+    PutHeaders(boolean hasCondition, boolean hasChecksum) {
+      this.hasCondition = hasCondition;
+      this.hasChecksum = hasChecksum;
+    }
+  }
+
+  private final String url;
+  private final String bucket;
+
+  /** Empty, or with a slash at its end. */
+  private final String prefix;
+
+  private final S3Client s3;
+
+  /** The headers with which the last upload has succeeded. */
+  private volatile PutHeaders accepted = PutHeaders.CONDITION_AND_CHECKSUM;
+
+  /**
+   * Creates a client, and sends no request.
+   *
+   * @param endpoint the server, or null for AWS
+   * @param region null for that of the environment, or else us-east-1
+   * @param isPatient whether a request outlasts a short outage of the server
+   */
+  S3ObjectStore(
+      String bucket,
+      String path,
+      @Nullable URI endpoint,
+      @Nullable String region,
+      boolean isPatient) {
+    this.url = "s3://" + bucket + (path.isEmpty() ? "" : "/" + path);
+    this.bucket = bucket;
+    this.prefix = path.isEmpty() ? "" : path + "/";
+    S3ClientBuilder client =
+        S3Client.builder()
+            .region(region == null ? defaultRegion() : Region.of(region))
+            .httpClientBuilder(
+                Apache5HttpClient.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(SILENCE_TIMEOUT))
+            // Each upload names its checksum in a header. Not every server knows chunks and
+            // trailers.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
+    if (isPatient) {
+      client.overrideConfiguration(options -> options.retryStrategy(patientRetries()));
+    }
+    this.s3 =
+        (endpoint == null
+                ? client.crossRegionAccessEnabled(true)
+                : client.endpointOverride(endpoint).forcePathStyle(true))
+            .build();
+  }
+
+  private static RetryStrategy patientRetries() {
+    return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+        .maxAttempts(PATIENT_ATTEMPTS)
+        .backoffStrategy(PATIENT_BACKOFF)
+        .throttlingBackoffStrategy(PATIENT_BACKOFF)
+        .circuitBreakerEnabled(false)
+        .build();
+  }
+
+  /**
+   * The default chain would also ask the instance metadata service, which takes seconds to fail.
+   */
+  private static Region defaultRegion() {
+    return new AwsRegionProviderChain(
+            new SystemSettingsRegionProvider(),
+            new AwsProfileRegionProvider(),
+            () -> Region.US_EAST_1)
+        .getRegion();
+  }
+
+  @Override
+  public List<String> directories() {
+    return call(
+        () ->
+            s3
+                .listObjectsV2Paginator(
+                    request -> request.bucket(bucket).prefix(prefix).delimiter("/"))
+                .commonPrefixes()
+                .stream()
+                .map(
+                    found -> found.prefix().substring(prefix.length(), found.prefix().length() - 1))
+                .sorted()
+                .toList());
+  }
+
+  @Override
+  public SortedMap<String, Metadata> list(String directory, String after) {
+    String start = prefix + directory + "/";
+    var request =
+        ListObjectsV2Request.builder()
+            .bucket(bucket)
+            .prefix(start)
+            .startAfter(after.isEmpty() ? null : start + after)
+            .build();
+    return call(
+        () -> {
+          SortedMap<String, Metadata> objects = new TreeMap<>();
+          for (S3Object found : s3.listObjectsV2Paginator(request).contents()) {
+            String name = found.key().substring(start.length());
+            if (name.compareTo(after) > 0) { // some servers ignore start-after
+              objects.put(name, new Metadata(found.size(), found.lastModified()));
+            }
+          }
+          return objects;
+        });
+  }
+
+  @Override
+  public void create(String path, Content content) {
+    accepted = call(() -> putWithFallback(path, content, true));
+  }
+
+  @Override
+  public void replace(String path, Content content) {
+    var _ = call(() -> putWithFallback(path, content, false));
+  }
+
+  /**
+   * Leaves out optional headers until the server accepts the upload. Returns those that are left.
+   */
+  private PutHeaders putWithFallback(String path, Content content, boolean onlyIfAbsent) {
+    for (PutHeaders headers : EnumSet.range(accepted, PutHeaders.NONE)) {
+      try {
+        put(path, content, onlyIfAbsent && headers.hasCondition, headers.hasChecksum);
+        return headers;
+      } catch (S3Exception e) {
+        if (headers == PutHeaders.NONE || !isUnsupported(e)) {
+          throw e;
+        }
+      }
+    }
+    throw new AssertionError("The last attempt returns or throws.");
+  }
+
+  private static boolean isUnsupported(S3Exception e) {
+    return e.statusCode() == NOT_IMPLEMENTED
+        || (e.statusCode() == BAD_REQUEST && UNSUPPORTED.contains(String.valueOf(codeOf(e))));
+  }
+
+  private static @Nullable String codeOf(AwsServiceException e) {
+    return e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
+  }
+
+  private void put(String path, Content content, boolean onlyIfAbsent, boolean hasChecksum) {
+    Duration timeout = SILENCE_TIMEOUT.plusSeconds(content.bytes() / MIN_BYTES_PER_SECOND);
+    String checksum = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(content.sha256()));
+    var request =
+        PutObjectRequest.builder()
+            .bucket(bucket)
+            .key(prefix + path)
+            .ifNoneMatch(onlyIfAbsent ? "*" : null)
+            .checksumSHA256(hasChecksum ? checksum : null)
+            .overrideConfiguration(options -> options.apiCallAttemptTimeout(timeout))
+            .build();
+    try (Streams streams = new Streams(content.source())) {
+      var _ =
+          s3.putObject(
+              request,
+              RequestBody.fromContentProvider(
+                  streams::next, content.bytes(), "application/octet-stream"));
+    } catch (S3Exception e) {
+      if (e.statusCode() != PRECONDITION_FAILED) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * The streams of one upload. The SDK opens one for each attempt and signature, and closes only
+   * some.
+   */
+  private static final class Streams implements AutoCloseable {
+    private final Source source;
+    private final List<InputStream> opened = new ArrayList<>();
+
+    Streams(Source source) {
+      this.source = source;
+    }
+
+    InputStream next() {
+      try {
+        opened.add(source.open());
+        return opened.getLast();
+      } catch (IOException e) {
+        throw StoreErrors.io("read a file for the backup", e.toString(), e);
+      }
+    }
+
+    @Override
+    public void close() {
+      for (InputStream stream : opened) {
+        try {
+          stream.close();
+        } catch (IOException _) {
+          // It was only read.
+        }
+      }
+    }
+  }
+
+  @Override
+  public <T> T read(String path, Reader<T> reader) {
+    return call(
+        () -> {
+          try {
+            return s3.getObject(
+                request -> request.bucket(bucket).key(prefix + path),
+                (_, content) -> {
+                  try {
+                    return reader.read(content);
+                  } catch (IOException e) {
+                    throw RetryableException.create(e.toString(), e);
+                  }
+                });
+          } catch (NoSuchKeyException _) {
+            throw BackupErrors.damaged(path, "is missing");
+          } catch (InvalidObjectStateException _) {
+            throw BackupErrors.damaged(
+                path, "is archived, and must be restored in the bucket before it can be read");
+          }
+        });
+  }
+
+  @Override
+  public void delete(String path) {
+    var _ = call(() -> s3.deleteObject(request -> request.bucket(bucket).key(prefix + path)));
+  }
+
+  /** The errors have no cause, because a server's message may repeat the headers of the request. */
+  private <T> T call(Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (AwsServiceException e) {
+
+      throw BackupErrors.unavailable(
+          url,
+          "The server responded with %s (%s). %s"
+              .formatted(e.statusCode(), codeOf(e), remedy(e.statusCode())));
+    } catch (SdkException | UncheckedIOException | IllegalStateException e) {
+      Throwable root = ExceptionUtils.getRootCause(e);
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof StoreException ours) {
+          throw ours;
+        }
+      }
+      throw BackupErrors.unavailable(url, describe(root));
+    }
+  }
+
+  private static String describe(Throwable failure) {
+    if (failure instanceof SdkClientException
+        && String.valueOf(failure.getMessage()).contains("credentials")) {
+      return "There are no credentials. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give"
+          + " the process a role.";
+    }
+    // The message of an invalid header, such as a key with a line break, would quote it.
+    String what =
+        failure instanceof IOException ? failure.toString() : failure.getClass().getSimpleName();
+    return "The request failed with %s. Check varve.backup.endpoint, the network and the server."
+        .formatted(what);
+  }
+
+  private String remedy(int status) {
+    return switch (status) {
+      case 401, 403 -> "Check the credentials, and that they may list, get and put objects there.";
+      case 404 -> "Create the bucket " + bucket + ", or correct the URL.";
+      case 301, 307, 400 -> "Check varve.backup.region, varve.backup.endpoint and the credentials.";
+      default -> "Check the health and the free space of the server.";
+    };
+  }
+
+  @Override
+  public void close() {
+    s3.close();
+  }
+}

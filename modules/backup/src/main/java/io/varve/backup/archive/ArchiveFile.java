@@ -1,0 +1,75 @@
+package io.varve.backup.archive;
+
+import io.varve.checkpoint.CheckpointCopy;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointReader;
+import io.varve.checkpoint.RestoreSource;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/** An archive in a file. Thread-safe. */
+public final class ArchiveFile implements RestoreSource {
+  /** The scheme of a URL. A single letter is a drive. */
+  private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+]+:(?=/)|s3:|file:");
+
+  private final Path file;
+  private final CheckpointReader reader;
+
+  /** Creates a source that reads {@code file} only when it is restored. */
+  public ArchiveFile(Path file, CheckpointReader reader) {
+    this.file = file;
+    this.reader = reader;
+  }
+
+  /** Whether the name of a backup is a path: neither the id of a checkpoint nor a URL. */
+  public static boolean isPath(String name) {
+    return !CheckpointCopy.isId(name) && !SCHEME.matcher(name).lookingAt();
+  }
+
+  /**
+   * Compares every byte of an archive with its checksums, and writes nothing. Throws {@code
+   * BACKUP_DAMAGED}.
+   */
+  public static CheckpointManifest verify(InputStream archive) throws IOException {
+    return new ArchiveReader(archive).read((_, _) -> OutputStream.nullOutputStream()).manifest();
+  }
+
+  /** Returns the path as it was given, so that it does not depend on the working directory. */
+  @Override
+  public String name() {
+    return file.toString();
+  }
+
+  @Override
+  public Copy copyTo(Path database) {
+    if (Files.notExists(file) || Files.isDirectory(file)) {
+      throw StoreErrors.of(
+          ErrorCode.BACKUP_NOT_FOUND,
+          "There is no file %s, and %s is neither the id of a checkpoint nor an s3: or file: URL."
+              .formatted(file.toAbsolutePath().normalize(), file));
+    }
+    try (InputStream archive = Files.newInputStream(file)) {
+      return new ArchiveStream(archive, Files.size(file), 0, reader).copyTo(database);
+    } catch (IOException e) {
+      throw unreadable(e);
+    } catch (UncheckedIOException e) {
+      throw unreadable(Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  private StoreException unreadable(IOException e) {
+    return StoreErrors.of(
+        ErrorCode.BACKUP_UNAVAILABLE,
+        "Cannot read the backup %s (%s). Check its disk, and that the user of Varve may read it."
+            .formatted(file, e));
+  }
+}

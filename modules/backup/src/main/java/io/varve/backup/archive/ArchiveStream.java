@@ -1,0 +1,118 @@
+package io.varve.backup.archive;
+
+import io.varve.checkpoint.CheckpointCopy;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointReader;
+import io.varve.checkpoint.RestoreSource;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** An archive that is restored while it arrives. It can be read once, by one thread. */
+public final class ArchiveStream implements RestoreSource {
+  /** More than any disk holds, and small enough for sums not to overflow. */
+  private static final long MAX_BYTES = 1L << 60;
+
+  private final InputStream archive;
+  private final long bytes;
+  private final long keepFreeBytes;
+  private final CheckpointReader reader;
+
+  /**
+   * Creates a source that reads {@code archive}, and does not close it.
+   *
+   * @param bytes the size of the archive, or -1 if it is unknown
+   * @param keepFreeBytes the disk space that the copy must leave free
+   */
+  public ArchiveStream(
+      InputStream archive, long bytes, long keepFreeBytes, CheckpointReader reader) {
+    this.archive = archive;
+    this.bytes = bytes;
+    this.keepFreeBytes = keepFreeBytes;
+    this.reader = reader;
+  }
+
+  @Override
+  public String name() {
+    return "upload";
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @throws UncheckedIOException if the stream fails
+   */
+  @Override
+  public Copy copyTo(Path database) {
+    requireSpace(database, Math.max(0, bytes));
+    CheckpointCopy copy;
+    try {
+      copy =
+          new ArchiveReader(archive)
+              .read(
+                  (name, fileBytes) -> {
+                    requireSpace(database, fileBytes); // the store may be writing too
+                    return new DatabaseFile(database.resolve(name));
+                  });
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    copy.verifyContent(database, reader);
+    CheckpointManifest manifest = copy.manifest();
+    return new Copy(
+        manifest.id(), new Revision(manifest.revision()), manifest.ceiling(), manifest.createdAt());
+  }
+
+  private void requireSpace(Path database, long neededBytes) {
+    RestoreSource.requireSpace(database, Math.min(neededBytes, MAX_BYTES) + keepFreeBytes);
+  }
+
+  /** A new file. It fails with {@code STORAGE_IO}, which tells it from a failure of the stream. */
+  private static final class DatabaseFile extends OutputStream {
+    private final Path path;
+    private final OutputStream file;
+
+    DatabaseFile(Path path) {
+      this.path = path;
+      try {
+        this.file = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW);
+      } catch (IOException e) {
+        throw failed(path, e);
+      }
+    }
+
+    @Override
+    public void write(int value) {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) {
+      try {
+        file.write(source, offset, length);
+      } catch (IOException e) {
+        throw failed(path, e);
+      }
+    }
+
+    @Override
+    public void close() {
+      try {
+        file.close();
+      } catch (IOException e) {
+        throw failed(path, e);
+      }
+    }
+
+    private static StoreException failed(Path path, IOException e) {
+      return StoreErrors.io("write " + path, e.toString(), e);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.varve.backup.archive;
+
+import io.varve.checkpoint.TemporaryCheckpoint;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/** Writes a checkpoint as a tar file, with a buffer of a fixed size. For one thread. */
+public final class ArchiveWriter {
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private final Map<TarHeader, Path> entries = new LinkedHashMap<>();
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+
+  /** Prepares the archive of a checkpoint, which must stay open. Throws {@code STORAGE_IO}. */
+  public ArchiveWriter(TemporaryCheckpoint checkpoint) {
+    long createdAt = checkpoint.manifest().createdAt().getEpochSecond();
+    checkpoint
+        .files()
+        .forEach((path, file) -> entries.put(new TarHeader(path, size(file), createdAt), file));
+  }
+
+  /** Returns the exact size of the archive. */
+  public long bytes() {
+    return entries.keySet().stream()
+            .mapToLong(header -> TarHeader.BLOCK_BYTES + header.bytes() + header.paddingBytes())
+            .sum()
+        + TarHeader.TRAILER_BYTES;
+  }
+
+  /**
+   * Writes the archive. Throws {@code STORAGE_IO} if the checkpoint cannot be read.
+   *
+   * @param written is told the size of each part of a file that was written; may throw to stop
+   * @throws IOException if {@code out} fails
+   */
+  public void writeTo(OutputStream out, LongConsumer written) throws IOException {
+    for (Map.Entry<TarHeader, Path> entry : entries.entrySet()) {
+      TarHeader header = entry.getKey();
+      out.write(header.format());
+      try (FileChannel file = open(entry.getValue())) {
+        for (long position = 0; position < header.bytes(); position += buffer.position()) {
+          read(file, entry.getValue());
+          out.write(buffer.array(), 0, buffer.position());
+          written.accept(buffer.position());
+        }
+      }
+      out.write(new byte[header.paddingBytes()]);
+    }
+    out.write(new byte[TarHeader.TRAILER_BYTES]);
+  }
+
+  private static FileChannel open(Path file) {
+    try {
+      return FileChannel.open(file);
+    } catch (IOException e) {
+      throw unreadable(file, e);
+    }
+  }
+
+  private void read(FileChannel channel, Path file) {
+    try {
+      if (channel.read(buffer.clear()) < 0) {
+        throw new EOFException("The file has become shorter.");
+      }
+    } catch (IOException e) {
+      throw unreadable(file, e);
+    }
+  }
+
+  private static long size(Path file) {
+    try {
+      return Files.size(file);
+    } catch (IOException e) {
+      throw unreadable(file, e);
+    }
+  }
+
+  private static StoreException unreadable(Path file, IOException e) {
+    return StoreErrors.io("read " + file, e.toString(), e);
+  }
+}

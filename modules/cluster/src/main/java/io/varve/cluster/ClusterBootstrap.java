@@ -1,0 +1,358 @@
+package io.varve.cluster;
+
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerClient;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Bootstraps a cluster, and adds and removes its members. */
+final class ClusterBootstrap {
+  /*
+   * The first of the members in the settings bootstraps the cluster, alone and with the store that
+   * it has, and then adds the others, one after the other. Each gets a snapshot of the store first.
+   * So the store of a cluster has one origin, and a store that has run alone becomes a cluster in
+   * the same way.
+   *
+   * Until all are members, the first one has priority in elections. That priority is in the Raft
+   * configuration, so it tells every node, also after a restart, that the cluster still forms. No
+   * store leads meanwhile, so nothing is written that the loss of one node could take along. Any
+   * node that Raft elects continues the bootstrap, and ends it by resetting the priority.
+   *
+   * A member that has lost its disk looks like one that was never there. If it could vote, the
+   * cluster might lose writes that it has acknowledged. So a node without a cluster never
+   * bootstraps one unless all others respond that they have none either, and it never makes itself
+   * a member: it waits until it is made one.
+   *
+   * Ratis takes the whole list of members with each change. So changes are made under the lock of
+   * this object: otherwise one could undo another.
+   */
+  private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
+
+  /**
+   * The file that marks the store here as the origin of the cluster, until the cluster has formed.
+   */
+  private static final String FORMING_FILE = "FORMING";
+
+  /** The file with {@link #inCluster}. */
+  private static final String AWAITED_FILE = "AWAITED";
+
+  /**
+   * A node that waits for long contacts the others less often: each attempt opens a new connection.
+   */
+  private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final Duration VOTER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration VOTER_POLL_INTERVAL = Duration.ofMillis(10);
+
+  private final ClusterSettings settings;
+  private final LocalRaftServer node;
+  private final PeerClient peerClient;
+  private final ReplicatedStore store;
+  private final Path formingFile;
+  private final long createdNanos = System.nanoTime();
+  private long nextAttemptNanos = createdNanos;
+  private volatile String lastLogged = "";
+
+  /** The nodes that had a cluster when they last responded, even if they are no longer listed. */
+  private final SequencedSet<String> inCluster;
+
+  ClusterBootstrap(
+      ClusterSettings settings,
+      LocalRaftServer node,
+      PeerClient peerClient,
+      ReplicatedStore store) {
+    this.settings = settings;
+    this.node = node;
+    this.peerClient = peerClient;
+    this.store = store;
+    this.inCluster = new LinkedHashSet<>(awaitedNodes(settings.directory()));
+    this.formingFile = settings.directory().resolve(FORMING_FILE);
+  }
+
+  /** Whether this node has bootstrapped the cluster, and has not yet seen it formed. */
+  static boolean isUnfinished(ClusterSettings settings) {
+    return Files.exists(settings.directory().resolve(FORMING_FILE));
+  }
+
+  /** Returns the nodes whose cluster the empty node in {@code directory} has waited to join. */
+  static List<String> awaitedNodes(Path directory) {
+    Path file = directory.resolve(AWAITED_FILE);
+    try {
+      return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    } catch (IOException e) {
+      throw StoreErrors.io("read " + AWAITED_FILE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * An empty node must not replace a cluster with an empty store, even if the others are taken off
+   * its list and it is restarted. A node with a store of its own may go on with that.
+   */
+  private void rememberCluster() {
+    if (store.position().hasStandaloneData()) {
+      inCluster.retainAll(otherNodes().stream().map(Member::id).toList());
+    } else if (!awaitedNodes(settings.directory()).equals(List.copyOf(inCluster))) {
+      byte[] lines = String.join("\n", inCluster).getBytes(StandardCharsets.UTF_8);
+      DurableFiles.write(settings.directory().resolve(AWAITED_FILE), lines);
+    }
+  }
+
+  /** Takes the next step of a node that has no members yet. */
+  void join() {
+    if (node.division() == null) {
+      if (System.nanoTime() - nextAttemptNanos >= 0) {
+        tryBootstrap();
+        long now = System.nanoTime();
+        nextAttemptNanos = now + Math.min((now - createdNanos) / 10, MAX_PAUSE_NANOS);
+      }
+    } else if (isFirstEntryLost()) {
+      node.removeRaftGroup(); // and bootstrap it again
+    }
+  }
+
+  /**
+   * Bootstraps the cluster if this node is the first member, and all others respond and are
+   * compatible.
+   */
+  private void tryBootstrap() {
+    boolean isFirst = settings.listed().getFirst().id().equals(settings.nodeId());
+    // All are contacted in any case: they learn the address of this node from that.
+    List<String> obstacles =
+        otherNodes().stream()
+            .map(other -> obstacle(other, isFirst))
+            .filter(Objects::nonNull)
+            .toList();
+    if (node.division() != null) {
+      return; // a leader has started to add this node meanwhile
+    }
+    rememberCluster();
+    if (!obstacles.isEmpty()) {
+      logOnce(
+          "Node "
+              + settings.nodeId()
+              + " is waiting to join or bootstrap a cluster. "
+              + obstacles.getFirst());
+    } else if (!isFirst) {
+      logOnce(
+          "Node %s is not a member of a cluster yet, and waits until the leader adds it"
+              .formatted(settings.nodeId()));
+    } else if (!inCluster.isEmpty()) {
+      logOnce(
+          ("Node %s does not bootstrap a cluster, because node %s already belongs to one. If this"
+                  + " node has lost its disk, the leader must add it again. If its store is the right"
+                  + " one, empty the data directories of the other nodes")
+              .formatted(settings.nodeId(), inCluster.getFirst()));
+    } else {
+      bootstrap();
+    }
+  }
+
+  private @Nullable String obstacle(Member other, boolean isFirst) {
+    try {
+      Handshake handshake = peerClient.handshake(other);
+      String incompatibility = handshake.incompatibility(other, node.handshake());
+      if (handshake.isInCluster()) {
+        inCluster.add(other.id());
+      } else if (incompatibility == null) {
+        inCluster.remove(other.id());
+      }
+      return incompatibility;
+    } catch (IOException e) {
+      log.debug("Cannot reach node {}", other.describe(), e);
+      return isFirst
+          ? ("Cannot reach node %s (%s), and bootstrapping needs all members. Start that node, or"
+                  + " check its address; retrying")
+              .formatted(other.describe(), e.getMessage())
+          : null;
+    }
+  }
+
+  private void bootstrap() {
+    try {
+      Files.createDirectories(settings.directory());
+      if (!Files.exists(formingFile)) {
+        Files.createFile(formingFile);
+      }
+    } catch (IOException e) {
+      throw StoreErrors.io("bootstrap the cluster", String.valueOf(e.getMessage()), e);
+    }
+    store.position().resetForBootstrap();
+    node.bootstrap();
+    log.info("Node {} has bootstrapped the cluster {}", settings.nodeId(), settings.clusterName());
+  }
+
+  /**
+   * Whether the cluster was bootstrapped here and its first entry, which has this node as a member,
+   * did not reach the disk: the cluster has no members, and can never commit anything.
+   */
+  private boolean isFirstEntryLost() {
+    return Files.exists(formingFile) && node.hasEmptyConfiguration();
+  }
+
+  private List<Member> otherNodes() {
+    return settings.listed().stream().filter(each -> !each.id().equals(settings.nodeId())).toList();
+  }
+
+  private void logOnce(String state) {
+    if (!state.equals(lastLogged)) {
+      log.info("{}", state);
+      lastLogged = state;
+    }
+  }
+
+  /** Returns why this node has no members yet, without a period; empty before its first attempt. */
+  String joinObstacle() {
+    return lastLogged;
+  }
+
+  /** Returns the listed nodes that are not members yet. Thread-safe. */
+  List<Member> missing() {
+    List<String> here = memberIds();
+    return otherNodes().stream().filter(other -> !here.contains(other.id())).toList();
+  }
+
+  private List<String> memberIds() {
+    return node.members().stream().map(peer -> Member.idOf(peer.getId())).toList();
+  }
+
+  /**
+   * Adds the next listed node to a cluster that forms, or ends the forming if none is missing. Raft
+   * must have elected this node.
+   */
+  synchronized void continueBootstrap() {
+    RaftServer.Division division = node.division();
+    if (division == null || !division.getRaftConf().getPreviousPeers().isEmpty()) {
+      return; // Ratis still completes an earlier change
+    }
+    List<Member> missing = missing();
+    if (missing.isEmpty()) {
+      // The first node, which has the priority, has always been a member, and may be down.
+      node.members().stream().filter(each -> each.getPriority() == 0).forEach(this::awaitVoter);
+      node.resetPriorities();
+      log.info("The bootstrap of the cluster is complete; its members are {}", memberIds());
+    } else {
+      add(missing.getFirst());
+    }
+  }
+
+  /** Deletes {@link #FORMING_FILE} once the cluster has formed, whichever node has completed it. */
+  void forgetBootstrap() {
+    if (!Files.exists(formingFile)) {
+      return;
+    }
+    // From now on the store is known to be that of a cluster.
+    var _ = store.position().flushAndPersist();
+    try {
+      Files.delete(formingFile);
+    } catch (IOException e) {
+      throw StoreErrors.io(
+          "complete the bootstrap of the cluster", String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Makes a node a member once it has a copy of the store; this node must lead. A member that waits
+   * to join again has lost its disk, and is removed first: it must not vote before it has the
+   * entries that it had acknowledged. Thread-safe.
+   */
+  synchronized void add(Member member) {
+    Handshake handshake;
+    try {
+      handshake = peerClient.handshake(member);
+    } catch (IOException e) {
+      throw cannotJoin(
+          member,
+          "cannot reach node %s (%s). Start it, or check its address"
+              .formatted(member.describe(), e.getMessage()));
+    }
+    String incompatibility = handshake.incompatibility(member, node.handshake());
+    if (incompatibility != null) {
+      throw cannotJoin(member, incompatibility);
+    }
+    List<RaftPeer> members = new ArrayList<>(node.members());
+    RaftPeer joining = member.joiningWith(handshake.httpPort()).toPeer(handshake.incarnation());
+    if (members.stream().anyMatch(peer -> isSame(peer, joining))) {
+      awaitVoter(joining);
+      return; // a repeated request; taking it out first might leave too few nodes
+    }
+    if (members.removeIf(peer -> Member.idOf(peer.getId()).equals(member.id()))) {
+      node.setMembers(members);
+    }
+    try {
+      peerClient.prepareToJoin(member);
+    } catch (IOException e) {
+      throw cannotJoin(member, String.valueOf(e.getMessage()));
+    }
+    var _ = store.position().flushAndPersist();
+    members.add(joining);
+    node.setMembers(members);
+    awaitVoter(joining);
+    log.info("Added node {} to the cluster", member.describe());
+  }
+
+  /**
+   * Waits until a member knows the current members. The others can commit its addition without it,
+   * and until it has that entry it refuses to vote.
+   */
+  private void awaitVoter(RaftPeer member) {
+    long startNanos = System.nanoTime();
+    while (!node.knowsMembers(member.getId())) {
+      if (System.nanoTime() - startNanos > VOTER_TIMEOUT.toNanos()
+          || Thread.currentThread().isInterrupted()) {
+        throw StoreErrors.unavailable(
+                ("Node %s was added, but has not confirmed that within %s s, and cannot vote yet."
+                        + " Check that it runs and that the leader reaches it.")
+                    .formatted(Member.of(member).describe(), VOTER_TIMEOUT.toSeconds()))
+            .withUnknownOutcome();
+      }
+      LockSupport.parkNanos(VOTER_POLL_INTERVAL.toNanos());
+    }
+  }
+
+  /** Removes members in one step; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
+  synchronized void remove(List<String> ids) {
+    List<RaftPeer> rest = new ArrayList<>(node.members());
+    if (!rest.removeIf(peer -> ids.contains(Member.idOf(peer.getId())))) {
+      throw noSuchMember();
+    }
+    node.setMembers(rest);
+    ids.forEach(id -> log.info("Removed node {} from the cluster", id));
+  }
+
+  static StoreException noSuchMember() {
+    return StoreErrors.of(
+        ErrorCode.NOT_FOUND,
+        "The cluster has no member with this id. GET /v1/cluster lists the members.");
+  }
+
+  private static boolean isSame(RaftPeer one, RaftPeer other) {
+    return one.getId().equals(other.getId()) && Member.of(one).equals(Member.of(other));
+  }
+
+  private static StoreException cannotJoin(Member member, String why) {
+    return StoreErrors.unavailable(
+        "Node " + member.id() + " cannot join: " + (why.endsWith(".") ? why : why + "."));
+  }
+}

@@ -1,0 +1,696 @@
+package io.varve.cluster;
+
+import io.varve.checkpoint.CheckpointEngine;
+import io.varve.clock.StoreClock;
+import io.varve.cluster.consistency.ConsistencyChecker;
+import io.varve.cluster.consistency.DigestComparison;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.HttpProbe;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberLifecycle;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.ForwardedCall;
+import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.PeerClient;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.peer.PeerStream;
+import io.varve.cluster.peer.RpcExecutorSupplier;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.read.ReadIndex;
+import io.varve.cluster.replica.Proposal;
+import io.varve.cluster.replica.RaftCommitLog;
+import io.varve.cluster.replica.RaftStateMachine;
+import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.store.StoreManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node as a member of its cluster, which it joins when it is started. Thread-safe. */
+public final class ClusterNode implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ClusterNode.class);
+
+  private static final long TICK_INTERVAL_MS = 200;
+
+  /**
+   * The pause between attempts to rejoin: a node whose disk is full fails again at the next entry.
+   */
+  private static final long REJOIN_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** How long the store of an elected node may take to accept writes. */
+  private static final Duration ELECTED_TIMEOUT = Duration.ofMillis(400);
+
+  /** How long a read waits for its read index, and for the entries up to it. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+  private final ClusterSettings settings;
+  private final ReplicatedStore store;
+  private final StoreClock clock;
+  private final CheckpointEngine engine;
+  private final BooleanSupplier isDiskFull;
+  private final ScheduledExecutorService ticker =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-cluster-tick").daemon().factory());
+
+  private final MemberLifecycle lifecycle = new MemberLifecycle();
+
+  /** Null until it is started. */
+  private volatile @Nullable Running running;
+
+  /** Lets the store lead in the term in which this node was elected while its cluster formed. */
+  private final AtomicReference<@Nullable Runnable> deferredLead = new AtomicReference<>();
+
+  /** When this node last joined its cluster again. Used by one thread. */
+  private long rejoinedNanos = System.nanoTime() - REJOIN_INTERVAL_NANOS;
+
+  /** The last problem of the cluster, which is logged once. Used by one thread. */
+  private String lastProblem = "";
+
+  /** The components that exist once the Raft server is started. Each is thread-safe. */
+  private record Running(
+      LocalRaftServer node,
+      PeerRegistry peers,
+      ClusterBootstrap bootstrap,
+      ClusterMonitor clusterMonitor,
+      FailoverCheck failover,
+      MembershipAndClockCheck selfCheck,
+      ReadIndex reads,
+      LeaderTransfer transfer,
+      MemberStateMonitor stateMonitor,
+      ConsistencyChecker consistency,
+      MemberReconciler reconciler,
+      ShutdownQuorumGuard guard,
+      RaftLogEraser eraser) {}
+
+  /**
+   * A member that is not started; {@code store} is the replication with which the store is opened.
+   * {@code isDiskFull} tells whether the store refuses all writes for lack of disk space.
+   */
+  public ClusterNode(
+      ClusterSettings settings,
+      ReplicatedStore store,
+      StoreClock clock,
+      CheckpointEngine engine,
+      BooleanSupplier isDiskFull) {
+    this.engine = engine;
+    this.isDiskFull = isDiskFull;
+    this.settings = settings;
+    this.clock = clock;
+    this.store = store;
+  }
+
+  /**
+   * Joins the cluster with a store that is open, or bootstraps one. Called once. Throws {@code
+   * STORE_UNAVAILABLE} if another process runs as this node, or its disk does not fit the cluster,
+   * and {@code STORAGE_IO} if the disk fails.
+   */
+  public void start(StoreManager sessions) {
+    PeerClient peerClient = new PeerClient(settings, clock);
+    if (MembershipAndClockCheck.isIdTaken(peerClient, settings, "")) {
+      throw StoreErrors.unavailable(duplicateIdMessage());
+    }
+    store.start(sessions);
+    store.quarantine().onChange(this::onQuarantineChange);
+    onQuarantineChange();
+    Running started = assemble(new LocalRaftServer(settings, this::newStateMachine), peerClient);
+    running = started;
+    started.reconciler.start();
+    started.stateMonitor.start();
+    started.consistency.start();
+    var _ =
+        ticker.scheduleWithFixedDelay(
+            this::tick, TICK_INTERVAL_MS, TICK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private Running assemble(LocalRaftServer node, PeerClient peerClient) {
+    var peers = new PeerRegistry(node.id(), peerClient, node::reconnect);
+    store.setFormatCheck(format -> peers.allRead(node.members(), format));
+    var monitor = new ClusterMonitor(settings, node, peers, store, lifecycle);
+    LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
+    var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
+    var failover = new FailoverCheck(settings.nodeId(), monitor, peers);
+    var eraser = new RaftLogEraser(node, peers, store);
+    servePeers(node, peerClient, peers, reads, failover, eraser);
+    var bootstrap = new ClusterBootstrap(settings, node, peerClient, store);
+    var selfCheck = new MembershipAndClockCheck(settings, node, peers, peerClient, clock);
+    var transfer = new LeaderTransfer(settings, node, peers, monitor);
+    var host = new ConsistencyChecker.Host(node, ticker, this::transferLeadership);
+    return new Running(
+        node,
+        peers,
+        bootstrap,
+        monitor,
+        failover,
+        selfCheck,
+        reads,
+        transfer,
+        new MemberStateMonitor(
+            settings, node, peers, monitor, selfCheck, transfer, store, lifecycle, isDiskFull),
+        new ConsistencyChecker(settings, store, peerClient, host, engine),
+        new MemberReconciler(settings, this, node, peers, bootstrap, lifecycle),
+        new ShutdownQuorumGuard(settings, node, peers, peerClient, monitor, transfer, lifecycle),
+        eraser);
+  }
+
+  /** Responds to handshakes and to each {@link PeerCall} from now on. */
+  private void servePeers(
+      LocalRaftServer node,
+      PeerClient peerClient,
+      PeerRegistry peers,
+      ReadIndex reads,
+      FailoverCheck failover,
+      RaftLogEraser eraser) {
+    node.serve(
+        PeerStream.service(
+            node.id(),
+            Map.of(
+                PeerCall.TERM,
+                _ -> CompletableFuture.completedFuture(node.term()),
+                PeerCall.ERASED_TO,
+                _ -> CompletableFuture.completedFuture(eraser.reported()),
+                PeerCall.READ_INDEX,
+                _ -> reads.asLeader(),
+                PeerCall.CAMPAIGN,
+                term ->
+                    CompletableFuture.supplyAsync(
+                        () -> node.campaign(term), RpcExecutorSupplier.BLOCKING))));
+    node.serve(
+        peerClient.service(
+            () ->
+                failover
+                    .addTo(node.handshake())
+                    .with(lifecycle.state(), lifecycle.shutdownPhase(), store.oldestRead()),
+            node::prepareToJoin,
+            peers::recordCaller));
+  }
+
+  private String duplicateIdMessage() {
+    return ("Another process already runs as node %s. Give each node its own id"
+            + " (varve.cluster.node-id), and each disk to one node only.")
+        .formatted(settings.self().describe());
+  }
+
+  private RaftStateMachine newStateMachine() {
+    return new RaftStateMachine(
+        store, this::becomeLeader, this::fail, () -> ClusterBootstrap.isUnfinished(settings));
+  }
+
+  private void fail() {
+    lifecycle.enter(MemberState.FAILED);
+  }
+
+  /** A failed node stays so until its Raft server is restarted, which a repair needs too. */
+  private void onQuarantineChange() {
+    if (store.quarantine().isActive()) {
+      if (state() != MemberState.FAILED) {
+        lifecycle.enter(MemberState.REPAIRING);
+      }
+    } else if (state() == MemberState.REPAIRING) {
+      lifecycle.enter(MemberState.STARTING);
+    }
+  }
+
+  LocalRaftServer raftServer() {
+    return running().node;
+  }
+
+  private Running running() {
+    Running now = running;
+    if (now == null) {
+      throw StoreErrors.unavailable("This node has not joined its cluster yet. Try again later.");
+    }
+    return now;
+  }
+
+  /** Does what the state of the node calls for. May wait for the disk and for other nodes. */
+  private void tick() {
+    Running now = running();
+    try {
+      if (now.selfCheck.isDuplicate()) {
+        lifecycle.enter(MemberState.DUPLICATE);
+      } else if (now.node.isStopped() || now.node.needsRestart()) {
+        fail();
+      }
+      switch (lifecycle.state()) {
+        case DUPLICATE -> leave(now.node);
+        case FAILED -> rejoin(now);
+        case JOINING -> now.bootstrap.join();
+        case ELECTED -> tickAsElected(now);
+        case REPAIRING -> transferIfElected(now);
+        case LEADER -> tickAsLeader(now);
+        case FOLLOWER -> now.bootstrap.forgetBootstrap();
+        case STARTING, CANDIDATE, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED -> {}
+      }
+      lastProblem = "";
+    } catch (RuntimeException e) {
+      String problem = String.valueOf(e.getMessage());
+      if (!problem.equals(lastProblem)) {
+        log.warn(
+            "Node {} (state {}) cannot {}, and keeps retrying. {}",
+            nodeId(),
+            state(),
+            taskOf(state()),
+            problem,
+            e);
+        lastProblem = problem;
+      }
+    }
+  }
+
+  /** Names what {@link #tick} does in a state, for the log. */
+  private static String taskOf(MemberState state) {
+    return switch (state) {
+      case DUPLICATE -> "stop its Raft server";
+      case FAILED, STARTING -> "restart its Raft server";
+      case JOINING, FOLLOWER -> "join or bootstrap the cluster";
+      case ELECTED -> "add the initial members or transfer leadership";
+      case REPAIRING -> "transfer leadership";
+      case LEADER, CANDIDATE, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED ->
+          "complete a task of the leader";
+    };
+  }
+
+  /** Leaves the cluster until the next start: two processes with one id could vote twice. */
+  private void leave(LocalRaftServer node) {
+    if (!node.isStopped()) {
+      log.error(
+          "{} This process stays out of the cluster until it is restarted", duplicateIdMessage());
+      node.close();
+    }
+  }
+
+  /** Restarts the node from what is on disk, unless the last attempt was a moment ago. */
+  private void rejoin(Running now) {
+    if (System.nanoTime() - rejoinedNanos >= REJOIN_INTERVAL_NANOS && !now.node.isStopping()) {
+      if (!now.selfCheck.isRemoved()) {
+        log.warn(
+            "The Raft server of node {} has failed, and is restarted to rejoin the cluster. The"
+                + " cause is a disk or store error logged above, or a long pause of the process",
+            nodeId());
+      }
+      rejoinedNanos = System.nanoTime();
+      now.node.restart(
+          () -> {
+            // This waits for the disk. Meanwhile the leader must not count this node's heartbeats.
+            store.position().rewind();
+            lifecycle.enter(MemberState.STARTING);
+            onQuarantineChange();
+          });
+    }
+  }
+
+  /** Completes a cluster that forms, and only then lets the store take writes. */
+  private void tickAsElected(Running now) {
+    boolean wasForming = now.clusterMonitor.isForming();
+    if (wasForming) {
+      now.bootstrap.continueBootstrap();
+    }
+    Runnable lead = deferredLead.getAndSet(null);
+    if (lead != null) {
+      lead.run(); // defers itself again while the cluster forms
+    } else if (!wasForming) {
+      transferIfNotWritable(now);
+    }
+  }
+
+  /** Transfers leadership if this node was elected, but its store still takes no writes. */
+  private void transferIfNotWritable(Running now) {
+    if (lifecycle.hasBeen(MemberState.ELECTED, ELECTED_TIMEOUT) && !isLeader()) {
+      log.warn(
+          "Node {} was elected, but does not accept writes after {} ms; transferring leadership to"
+              + " another node. Check the state of its store and its clock",
+          nodeId(),
+          ELECTED_TIMEOUT.toMillis());
+      now.transfer.toAny();
+    }
+  }
+
+  /** A node in repair still takes part in elections, and may win one. */
+  private void transferIfElected(Running now) {
+    RaftServer.Division division = now.node.division();
+    if (division != null && division.getInfo().isLeaderReady() && store.quarantine().isClosed()) {
+      now.transfer.toAny();
+    }
+  }
+
+  /** Does the periodic work of a leader. */
+  private void tickAsLeader(Running now) {
+    if (!isLeader()) {
+      return; // the state is a moment old
+    }
+    if (now.selfCheck.isClockSkewed()) {
+      now.transfer.toAny();
+    } else if (isDiskFull.getAsBoolean() && now.transfer.hasSuccessor()) {
+      log.warn(
+          "The disk of node {} is full; transferring leadership to another node. Free disk space,"
+              + " or enlarge the volume",
+          nodeId());
+      now.transfer.toAny();
+    } else {
+      now.bootstrap.forgetBootstrap();
+      store.raiseSafePoint(now.clusterMonitor.oldestReadOfFollowers());
+    }
+  }
+
+  private void becomeLeader(long term, BooleanSupplier isElected) {
+    Running now = running;
+    if (now == null || now.clusterMonitor.isForming()) {
+      // Of two calls that race, the one for the later term must remain.
+      var _ =
+          deferredLead.updateAndGet(
+              other -> isElected.getAsBoolean() ? () -> becomeLeader(term, isElected) : other);
+      return;
+    }
+    if (!now.selfCheck.mayLead()) {
+      return; // the next ticks transfer leadership
+    }
+    try {
+      store.lead(new RaftCommitLog.Leadership(term, this::propose), isElected);
+    } catch (StoreException e) {
+      // The next ticks transfer leadership.
+      log.warn(
+          "Node {} was elected in term {}, but its store cannot accept writes; another node will"
+              + " take over. {}",
+          nodeId(),
+          term,
+          e.getMessage(),
+          e);
+      if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
+        fail(); // it gets the entries again
+      }
+    }
+  }
+
+  private void propose(Proposal proposal) {
+    Running now = running();
+    var _ =
+        now.node
+            .submit(RaftClientRequest.writeRequestType(), proposal)
+            .whenComplete(
+                (reply, error) -> {
+                  if (reply == null || !reply.isSuccess()) {
+                    log.debug("Ratis has refused a proposal; this node steps down", error);
+                    store.proposalFailed(proposal.log()); // it is unknown which members have it
+                  }
+                });
+  }
+
+  public String nodeId() {
+    return settings.nodeId();
+  }
+
+  /** Whether this node takes writes. */
+  public boolean isLeader() {
+    return running != null && store.isLeading();
+  }
+
+  /** The node that leads; null if none is known, the cluster forms, or this one is not ready. */
+  public @Nullable Member leader() {
+    Running now = running;
+    return now == null ? null : now.clusterMonitor.leader();
+  }
+
+  /** The state of this node. Its role is up to a tenth of a second old. */
+  public MemberState state() {
+    return lifecycle.state();
+  }
+
+  /**
+   * Whether clients should use this node: it is a member in service, knows a leader, and keeps up.
+   * A node that is being added knows the leader already while it still gets its copy of the store.
+   */
+  public boolean isReady() {
+    Running now = running;
+    return now != null
+        && !state().isOutOfService()
+        && !now.node.isStopped()
+        && now.node.isMember()
+        && now.clusterMonitor.leader() != null
+        && !now.clusterMonitor.isLagging();
+  }
+
+  /** Whether this node adds the initial members of a new cluster, which takes no writes yet. */
+  public boolean isFormingCluster() {
+    Running now = running;
+    RaftServer.Division division = now == null ? null : now.node.division();
+    return division != null && division.getInfo().isLeader() && isForming();
+  }
+
+  /** A cluster of one forms too, but awaits no other node. */
+  private boolean isForming() {
+    return settings.listed().size() > 1 && running().clusterMonitor.isForming();
+  }
+
+  /** Returns what this node waits for before it is in a complete cluster, or null if it is. */
+  public @Nullable String awaited() {
+    Running now = running;
+    if (now != null && isForming()) {
+      List<String> missing = now.bootstrap.missing().stream().map(Member::id).toList();
+      return "The cluster is forming, and takes no writes until it could lose a node. It waits for "
+          + (missing.isEmpty()
+              ? "its members to commit the final configuration."
+              : "these nodes to join: " + String.join(", ", missing) + ".");
+    }
+    String obstacle =
+        now == null || state() != MemberState.JOINING ? "" : now.bootstrap.joinObstacle();
+    return obstacle.isEmpty() ? null : obstacle + ".";
+  }
+
+  /**
+   * Returns what would keep the cluster from serving after the loss of a node; empty if nothing.
+   */
+  public List<String> failoverProblems() {
+    Running now = running;
+    String awaited = awaited();
+    if (awaited != null) {
+      return List.of(awaited);
+    }
+    return now == null ? List.of() : now.failover.problems();
+  }
+
+  /**
+   * Tells the other nodes that the HTTP API of this node listens on {@code port}, and checks theirs
+   * with {@code probe} from now on. Called once, after {@link #start}.
+   */
+  public void onHttpStarted(int port, HttpProbe probe) {
+    running().clusterMonitor.setBoundHttpPort(port);
+    running().failover.start(probe);
+  }
+
+  /** The unique id of this process, with which it responds to an {@link HttpProbe}. */
+  public String processId() {
+    return running().node.handshake().process();
+  }
+
+  /** Whether the leader runs a version that cannot confirm the reads of followers. */
+  public boolean isLeaderOlder() {
+    return running().clusterMonitor.isLeaderOlder();
+  }
+
+  /** How often the entries of this node have stopped committing while it led. */
+  public long stalls() {
+    Running now = running;
+    return now == null ? 0 : now.stateMonitor.stalls();
+  }
+
+  /** Whether the store differs or is corrupt, and has not been replaced yet. */
+  public boolean needsRepair() {
+    return store.quarantine().needsRepair();
+  }
+
+  /** How often this node has started to replace a store that differed or was corrupt. */
+  public long repairs() {
+    return store.quarantine().count();
+  }
+
+  /** Whether the last comparison in which this node took part found no majority. */
+  public boolean isComparisonUndecided() {
+    Running now = running;
+    return now != null && now.consistency.isUndecided();
+  }
+
+  /**
+   * Compares the stores of all members; those that differ from the majority start their repair.
+   * Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster yet.
+   */
+  public DigestComparison compareStores() {
+    return running().consistency.compare();
+  }
+
+  /** The cluster's part of erasures. Throws {@code STORE_UNAVAILABLE} before {@link #start}. */
+  public RaftLogEraser eraser() {
+    return running().eraser;
+  }
+
+  /** The state of the cluster, as far as this node knows. */
+  public ClusterStatus status() {
+    Running now = running;
+    return now == null
+        ? new ClusterStatus(
+            settings.clusterName(), nodeId(), state(), 0, null, Long.MAX_VALUE, List.of())
+        : now.clusterMonitor.status();
+  }
+
+  /**
+   * Waits until a read of the store here is linearizable: it sees every write that any node had
+   * acknowledged or shown before this call. Works on the leader and on followers.
+   *
+   * @return false if that cannot be made sure within a second, as on a node that is cut off, is far
+   *     behind or out of service
+   */
+  public boolean awaitCurrent() throws InterruptedException {
+    Running now = running();
+    boolean mayRead =
+        isLeader()
+            ? state() != MemberState.REPAIRING
+            : !state().isOutOfService() && now.clusterMonitor.isCaughtUp();
+    if (!mayRead) {
+      return false;
+    }
+    long deadlineNanos = System.nanoTime() + READ_TIMEOUT.toNanos();
+    try {
+      long index = now.reads.next().get(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      return index != PeerCall.NONE && store.awaitApplied(index, deadlineNanos);
+    } catch (ExecutionException | TimeoutException e) {
+      log.debug("No leader has confirmed a read index", e);
+      return false;
+    }
+  }
+
+  /** Returns whether this node leads, both before and after {@link #awaitCurrent} has succeeded. */
+  public boolean awaitCurrentAsLeader() throws InterruptedException {
+    return isLeader() && awaitCurrent() && isLeader();
+  }
+
+  /**
+   * Sends the request of a client to the member {@code id}. The result fails with {@link
+   * java.net.ConnectException} if the member has certainly not executed it.
+   */
+  public CompletableFuture<byte[]> forward(String id, byte[] request) {
+    return running().peers.forward(id, request);
+  }
+
+  /** Responds to what other members {@link #forward}. {@code handler} may block, but not throw. */
+  public void serveForwarded(UnaryOperator<byte[]> handler) {
+    running().node.serve(ForwardedCall.service(handler));
+  }
+
+  /**
+   * Makes a node a member, or readmits one that has lost its disk. Waits until the node has a copy
+   * of the store. Throws {@code STORE_UNAVAILABLE} if this node does not lead, or the other one
+   * cannot be reached.
+   */
+  public void add(Member member) {
+    settings.requireSameNetwork(member);
+    requireLeader();
+    running().bootstrap.add(member);
+  }
+
+  /** Removes a node from the cluster. Throws {@code NOT_FOUND}, and as {@link #add} does. */
+  public void remove(String id) {
+    requireLeader();
+    if (!running()
+        .transfer
+        .hasResponsiveMajorityWithout(id)) { // it could neither be made nor taken back
+      throw StoreErrors.unavailable(
+          ("Cannot remove node %s: most of the remaining members do not respond, so the cluster"
+                  + " could commit no writes. Start them first.")
+              .formatted(id));
+    }
+    running().bootstrap.remove(List.of(id));
+  }
+
+  /**
+   * Transfers leadership to the node {@code to}, or to one of the cluster's choice if it is null.
+   * Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node cannot lead at the moment,
+   * or as {@link #add} does.
+   */
+  public void transferLeadershipTo(@Nullable String to) {
+    requireLeader();
+    if (to == null) {
+      running().transfer.toAny();
+    } else {
+      running().transfer.to(to);
+    }
+  }
+
+  /**
+   * Announces that this node stops, and waits at most {@code timeout} until the others have a
+   * majority without it. Does not wait for a cluster that has no leader, or whose nodes all stop.
+   */
+  public void awaitQuorumOfOthers(Duration timeout) throws InterruptedException {
+    running().guard.await(timeout);
+  }
+
+  /**
+   * Transfers leadership, if this node has it, before it is stopped. Requests that still arrive
+   * here are sent to the new leader.
+   */
+  public void transferLeadership() {
+    if (!isLeader() || running().node.members().size() == 1) {
+      return;
+    }
+    try {
+      running().transfer.toAny();
+    } catch (RuntimeException e) {
+      log.info(
+          "Node {} could not transfer leadership; the other nodes elect a leader once it has"
+              + " stopped. {}",
+          nodeId(),
+          e.getMessage());
+    }
+  }
+
+  private void requireLeader() {
+    if (!isLeader()) {
+      throw StoreErrors.unavailable(
+          "This node is not the leader. Send the request to the leader, or try again.");
+    }
+  }
+
+  /**
+   * Stops taking part in the cluster, after another node has taken over leadership if this one has
+   * it. The store is closed afterwards.
+   */
+  @Override
+  public void close() {
+    ticker.shutdownNow();
+    Running now = running;
+    if (now == null) {
+      return;
+    }
+    now.reconciler.close();
+    now.consistency.close();
+    now.selfCheck.close();
+    now.failover.close();
+    transferLeadership();
+    lifecycle.enter(MemberState.CLOSED);
+    now.stateMonitor.close();
+    now.peers.close();
+    store.stopApplying();
+    try {
+      now.node.close();
+    } finally {
+      store.close();
+    }
+  }
+}

@@ -1,0 +1,210 @@
+package io.varve.cluster.consistency;
+
+import io.varve.checkpoint.CheckpointReader;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/** Sends a checkpoint of the store to a node that repairs itself, or receives one. Thread-safe. */
+final class RepairTransfer {
+  /*
+   *   argument:         | lowest Raft index that the copy may have (8) |
+   *   first response:   | highest Raft index that the copy may have (8) | bytes of its files (8) |
+   *   other responses:  | length of a file name (1) | name | the next bytes of that file |
+   *
+   * The copy holds its exact position, which may have moved while the checkpoint was created.
+   */
+  private static final int CHUNK_BYTES = 1 << 20;
+  private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
+
+  /** What a copy leaves free, since the Raft log may be on the same disk and goes on growing. */
+  private static final long SPARE_BYTES = 64L << 20;
+
+  private final ReplicatedStore store;
+  private final ConsistencyRpc calls;
+  private final CheckpointReader content;
+
+  /** The size of the copy that a source has offered last, if it did not arrive; else 0. */
+  private volatile long offeredBytes;
+
+  RepairTransfer(ReplicatedStore store, ConsistencyRpc calls, CheckpointReader content) {
+    this.store = store;
+    this.calls = calls;
+    this.content = content;
+  }
+
+  /**
+   * Serves {@link ConsistencyRpc.Method#COPY}. Fails as soon as the store needs a repair itself.
+   */
+  void send(ByteString argument, ConsistencyRpc.Responses responses) throws IOException {
+    requireIntact();
+    long lowestIndex = argument.asReadOnlyByteBuffer().getLong();
+    Path work = Files.createDirectories(store.quarantine().workDirectory());
+    Path sent = Files.createTempDirectory(work, "sent");
+    try {
+      Path database = sent.resolve("db");
+      long index = store.copyTo(database).entry().getIndex();
+      if (index < lowestIndex) {
+        throw new IOException(
+            ("The source node is behind: it has applied Raft entry %s, but the copy must include"
+                    + " entry %s.")
+                .formatted(index, lowestIndex));
+      }
+      long highestIndex = store.position().applied().entry().getIndex();
+      responses.accept(encode(highestIndex).concat(encode(bytesOf(database))));
+      for (Path file : list(database)) {
+        send(file, responses);
+      }
+    } finally {
+      DurableFiles.deleteTree(sent);
+    }
+  }
+
+  private void send(Path file, ConsistencyRpc.Responses responses) throws IOException {
+    ByteString name = ByteString.copyFromUtf8(String.valueOf(file.getFileName()));
+    ByteString head = ByteString.copyFrom(new byte[] {(byte) name.size()}).concat(name);
+    try (InputStream source = Files.newInputStream(file)) {
+      byte[] chunk;
+      do {
+        requireIntact();
+        chunk = source.readNBytes(CHUNK_BYTES);
+        responses.accept(head.concat(ByteString.copyFrom(chunk)));
+      } while (chunk.length == CHUNK_BYTES);
+    }
+  }
+
+  private void requireIntact() throws IOException {
+    if (store.quarantine().needsRepair()) {
+      throw new IOException("The store of the source node needs a repair itself.");
+    }
+  }
+
+  /**
+   * Throws unless the disk has space for a copy, without a call to another node. The size is that
+   * of the last offer, or else that of the store here.
+   */
+  void requireDiskSpace() throws IOException {
+    Path database = store.replacer().database();
+    long bytes = offeredBytes == 0 && Files.exists(database) ? bytesOf(database) : offeredBytes;
+    requireDiskSpace(Files.createDirectories(store.quarantine().workDirectory()), bytes);
+  }
+
+  private static void requireDiskSpace(Path directory, long bytes) throws IOException {
+    long freeBytes = Files.getFileStore(directory).getUsableSpace();
+    if (freeBytes - SPARE_BYTES < bytes) {
+      throw new IOException(
+          "A copy of the store needs %s MiB in %s, but %s MiB are free. Free disk space."
+              .formatted((bytes + SPARE_BYTES) >> 20, directory, freeBytes >> 20));
+    }
+  }
+
+  /**
+   * Fetches a copy from {@code source} into {@code database}, which is emptied first. The copy is
+   * verified and on stable storage when this returns. Throws before the disk is full.
+   *
+   * @param lowestIndex the Raft entry that the copy must include
+   * @return a Raft index at or above the position of the copy
+   */
+  long receive(RaftPeer source, long lowestIndex, Path database) throws IOException {
+    DurableFiles.deleteTree(database);
+    Download download = new Download(Files.createDirectories(database));
+    try {
+      calls.call(source, ConsistencyRpc.Method.COPY, encode(lowestIndex), download);
+    } finally {
+      offeredBytes = download.missingBytes > 0 ? download.totalBytes : 0;
+    }
+    for (Path file : list(database)) {
+      DurableFiles.sync(file);
+    }
+    DurableFiles.sync(database);
+    verify(source, database);
+    return download.highestIndex;
+  }
+
+  /** The digest of the source did not read older versions, and did not cover the transfer. */
+  private void verify(RaftPeer source, Path database) throws IOException {
+    try {
+      content.verifyChecksums(database);
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
+        throw e;
+      }
+      throw new IOException(
+          "The copy from node %s is corrupt: %s"
+              .formatted(Member.idOf(source.getId()), StoreErrors.damage(e)),
+          e);
+    }
+  }
+
+  /** Writes the responses of one call to files. */
+  static final class Download implements ConsistencyRpc.Responses {
+    private final Path database;
+    private boolean hasHeader;
+    private long highestIndex;
+    private long totalBytes;
+    private long missingBytes;
+
+    Download(Path database) {
+      this.database = database;
+    }
+
+    @Override
+    public void accept(ByteString response) throws IOException {
+      if (hasHeader) {
+        append(response);
+      } else {
+        hasHeader = true;
+        ByteBuffer head = response.asReadOnlyByteBuffer();
+        highestIndex = head.getLong();
+        totalBytes = head.getLong();
+        missingBytes = totalBytes;
+      }
+      requireDiskSpace(database, missingBytes); // each time, since others write to the disk too
+    }
+
+    private void append(ByteString response) throws IOException {
+      int nameEnd = 1 + Byte.toUnsignedInt(response.byteAt(0));
+      String name = response.substring(1, nameEnd).toStringUtf8();
+      if (!FILE_NAME.matcher(name).matches()) {
+        throw new IOException(
+            "The source node has sent a file with an invalid name; the copy is discarded.");
+      }
+      try (OutputStream file =
+          Files.newOutputStream(
+              database.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+        response.substring(nameEnd).writeTo(file);
+      }
+      missingBytes -= response.size() - nameEnd;
+    }
+  }
+
+  private static ByteString encode(long number) {
+    return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(number).flip());
+  }
+
+  /** A file that a compaction has just deleted counts as empty. */
+  private static long bytesOf(Path database) throws IOException {
+    return list(database).stream().mapToLong(file -> file.toFile().length()).sum();
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+}

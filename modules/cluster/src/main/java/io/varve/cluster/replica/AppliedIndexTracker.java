@@ -1,0 +1,177 @@
+package io.varve.cluster.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.Revision;
+import io.varve.mvcc.Replica;
+import io.varve.store.StoreManager;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/** Tracks how far a store has applied the Raft log, and how far it has flushed. Thread-safe. */
+public final class AppliedIndexTracker {
+  /**
+   * The lock of the {@link ReplicatedStore}, so that nothing is persisted while it is opened again.
+   */
+  private final ReentrantLock applying;
+
+  private final Supplier<StoreManager> sessions;
+  private final Quarantine quarantine;
+
+  /** The last entry that was applied. */
+  private volatile AppliedIndex applied = AppliedIndex.START;
+
+  /** A position that the store will have flushed before long. */
+  @GuardedBy("applying")
+  private AppliedIndex next = AppliedIndex.START;
+
+  /** The last position that is known to be flushed, and was persisted. */
+  private volatile AppliedIndex persisted = AppliedIndex.START;
+
+  /** Not {@link #applying}, which is held for as long as a disk hangs. */
+  private final ReentrantLock waiting = new ReentrantLock();
+
+  private final Condition moved = waiting.newCondition();
+
+  AppliedIndexTracker(
+      ReentrantLock applying, Supplier<StoreManager> sessions, Quarantine quarantine) {
+    this.quarantine = quarantine;
+    this.applying = applying;
+    this.sessions = sessions;
+  }
+
+  /** Returns the last entry that was applied. */
+  public AppliedIndex applied() {
+    return applied;
+  }
+
+  /** Waits until the entry at {@code index} is applied; false if the deadline passes first. */
+  boolean await(long index, long deadlineNanos) throws InterruptedException {
+    if (applied.entry().getIndex() >= index) {
+      return true;
+    }
+    waiting.lock();
+    try {
+      long leftNanos = deadlineNanos - System.nanoTime();
+      while (applied.entry().getIndex() < index && leftNanos > 0) {
+        leftNanos = moved.awaitNanos(leftNanos);
+      }
+      return applied.entry().getIndex() >= index;
+    } finally {
+      waiting.unlock();
+    }
+  }
+
+  private void moveTo(AppliedIndex position) {
+    waiting.lock();
+    try {
+      applied = position;
+      moved.signalAll();
+    } finally {
+      waiting.unlock();
+    }
+  }
+
+  /** The last entry whose effects are in SST files, or one before it. */
+  public AppliedIndex flushed() {
+    return persisted;
+  }
+
+  /** Whether the store has data that did not come from a cluster. */
+  public boolean hasStandaloneData() {
+    if (quarantine.isClosed()) {
+      return false;
+    }
+    Replica replica = replica();
+    return replica.position() == null && !replica.applied().equals(Revision.ZERO);
+  }
+
+  /** Returns to the position that the store has persisted, from which entries will come again. */
+  public void rewind() {
+    resetTo(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
+  }
+
+  /** Moves to the position of a copy that has just replaced the store. */
+  void rewindToCopy() {
+    resetTo(AppliedIndex.of(replica()));
+  }
+
+  /**
+   * Forgets where the store was in the Raft log of another cluster, to bootstrap a new one with it.
+   */
+  public void resetForBootstrap() {
+    replica().storePosition(AppliedIndex.START.toRow());
+    resetTo(AppliedIndex.START);
+  }
+
+  private void resetTo(AppliedIndex position) {
+    applying.lock();
+    try {
+      quarantine.persistPosition(position);
+      persisted = position;
+      moveTo(position);
+      next = position;
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Moves past an entry that changes nothing in the store. */
+  void skip(TermIndex position) {
+    advance(position, 0);
+  }
+
+  /** Moves past an entry whose newest record has this revision. */
+  void advance(TermIndex position, long revision) {
+    applying.lock();
+    try {
+      moveTo(new AppliedIndex(position, Math.max(revision, applied.revision())));
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Flushes the store and persists its position, so that a new member can get a snapshot. */
+  public AppliedIndex flushAndPersist() {
+    AppliedIndex position = applied;
+    var _ = sessions.get().store().flush();
+    persist(position);
+    return position;
+  }
+
+  /**
+   * Persists how far the store has flushed the committed entries, and returns that position.
+   * Entries up to it are no longer needed. Called by the thread that applies them.
+   */
+  AppliedIndex persistFlushed() {
+    applying.lock();
+    try {
+      if (!quarantine.isClosed() && next.revision() <= replica().flushed().value()) {
+        persist(next);
+        next = applied;
+      }
+      return persisted;
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Persists a position up to which everything is flushed. */
+  private void persist(AppliedIndex position) {
+    applying.lock();
+    try {
+      if (position.entry().compareTo(persisted.entry()) > 0) {
+        replica().storePosition(position.toRow());
+        quarantine.persistPosition(position);
+        persisted = position;
+      }
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  private Replica replica() {
+    return sessions.get().store().replica();
+  }
+}

@@ -1,0 +1,141 @@
+package io.varve.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.cluster.TestCluster.Node;
+import io.varve.model.Key;
+import io.varve.model.StoreException;
+import io.varve.model.Value;
+import io.varve.store.StoreManager;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.options.TransactionOptions;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of stores that leave their cluster. */
+@NullMarked
+@Timeout(120)
+@Tag("system")
+final class ForceStandaloneTest {
+  @TempDir private Path directory;
+
+  private static void put(StoreManager sessions, String key) {
+    var _ =
+        sessions
+            .transactions()
+            .execute(
+                TransactionOptions.DEFAULTS,
+                view -> {
+                  view.put(Key.of(key), Value.of("1"));
+                  return true;
+                });
+  }
+
+  private static boolean has(StoreManager sessions, String key) {
+    return sessions.transactions().read(ReadPoint.LATEST, view -> view.get(Key.of(key)) != null);
+  }
+
+  @Test
+  void memberOfAClusterWithOthers_doesNotLeaveUnlessForced() {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      Node node = cluster.nodes().getLast();
+      node.stop();
+      assertThatThrownBy(() -> node.leave(false))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("other nodes may have newer writes")
+          .hasMessageContaining("varve.recovery.leave-cluster");
+      node.start(); // nothing has changed
+      node.awaitMembers(3);
+      assertThat(node.member().state().isOutOfService()).isFalse();
+    }
+  }
+
+  /**
+   * What two of three nodes had logged was acknowledged, although one of them had not applied it.
+   */
+  @Test
+  void lastNode_hasAllThatItEverConfirmed() {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      Node leader = cluster.leader();
+      put(leader.sessions(), "before");
+      List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
+      others.getLast().kill();
+      Node left = others.getFirst();
+      await().atMost(TestCluster.TIMEOUT).until(() -> has(left.sessions(), "before"));
+      left.replicated().stopApplying(); // applies nothing more, and still confirms entries
+      put(leader.sessions(), "acknowledged");
+      assertThat(has(left.sessions(), "acknowledged")).isFalse();
+      left.kill();
+      leader.kill();
+
+      left.leave(true);
+
+      try (StoreManager alone = left.openAlone()) {
+        assertThat(has(alone, "before")).isTrue();
+        assertThat(has(alone, "acknowledged")).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void storeThatAwaitsARepair_leavesOnlyIfDataLossIsAccepted() {
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      Node only = cluster.leader();
+      put(only.sessions(), "doubtful");
+      only.stop();
+      only.replicated().quarantine().start("The test says so.");
+
+      assertThatThrownBy(() -> only.leave(true))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("The test says so.")
+          .hasMessageContaining("varve.recovery.accept-data-loss");
+      assertThat(only.raftDirectory().resolve("REPAIR")).exists();
+
+      only.leave(true, true);
+      try (StoreManager alone = only.openAlone()) {
+        assertThat(has(alone, "doubtful")).isTrue();
+      }
+    }
+  }
+
+  /** It would differ from the others, and no record would tell. */
+  @Test
+  void storeThatWroteAlone_doesNotRejoin() {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      put(cluster.leader().sessions(), "together");
+      Node node = cluster.nodes().getLast();
+      node.stop();
+      try (StoreManager alone = node.openAlone()) {
+        put(alone, "alone");
+      }
+      assertThatThrownBy(node::start)
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("a store of its own");
+    }
+  }
+
+  @Test
+  void onlyMember_leavesByItself_andBeginsAnotherCluster() {
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      Node only = cluster.leader();
+      put(only.sessions(), "first cluster");
+      only.stop();
+      only.leave(false);
+      try (StoreManager alone = only.openAlone()) {
+        put(alone, "alone");
+      }
+      only.start();
+      StoreManager again = cluster.leader().sessions();
+      put(again, "second cluster");
+      assertThat(List.of("first cluster", "alone", "second cluster"))
+          .allMatch(key -> has(again, key));
+    }
+  }
+}

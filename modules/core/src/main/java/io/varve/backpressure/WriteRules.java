@@ -1,0 +1,260 @@
+package io.varve.backpressure;
+
+import io.varve.backpressure.WriteAdmission.Admitted;
+import io.varve.model.LimitErrors;
+import io.varve.model.history.RetentionPolicy;
+import java.time.Duration;
+
+/**
+ * Decides which writes are admitted, by the free disk space and the state of the engine. Pure.
+ *
+ * @param reserveBytes the bytes that must stay free on the disk, at most an eighth of it
+ * @param maxStoreBytes the size that the store may reach; 0 for no limit
+ * @param level0Slow files at level 0 from which writers are delayed
+ * @param level0Stop files at level 0 from which they are refused
+ * @param compactionSlowBytes the bytes waiting for compaction from which writers are delayed
+ * @param compactionStopBytes the bytes waiting for compaction from which they are refused
+ */
+public record WriteRules(
+    long reserveBytes,
+    long maxStoreBytes,
+    long level0Slow,
+    long level0Stop,
+    long compactionSlowBytes,
+    long compactionStopBytes) {
+  /*
+   * Disk space. What matters is not what is free now, but what will be free once all admitted writes are
+   * on disk: unflushed data is still to come. Below the reserve only deletes are admitted, below half
+   * of it nothing; that half is for flushes and a compaction under way, which free space. An alarm
+   * ends by itself a quarter above where it began, so that it does not flutter.
+   *
+   * A compaction of level 0 takes all of it at once and gives nothing back before it is done. If
+   * the engine is behind, this is more than a quarter of the reserve, and the excess must be free
+   * as well. Otherwise it fills the disk, together with a flush and another compaction, and the
+   * engine fails.
+   *
+   * The limit on the size of the store never refuses deletes, since there is still free disk space.
+   * Its alarm ends at 85 % of the limit.
+   *
+   * History is given up before either alarm: from 90 % of the limit down to 80 %, and from two
+   * reserves of free space up to three.
+   *
+   * The engine. A read looks into each file at level 0, and compaction that is too far behind never
+   * catches up. So writers are delayed, the longer the more there is to do, and refused in the end.
+   * The limits of RocksDB's own stalls lie far above: these would hold up the log, and all at once.
+   */
+  private static final int CLEAR_NUMERATOR = 5;
+  private static final int CLEAR_DENOMINATOR = 4;
+  private static final double QUOTA_CLEARED = 0.85;
+  private static final double QUOTA_TIGHT = 0.9;
+  private static final double QUOTA_RELIEVED = 0.8;
+  private static final int RESERVES_TIGHT = 2;
+  private static final int RESERVES_RELIEVED = 3;
+
+  /** By default, history may take one part in this many of the disk and of the limit. */
+  private static final int SHARE_OF_HISTORY = 4;
+
+  /** The reserve is at most one part in this many of the disk. */
+  private static final int MAX_SHARE_OF_DISK = 8;
+
+  /** A compaction of level 0 may take one part in this many of the reserve. */
+  private static final int SHARE_OF_LEVEL_0 = 4;
+
+  /** Copies of a write that the disk holds for a time, see {@link #capacityBytes}. */
+  private static final int COPIES = 3;
+
+  private static final long LONGEST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long STALL_RETRY_MS = 5_000;
+
+  /** Why writes are delayed or refused. */
+  public enum Alarm {
+    NONE,
+    /** The disk is nearly full. */
+    DISK,
+    /** The store is as large as it may be. */
+    QUOTA,
+    /** The engine is behind. */
+    STALL;
+
+    /** Whether writes are refused for lack of space. */
+    public boolean isFull() {
+      return this == DISK || this == QUOTA;
+    }
+  }
+
+  /**
+   * The readings on which a verdict is based.
+   *
+   * @param pendingBytes the bytes that were admitted and are still to be written
+   * @param level0CompactionBytes the bytes that a compaction of level 0 writes before it frees any
+   * @param compactionBytes the bytes waiting for compaction
+   */
+  public record Reading(
+      long freeBytes,
+      long diskBytes,
+      long pendingBytes,
+      long storeBytes,
+      long level0Files,
+      long level0CompactionBytes,
+      long compactionBytes) {
+    /** Returns these readings with the space of another disk. */
+    public Reading onDisk(long otherFreeBytes, long otherDiskBytes) {
+      return new Reading(
+          otherFreeBytes,
+          otherDiskBytes,
+          pendingBytes,
+          storeBytes,
+          level0Files,
+          level0CompactionBytes,
+          compactionBytes);
+    }
+  }
+
+  /**
+   * A decision on writes.
+   *
+   * @param alarm why writes are delayed or refused
+   * @param policy what writers are told
+   */
+  public record Verdict(Alarm alarm, WriteAdmission.Policy policy) {
+    public static final Verdict OK = new Verdict(Alarm.NONE, WriteAdmission.Policy.OPEN);
+  }
+
+  /** The reserve in force on a disk of this size. */
+  public long reserveBytes(long diskBytes) {
+    return Math.min(reserveBytes, diskBytes / MAX_SHARE_OF_DISK);
+  }
+
+  /**
+   * Returns how many bytes of writes the disk has space for before the next check, whatever the
+   * verdict. Each write is stored in the commit log, in SST files, and once more by a compaction.
+   */
+  public long capacityBytes(Reading reading) {
+    long compaction = reading.level0CompactionBytes() + reading.pendingBytes();
+    long left = reading.freeBytes() - reading.pendingBytes() - compaction;
+    return Math.max(0, left / COPIES);
+  }
+
+  /**
+   * Returns how many bytes locks and queues may write before the next check, while other puts are
+   * refused. The data may exceed the limit by a quarter; the log does not count, because it is
+   * trimmed during an alarm. On the disk, an eighth of the reserve is left to deletes alone.
+   */
+  public long coordinationReserveBytes(Reading reading, long logBytes) {
+    long reserve = reserveBytes(reading.diskBytes());
+    long onDisk =
+        (reading.freeBytes() - reading.pendingBytes() - threshold(reserve / 2, true)) / COPIES;
+    long dataBytes = reading.storeBytes() - logBytes + reading.pendingBytes();
+    long inQuota = maxStoreBytes > 0 ? threshold(maxStoreBytes, true) - dataBytes : Long.MAX_VALUE;
+    return Math.max(0, Math.min(onDisk, inQuota));
+  }
+
+  /** Returns the bound on history that applies unless one is set, on a disk of this size. */
+  public long defaultMaxHistoryBytes(long diskBytes) {
+    long space = maxStoreBytes > 0 ? Math.min(maxStoreBytes, diskBytes) : diskBytes;
+    return Math.clamp(space / SHARE_OF_HISTORY, 1, RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES);
+  }
+
+  /** Returns by how many bytes the store should shrink because an alarm is on or near, or 0. */
+  public long excessBytes(Alarm alarm, Reading reading) {
+    long reserve = reserveBytes(reading.diskBytes());
+    long left = reading.freeBytes() - claimedBytes(reading, reserve);
+    long byDisk = left < RESERVES_TIGHT * reserve ? RESERVES_RELIEVED * reserve - left : 0;
+    long used = reading.storeBytes() + reading.pendingBytes();
+    boolean isTight =
+        maxStoreBytes > 0 && (alarm == Alarm.QUOTA || used >= maxStoreBytes * QUOTA_TIGHT);
+    return Math.max(byDisk, isTight ? used - (long) (maxStoreBytes * QUOTA_RELIEVED) : 0);
+  }
+
+  /** Returns the verdict that follows {@code before}. */
+  public Verdict evaluate(Verdict before, Reading reading) {
+    Admitted byDisk = byDisk(before, reading);
+    if (byDisk != Admitted.ALL) {
+      return diskFull(byDisk, reading);
+    }
+    if (isOverQuota(before, reading)) {
+      return overQuota(reading);
+    }
+    double stall =
+        Math.max(
+            share(reading.level0Files(), level0Slow, level0Stop),
+            share(reading.compactionBytes(), compactionSlowBytes, compactionStopBytes));
+    if (stall >= 1) {
+      return new Verdict(
+          Alarm.STALL,
+          new WriteAdmission.Policy(
+              Admitted.NONE,
+              () ->
+                  LimitErrors.compactionBehind(
+                      reading.level0Files(), reading.compactionBytes(), STALL_RETRY_MS),
+              0));
+    }
+    if (stall > 0) {
+      long delay = Math.round(stall * LONGEST_DELAY_NANOS);
+      return new Verdict(Alarm.STALL, WriteAdmission.Policy.delayed(delay));
+    }
+    return Verdict.OK;
+  }
+
+  private Admitted byDisk(Verdict before, Reading reading) {
+    long reserve = reserveBytes(reading.diskBytes());
+    Admitted was = before.alarm() == Alarm.DISK ? before.policy().admitted() : Admitted.ALL;
+    if (reading.freeBytes() - reading.pendingBytes()
+        < threshold(reserve / 2, was == Admitted.NONE)) {
+      return Admitted.NONE;
+    }
+    long left = reading.freeBytes() - claimedBytes(reading, reserve);
+    return left < threshold(reserve, was != Admitted.ALL) ? Admitted.DELETES : Admitted.ALL;
+  }
+
+  /**
+   * Returns the bytes still to be written, plus those that level 0 needs above its share of the
+   * reserve.
+   */
+  private static long claimedBytes(Reading reading, long reserve) {
+    long pending = reading.pendingBytes();
+    long compaction = reading.level0CompactionBytes() + pending; // which will be at level 0 by then
+    return pending + Math.max(0, compaction - reserve / SHARE_OF_LEVEL_0);
+  }
+
+  private static long threshold(long bytes, boolean isRaised) {
+    return isRaised ? bytes / CLEAR_DENOMINATOR * CLEAR_NUMERATOR : bytes;
+  }
+
+  private Verdict diskFull(Admitted admitted, Reading reading) {
+    long reserve = reserveBytes(reading.diskBytes());
+    return new Verdict(
+        Alarm.DISK,
+        new WriteAdmission.Policy(
+            admitted,
+            () ->
+                LimitErrors.diskFull(reading.freeBytes(), claimedBytes(reading, reserve), reserve),
+            0));
+  }
+
+  private boolean isOverQuota(Verdict before, Reading reading) {
+    double cleared = before.alarm() == Alarm.QUOTA ? QUOTA_CLEARED : 1;
+    return maxStoreBytes > 0
+        && reading.storeBytes() + reading.pendingBytes() >= maxStoreBytes * cleared;
+  }
+
+  private Verdict overQuota(Reading reading) {
+    return new Verdict(
+        Alarm.QUOTA,
+        new WriteAdmission.Policy(
+            Admitted.DELETES,
+            () ->
+                LimitErrors.storeFull(
+                    reading.storeBytes() + reading.pendingBytes(),
+                    maxStoreBytes,
+                    (long) (maxStoreBytes * QUOTA_CLEARED)),
+            0));
+  }
+
+  /**
+   * How far a value has come between two bounds: 0 up to the first, 1 or more from the second on.
+   */
+  private static double share(long value, long from, long to) {
+    return Math.max(0, (double) (value - from) / (to - from));
+  }
+}

@@ -1,0 +1,102 @@
+package io.varve.checkpoint;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.mvcc.schema.StoreFormat;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Verifies a checkpoint that arrives file by file from outside. Thread-safe. */
+public final class CheckpointCopy {
+  /** The prefix of the paths of the database files. */
+  public static final String DATABASE_PREFIX = CheckpointVerifier.DATABASE + "/";
+
+  /** The path of the manifest. */
+  public static final String MANIFEST = ManifestFile.NAME;
+
+  /** The path of the checksums. */
+  public static final String CHECKSUMS = ChecksumFile.NAME;
+
+  private final CheckpointManifest manifest;
+
+  private CheckpointCopy(CheckpointManifest manifest) {
+    this.manifest = manifest;
+  }
+
+  /** Whether {@code text} has the form of the id of a checkpoint. */
+  public static boolean isId(String text) {
+    return CheckpointId.parse(text) != null;
+  }
+
+  /**
+   * Compares the files that have arrived with their checksums. Throws {@code BACKUP_DAMAGED}.
+   *
+   * @param database the SHA-256 of each database file, by path
+   * @param manifestFile the content of {@link #MANIFEST}
+   * @param checksumFile the content of {@link #CHECKSUMS}
+   */
+  public static CheckpointCopy of(
+      SortedMap<String, String> database, byte[] manifestFile, byte[] checksumFile) {
+    SortedMap<String, String> expected = ChecksumFile.parse(checksumFile);
+    if (expected == null) {
+      throw damaged("File " + CHECKSUMS + " was changed.");
+    }
+    SortedMap<String, String> found = new TreeMap<>(database);
+    found.put(MANIFEST, FileOperations.sha256(manifestFile));
+    found.forEach(
+        (path, sum) -> {
+          if (!sum.equals(expected.get(path))) {
+            throw damaged("File " + path + " does not match its checksum.");
+          }
+        });
+    if (expected.size() != found.size()) {
+      throw damaged("It has " + found.size() + " of its " + expected.size() + " files.");
+    }
+    CheckpointManifest manifest = ManifestFile.parse(manifestFile);
+    if (manifest == null || !isPlausible(manifest)) {
+      throw damaged("File " + MANIFEST + " is not a valid manifest.");
+    }
+    return new CheckpointCopy(manifest);
+  }
+
+  private static boolean isPlausible(CheckpointManifest manifest) {
+    return isId(manifest.id())
+        && manifest.revision() >= 0
+        && manifest.revision() <= Revision.MAX_VALUE
+        && manifest.ceiling() <= Revision.MAX_VALUE;
+  }
+
+  /** Returns the error for a backup with this problem, which is a sentence. */
+  public static StoreException damaged(String problem) {
+    return StoreErrors.of(
+        ErrorCode.BACKUP_DAMAGED,
+        "The backup is damaged. "
+            + problem
+            + " Copy it again from its origin, or use another one.");
+  }
+
+  public CheckpointManifest manifest() {
+    return manifest;
+  }
+
+  /**
+   * Reads every block and key of the database, and compares them with the manifest. Throws {@code
+   * BACKUP_DAMAGED} and {@code UNKNOWN_FORMAT}.
+   */
+  public void verifyContent(Path database, CheckpointReader reader) {
+    if (!StoreFormat.isKnown(manifest.formatVersion())) {
+      throw StoreErrors.unknownCheckpointFormat(
+          manifest.id(), manifest.formatVersion(), StoreFormat.NEWEST);
+    }
+    List<String> problems = new ArrayList<>();
+    var _ = new CheckpointVerifier(reader).compareContent(database, manifest, problems);
+    if (!problems.isEmpty()) {
+      throw damaged(problems.getFirst());
+    }
+  }
+}

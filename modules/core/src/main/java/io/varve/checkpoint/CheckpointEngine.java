@@ -1,0 +1,29 @@
+package io.varve.checkpoint;
+
+import io.varve.storage.StorageService;
+import java.nio.file.Path;
+
+/** Opens databases of the storage engine other than the running store. */
+public interface CheckpointEngine {
+  /**
+   * Opens a database without changing it; the engine writes its text log to {@code
+   * infoLogDirectory}.
+   */
+  StorageService openReadOnly(Path database, Path infoLogDirectory);
+
+  /** Opens a database for reading and writing, as the store is opened. */
+  StorageService open(Path database);
+
+  /**
+   * Locks a closed database against being opened, until the result is closed. Throws {@code
+   * STORE_LOCKED} if it is open elsewhere.
+   */
+  Lock lock(Path database);
+
+  interface Lock extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  String version();
+}

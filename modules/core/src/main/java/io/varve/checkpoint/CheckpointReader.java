@@ -1,0 +1,88 @@
+package io.varve.checkpoint;
+
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.ErasureTable;
+import io.varve.storage.StorageFile;
+import io.varve.storage.StorageService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the databases of checkpoints and stores without changing them. Thread-safe. */
+public final class CheckpointReader {
+  /** Does what {@link CheckpointEngine#openReadOnly} does. */
+  private final BiFunction<Path, Path, StorageService> opening;
+
+  public CheckpointReader(CheckpointEngine engine) {
+    this(engine::openReadOnly);
+  }
+
+  CheckpointReader(BiFunction<Path, Path, StorageService> opening) {
+    this.opening = opening;
+  }
+
+  /**
+   * Verifies a copy as {@link #verifyChecksums} does, and returns a digest of its state at {@code
+   * revision}. Also throws what {@link StateDigest#of} throws.
+   */
+  StateDigest verifyAndDigest(Path database, Revision revision) {
+    return reading(database, storage -> StateDigest.of(verified(storage), revision));
+  }
+
+  /**
+   * Reads every block of every file of a copy that the engine has created. Throws {@code
+   * STORAGE_CORRUPTED} if a checksum does not match or the copy does not open, and {@code
+   * SHUTTING_DOWN} once the thread is interrupted.
+   */
+  public void verifyChecksums(Path database) {
+    var _ = reading(database, CheckpointReader::verified);
+  }
+
+  private static StorageService verified(StorageService storage) {
+    for (StorageFile file : storage.files()) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw StoreErrors.shuttingDown();
+      }
+      storage.verify(file);
+    }
+    return storage;
+  }
+
+  /** The highest revision that the store in {@code database} may have given out. */
+  long lastAssigned(Path database) {
+    return reading(database, RestorePreparer::lastAssigned);
+  }
+
+  /** The revision of the erasure up to which the store in {@code database} has no erased value. */
+  long erasedTo(Path database) {
+    return reading(database, storage -> new ErasureTable(storage).erasedTo());
+  }
+
+  /** The name of the log of the store in {@code database}, or null if it has none. */
+  @Nullable String logOf(Path database) {
+    return reading(database, RestorePreparer::logOf);
+  }
+
+  private <T extends @Nullable Object> T reading(Path database, Function<StorageService, T> work) {
+    Path infoLogs = newTemporaryDirectory();
+    try (StorageService storage = opening.apply(database, infoLogs)) {
+      return work.apply(storage);
+    } finally {
+      FileOperations.REAL.deleteTreeQuietly(infoLogs);
+    }
+  }
+
+  private static Path newTemporaryDirectory() {
+    try {
+      return Files.createTempDirectory("varve-checkpoint-");
+    } catch (IOException e) {
+      throw StoreErrors.io("create a temporary directory", e.toString(), e);
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package io.varve.checkpoint;
+
+import io.varve.model.LimitErrors;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.storage.StorageService;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replaces the store with a verified checkpoint or backup. Used by one thread at a time. */
+final class CheckpointRestorer {
+  private static final Logger log = LoggerFactory.getLogger(CheckpointRestorer.class);
+
+  /**
+   * A file in the database directory that names the checkpoint last restored at a start because of
+   * a setting. Other restores copy it, since the setting may still be there at the next start.
+   */
+  static final String RESTORED = "RESTORED";
+
+  /** Spare disk space for the engine, which writes a little when it opens the copy. */
+  private static final long SPARE_BYTES = 16L << 20;
+
+  /** The directory in which a restore at a start keeps the stores that it has replaced. */
+  static final String REPLACED = "replaced";
+
+  private final Path dataDirectory;
+  private final CheckpointEngine engine;
+  private final CheckpointReader content;
+  private final Supplier<StoreId> newIds;
+  private final InstantSource clock;
+  private final FileOperations disk;
+
+  /**
+   * Whether the running restore has kept the store that it replaces, whose log must then stay too.
+   */
+  private boolean keepsReplaced;
+
+  CheckpointRestorer(
+      Path dataDirectory,
+      CheckpointEngine engine,
+      CheckpointReader content,
+      Supplier<StoreId> newIds,
+      InstantSource clock,
+      FileOperations disk) {
+    this.dataDirectory = dataDirectory;
+    this.engine = engine;
+    this.content = content;
+    this.newIds = newIds;
+    this.clock = clock;
+    this.disk = disk;
+  }
+
+  /**
+   * Restores a checkpoint that has just been verified.
+   *
+   * @param mark the content of the file {@link #RESTORED}, or null for no such file
+   */
+  RestoredCheckpoint restore(
+      CheckpointManifest manifest, Path checkpoint, @Nullable String mark, StoreRestarter swap) {
+    requireSpace(dataDirectory, manifest.bytes());
+    return replaceWith(
+        staging -> {
+          copy(checkpoint, staging);
+          return new RestoreSource.Copy(
+              manifest.id(),
+              new Revision(manifest.revision()),
+              manifest.ceiling(),
+              manifest.createdAt());
+        },
+        mark,
+        swap);
+  }
+
+  /** Restores a backup. */
+  RestoredCheckpoint restore(RestoreSource source, @Nullable String mark, StoreRestarter swap) {
+    return replaceWith(source::copyTo, mark, swap);
+  }
+
+  private RestoredCheckpoint replaceWith(
+      Function<Path, RestoreSource.Copy> copying, @Nullable String mark, StoreRestarter swap) {
+    Path staging = dataDirectory.resolve(DataDirectoryRestore.STAGING);
+    try {
+      disk.deleteTree(staging);
+      disk.createDirectories(staging);
+      RestoreSource.Copy copy = copying.apply(staging);
+      RestoredCheckpoint restored =
+          swap.whileClosed(lastAssigned -> install(copy, staging, mark, lastAssigned));
+      log.info(
+          "Restored checkpoint {}: store {} at revision {}",
+          restored.id(),
+          restored.storeId(),
+          restored.revision());
+      restored.warnings().forEach(log::warn);
+      return restored;
+    } finally {
+      disk.deleteTreeQuietly(staging);
+    }
+  }
+
+  static void requireSpace(Path directory, long bytes) {
+    long free;
+    try {
+      free = Files.getFileStore(directory).getUsableSpace();
+    } catch (IOException e) {
+      throw StoreErrors.io("read the free disk space", e.toString(), e);
+    }
+    if (free < bytes + SPARE_BYTES) {
+      throw LimitErrors.noSpaceToRestore(bytes + SPARE_BYTES, free);
+    }
+  }
+
+  /** Copies the database, and checks the copied bytes against the checksums of the checkpoint. */
+  private void copy(Path checkpoint, Path staging) {
+    SortedMap<String, String> sums =
+        ChecksumFile.parse(FileOperations.read(checkpoint.resolve(ChecksumFile.NAME)));
+    for (Path file : FileOperations.list(checkpoint.resolve(CheckpointVerifier.DATABASE))) {
+      String name = FileOperations.name(file);
+      String copied = disk.copy(file, staging.resolve(name));
+      String path = CheckpointVerifier.DATABASE + "/" + name;
+      if (sums == null || !copied.equals(sums.get(path))) {
+        throw StoreErrors.checkpointDamaged(
+            FileOperations.name(checkpoint), "File " + path + " was changed.");
+      }
+    }
+  }
+
+  private RestoredCheckpoint install(
+      RestoreSource.Copy staged, Path staging, @Nullable String mark, long lastAssigned) {
+    StoreId newId = newIds.get();
+    Revision revision = staged.revision();
+    long above = RevisionJump.ceiling(Math.max(lastAssigned, staged.ceiling()), clock.instant());
+    Revision ceiling;
+    disk.announce("prepare", staging);
+    try (StorageService copy = engine.open(staging)) {
+      ceiling =
+          RestorePreparer.prepare(
+              copy, revision, staged.time(), clock.instant(), newId, above, replacedLog());
+    }
+    if (mark != null) {
+      disk.write(staging.resolve(RESTORED), (mark + "\n").getBytes(StandardCharsets.US_ASCII));
+    }
+    disk.syncTree(staging);
+    disk.rename(staging, dataDirectory.resolve(DataDirectoryRestore.READY));
+    disk.sync(dataDirectory);
+    DataDirectoryRestore.finish(dataDirectory, disk);
+    return new RestoredCheckpoint(staged.id(), newId, revision, ceiling, staged.warnings());
+  }
+
+  /** The name of the log of the store in the data directory, which is removed with that store. */
+  private @Nullable String replacedLog() {
+    Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
+    if (!FileOperations.exists(database) || keepsReplaced) {
+      return null;
+    }
+    try {
+      return content.logOf(database);
+    } catch (StoreException e) {
+      log.warn(
+          "The commit log of the replaced store is not deleted, because its name cannot be read."
+              + " After this start, delete each directory of the commit log that is not named after"
+              + " the new store's id, unless other stores share varve.log.dir. {}",
+          StoreErrors.damage(e));
+      return null;
+    }
+  }
+
+  /** The content of the file {@link #RESTORED} of the store in the data directory, or null. */
+  @Nullable String mark() {
+    Path file = markFile();
+    if (!FileOperations.isFile(file)) {
+      return null;
+    }
+    return new String(FileOperations.read(file), StandardCharsets.US_ASCII).strip();
+  }
+
+  Path markFile() {
+    return dataDirectory.resolve(DataDirectoryRestore.DATABASE).resolve(RESTORED);
+  }
+
+  /**
+   * Returns what swaps the stores at a start. The store in the data directory may be broken, and no
+   * backup is known to have its commits, so it is kept in {@link #REPLACED} unless it is empty.
+   */
+  StoreRestarter atStart() {
+    return work -> {
+      Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
+      long lastAssigned = 0;
+      try {
+        lastAssigned = FileOperations.exists(database) ? content.lastAssigned(database) : 0;
+        keepsReplaced = lastAssigned > 0;
+      } catch (StoreException e) {
+        log.warn("Cannot read the store that is replaced: {} The restore continues", e.detail());
+        keepsReplaced =
+            FileOperations.list(database).stream()
+                .anyMatch(file -> FileOperations.name(file).endsWith(".sst"));
+      }
+      try {
+        if (keepsReplaced) {
+          keep(database);
+        }
+        return work.apply(Math.max(lastAssigned, RestorePreparer.lastSynced(dataDirectory)));
+      } finally {
+        keepsReplaced = false;
+      }
+    };
+  }
+
+  /** Links the SST files, and copies the others: they change again if the restore fails. */
+  private void keep(Path database) {
+    Path parent = dataDirectory.resolve(REPLACED);
+    String stamp = CheckpointId.stampOf(clock.instant());
+    Path kept = parent.resolve(stamp);
+    for (int i = 2; FileOperations.exists(kept); i++) {
+      kept = parent.resolve(stamp + "-" + i);
+    }
+    Path copy = kept.resolve(DataDirectoryRestore.DATABASE);
+    disk.createDirectories(copy);
+    for (Path file : FileOperations.list(database)) {
+      String name = FileOperations.name(file);
+      if (name.endsWith(".sst")) {
+        disk.link(file, copy.resolve(name));
+      } else if (FileOperations.isFile(file)
+          && !name.equals("LOCK")) { // to open it would release the lock
+        var _ = disk.copy(file, copy.resolve(name));
+      }
+    }
+    disk.syncTree(kept);
+    disk.sync(parent);
+    log.warn(
+        "The replaced store is kept in {}, and its commit log stays where it is. Delete both once"
+            + " you no longer need them; see \"After a restore\" in docs/operate/backup.md",
+        kept);
+  }
+}

@@ -1,0 +1,16 @@
+package io.varve.checkpoint;
+
+import java.nio.file.Path;
+
+/**
+ * The settings of a {@link CheckpointService}.
+ *
+ * @param directory the directory of checkpoints; created if missing
+ * @param varveVersion the version of Varve to write into manifests
+ */
+public record CheckpointSettings(Path dataDirectory, Path directory, String varveVersion) {
+  /** The directory of a checkpoint that a continuous backup is uploading. A start deletes it. */
+  public Path uploadDirectory() {
+    return dataDirectory.resolve("upload.tmp");
+  }
+}

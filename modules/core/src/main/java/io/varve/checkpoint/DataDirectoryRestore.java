@@ -1,0 +1,64 @@
+package io.varve.checkpoint;
+
+import java.nio.file.Path;
+
+/** Performs the last steps of a restore, in which the prepared store replaces the old one. */
+public final class DataDirectoryRestore {
+  /*
+   * A restore builds the new store in `restore.tmp`. Renaming that to `restore.ready` is the point
+   * of no return: before it a crash leaves the old store, after it the new one. The remaining steps
+   * can be repeated after any interruption: rename the old store, give its name to the new one,
+   * delete the old one. Each rename is synced before the next, so the file system cannot persist a
+   * later one without an earlier one.
+   */
+  static final String DATABASE = "db";
+  static final String STAGING = "restore.tmp";
+  static final String READY = "restore.ready";
+  static final String OLD = "db.old";
+
+  private DataDirectoryRestore() {}
+
+  /**
+   * Completes or undoes an interrupted restore and removes its leftovers; does nothing if there is
+   * none. The caller must have exclusive use of the data directory, with the store closed.
+   */
+  public static void finish(Path dataDirectory) {
+    finish(dataDirectory, FileOperations.REAL);
+  }
+
+  /** Returns the current place of the database that {@link #finish} will leave as the store. */
+  public static Path nextDatabase(Path dataDirectory) {
+    Path ready = dataDirectory.resolve(READY);
+    return FileOperations.exists(ready) ? ready : dataDirectory.resolve(DATABASE);
+  }
+
+  /**
+   * Schedules {@code database}, an engine's directory on the same disk, to replace the store when
+   * that is opened next. Durable when this returns.
+   */
+  public static void replace(Path dataDirectory, Path database) {
+    Path ready = dataDirectory.resolve(READY);
+    FileOperations.REAL.deleteTree(ready);
+    FileOperations.REAL.rename(database, ready);
+    FileOperations.REAL.sync(dataDirectory);
+  }
+
+  static void finish(Path dataDirectory, FileOperations disk) {
+    Path database = dataDirectory.resolve(DATABASE);
+    Path ready = dataDirectory.resolve(READY);
+    Path old = dataDirectory.resolve(OLD);
+    disk.deleteTree(dataDirectory.resolve(STAGING));
+    if (FileOperations.exists(ready)) {
+      if (FileOperations.exists(database)) {
+        disk.deleteTree(old);
+        disk.rename(database, old);
+        disk.sync(dataDirectory);
+      }
+      disk.rename(ready, database);
+      disk.sync(dataDirectory);
+    }
+    if (FileOperations.exists(database)) {
+      disk.deleteTree(old);
+    }
+  }
+}

@@ -1,0 +1,281 @@
+package io.varve.checkpoint;
+
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs file system operations as steps that a test can observe. Written data is synced when a
+ * step returns, but the directory entry is not: that takes a {@link #sync} of the directory.
+ * Failures throw {@code STORAGE_IO}.
+ */
+final class FileOperations {
+  private static final Logger log = LoggerFactory.getLogger(FileOperations.class);
+  private static final int BUFFER_BYTES = 256 * 1024;
+
+  /** Is notified before every step, and may stop the work there by throwing. */
+  interface StepListener {
+    void before(String what, Path path);
+  }
+
+  /** The file system without a listener. */
+  static final FileOperations REAL = new FileOperations((_, _) -> {});
+
+  private final StepListener listener;
+
+  FileOperations(StepListener listener) {
+    this.listener = listener;
+  }
+
+  /** Announces a step that is not performed by this class. */
+  void announce(String what, Path path) {
+    listener.before(what, path);
+  }
+
+  /** Creates a directory and its parents unless they exist. */
+  void createDirectories(Path directory) {
+    run("create", directory, () -> Files.createDirectories(directory));
+  }
+
+  /** Writes a new file. */
+  void write(Path file, byte[] content) {
+    run(
+        "write",
+        file,
+        () -> {
+          try (FileChannel channel = newFile(file)) {
+            writeAll(channel, ByteBuffer.wrap(content));
+            channel.force(true);
+          }
+        });
+  }
+
+  /** Copies a file to a new one and returns the SHA-256 of the bytes read. */
+  String copy(Path from, Path to) {
+    MessageDigest hash = newHash();
+    run(
+        "copy",
+        to,
+        () -> {
+          try (InputStream source = Files.newInputStream(from);
+              FileChannel target = newFile(to)) {
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int length = source.read(buffer); length >= 0; length = source.read(buffer)) {
+              hash.update(buffer, 0, length);
+              writeAll(target, ByteBuffer.wrap(buffer, 0, length));
+            }
+            target.force(true);
+          }
+        });
+    return hex(hash);
+  }
+
+  private static FileChannel newFile(Path file) throws IOException {
+    return FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+  }
+
+  private static void writeAll(FileChannel channel, ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      channel.write(bytes);
+    }
+  }
+
+  /** Syncs a file, or the entries of a directory, to stable storage. */
+  void sync(Path path) {
+    run(
+        "sync",
+        path,
+        () -> {
+          try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+          }
+        });
+  }
+
+  /** Syncs everything below a directory, and the directory last. */
+  void syncTree(Path directory) {
+    for (Path entry : list(directory)) {
+      if (isDirectory(entry)) {
+        syncTree(entry);
+      } else {
+        sync(entry);
+      }
+    }
+    sync(directory);
+  }
+
+  /** Gives a file a second name on the same file system. */
+  void link(Path existing, Path link) {
+    run("link", link, () -> Files.createLink(link, existing));
+  }
+
+  /** Renames a directory atomically. The new name must not exist. */
+  void rename(Path from, Path to) {
+    run("rename", from, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  /** Deletes a directory with all its contents, if it exists. */
+  void deleteTree(Path directory) {
+    if (!exists(directory)) {
+      return;
+    }
+    List<Path> outermostFirst = new ArrayList<>();
+    run(
+        "list",
+        directory,
+        () -> {
+          try (Stream<Path> tree = Files.walk(directory)) {
+            tree.forEach(outermostFirst::add);
+          }
+        });
+    for (Path path : outermostFirst.reversed()) {
+      run("delete", path, () -> Files.deleteIfExists(path));
+    }
+  }
+
+  /**
+   * Deletes a directory like {@link #deleteTree}, but only logs failures. The next start removes
+   * the rest.
+   */
+  void deleteTreeQuietly(Path directory) {
+    try {
+      deleteTree(directory);
+    } catch (StoreException e) {
+      log.warn(
+          "Cannot remove {}. The next start removes it if it is an unfinished checkpoint or"
+              + " restore.",
+          directory,
+          e);
+    }
+  }
+
+  /** Lists the entries of a directory, sorted; empty if the directory does not exist. */
+  static List<Path> list(Path directory) {
+    List<Path> entries = new ArrayList<>();
+    if (!exists(directory)) {
+      return entries;
+    }
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {
+      found.forEach(entries::add);
+    } catch (IOException e) {
+      throw failed("list", directory, e);
+    }
+    entries.sort(null);
+    return entries;
+  }
+
+  static boolean exists(Path path) {
+    return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  static boolean isDirectory(Path path) {
+    return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  static boolean isFile(Path path) {
+    return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  static String name(Path path) {
+    return String.valueOf(path.getFileName());
+  }
+
+  static String sha256(Path file) {
+    MessageDigest hash = newHash();
+    try (InputStream source = Files.newInputStream(file)) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int length = source.read(buffer); length >= 0; length = source.read(buffer)) {
+        hash.update(buffer, 0, length);
+      }
+    } catch (IOException e) {
+      throw failed("read", file, e);
+    }
+    return hex(hash);
+  }
+
+  static String sha256(byte[] content) {
+    return HexFormat.of().formatHex(newHash().digest(content));
+  }
+
+  static byte[] read(Path file) {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw failed("read", file, e);
+    }
+  }
+
+  /** Returns an object that is equal for all hard links to a file. */
+  static Object identity(Path file) {
+    try {
+      BasicFileAttributes attributes =
+          Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      return Objects.requireNonNullElse(attributes.fileKey(), file);
+    } catch (IOException e) {
+      throw failed("read", file, e);
+    }
+  }
+
+  static long size(Path file) {
+    try {
+      return Files.size(file);
+    } catch (IOException e) {
+      throw failed("read", file, e);
+    }
+  }
+
+  private static String hex(MessageDigest hash) {
+    return HexFormat.of().formatHex(hash.digest());
+  }
+
+  private static MessageDigest newHash() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(
+          "This Java runtime lacks SHA-256, which every runtime must have.", e);
+    }
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private void run(String what, Path path, Step step) {
+    listener.before(what, path);
+    try {
+      step.run();
+    } catch (IOException e) {
+      throw failed(what, path, e);
+    } catch (UncheckedIOException e) {
+      throw failed(what, path, Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  private static StoreException failed(String what, Path path, IOException e) {
+    return e instanceof ClosedByInterruptException
+        ? StoreErrors.shuttingDown()
+        : StoreErrors.io(what + " " + path, e.toString(), e);
+  }
+}

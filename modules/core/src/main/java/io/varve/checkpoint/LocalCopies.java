@@ -1,0 +1,90 @@
+package io.varve.checkpoint;
+
+import io.varve.model.StoreException;
+import io.varve.model.history.Erasure;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds the copies of the store beside it that may have erased values. Used by one thread. */
+public final class LocalCopies {
+  private final CheckpointService checkpoints;
+  private final CheckpointSettings settings;
+  private final CheckpointReader reader;
+
+  /**
+   * For each checkpoint, by id, the erasure up to which it is clean. A checkpoint never changes.
+   */
+  private final Map<String, Long> erasedTo = new HashMap<>();
+
+  /**
+   * The copies that are not clean.
+   *
+   * @param erasedTo the revision of the erasure up to which all copies are clean
+   */
+  public record Findings(long erasedTo, List<Erasure.Obstacle> obstacles) {}
+
+  /** Creates a search over the directories of {@code settings}. */
+  public LocalCopies(
+      CheckpointService checkpoints, CheckpointSettings settings, CheckpointEngine engine) {
+    this.checkpoints = checkpoints;
+    this.settings = settings;
+    this.reader = new CheckpointReader(engine);
+  }
+
+  /**
+   * Returns the copies that were made before the database was clean of the erasure {@code
+   * revision}.
+   */
+  public Findings before(long revision) {
+    List<Erasure.Obstacle> obstacles = new ArrayList<>();
+    // First, because an unfinished copy may become a checkpoint meanwhile.
+    if (hasUnfinishedCopy()) {
+      obstacles.add(Erasure.Obstacle.work("A copy of the store is being made, sent or restored."));
+    }
+    for (Path kept :
+        FileOperations.list(settings.dataDirectory().resolve(CheckpointRestorer.REPLACED))) {
+      String name = CheckpointRestorer.REPLACED + "/" + FileOperations.name(kept);
+      obstacles.add(
+          new Erasure.Obstacle(
+              Erasure.Obstacle.Kind.CHECKPOINT,
+              name,
+              "A restore has kept the store that it replaced. Delete %s in the data directory, and the commit log of that store."
+                  .formatted(name)));
+    }
+    long lowest = obstacles.isEmpty() ? revision : 0;
+    List<String> ids = checkpoints.list().stream().map(Checkpoint::id).toList();
+    erasedTo.keySet().retainAll(ids);
+    for (String id : ids) {
+      long clean = erasedTo.computeIfAbsent(id, this::readErasedTo);
+      lowest = Math.min(lowest, clean);
+      if (clean < revision) {
+        obstacles.add(
+            new Erasure.Obstacle(
+                Erasure.Obstacle.Kind.CHECKPOINT,
+                id,
+                "Checkpoint %s is older than the erasure. To delete it, run varve checkpoint rm %s."
+                    .formatted(id, id)));
+      }
+    }
+    return new Findings(lowest, obstacles);
+  }
+
+  private boolean hasUnfinishedCopy() {
+    return FileOperations.exists(settings.uploadDirectory())
+        || FileOperations.exists(settings.dataDirectory().resolve(DataDirectoryRestore.STAGING))
+        || FileOperations.list(settings.directory()).stream()
+            .map(FileOperations::name)
+            .anyMatch(CheckpointService::isUnfinished);
+  }
+
+  private long readErasedTo(String id) {
+    try {
+      return reader.erasedTo(settings.directory().resolve(id).resolve(CheckpointVerifier.DATABASE));
+    } catch (StoreException _) {
+      return 0; // a damaged checkpoint may have anything
+    }
+  }
+}

@@ -1,0 +1,14 @@
+package io.varve.checkpoint;
+
+import io.varve.model.Revision;
+import io.varve.model.StoreId;
+import java.util.List;
+
+/**
+ * The result of a restore: the checkpoint, the new id of the store, and the restored revision. The
+ * next commit gets a revision above {@code ceiling}.
+ *
+ * @param warnings see {@link RestoreSource.Copy#warnings}
+ */
+public record RestoredCheckpoint(
+    String id, StoreId storeId, Revision revision, Revision ceiling, List<String> warnings) {}

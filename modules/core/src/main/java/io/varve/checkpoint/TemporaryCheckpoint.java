@@ -1,0 +1,38 @@
+package io.varve.checkpoint;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
+/**
+ * A verified checkpoint that is not listed, and exists only to be copied elsewhere. Closing deletes
+ * it; after a crash the next start does. For one thread.
+ */
+public final class TemporaryCheckpoint implements AutoCloseable {
+  private final Path directory;
+  private final CheckpointManifest manifest;
+  private final FileOperations disk;
+
+  TemporaryCheckpoint(Path directory, CheckpointManifest manifest, FileOperations disk) {
+    this.directory = directory;
+    this.manifest = manifest;
+    this.disk = disk;
+  }
+
+  public CheckpointManifest manifest() {
+    return manifest;
+  }
+
+  /** Returns its files by relative path: the database, then the manifest, then the checksums. */
+  public SequencedMap<String, Path> files() {
+    SequencedMap<String, Path> files = new LinkedHashMap<>(ChecksumFile.files(directory));
+    files.putLast(ManifestFile.NAME, directory.resolve(ManifestFile.NAME));
+    files.putLast(ChecksumFile.NAME, directory.resolve(ChecksumFile.NAME));
+    return files;
+  }
+
+  @Override
+  public void close() {
+    disk.deleteTreeQuietly(directory);
+  }
+}

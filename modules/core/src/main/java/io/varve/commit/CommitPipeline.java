@@ -1,0 +1,446 @@
+package io.varve.commit;
+
+import io.varve.log.AppendCallback;
+import io.varve.log.Commit;
+import io.varve.log.CommitLog;
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableLimits;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.PreparedWrites;
+import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.Invariant;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.LimitErrors;
+import io.varve.model.history.Attribution;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** Orders commits, appends them to the log, and makes them visible. Thread-safe. */
+public final class CommitPipeline {
+  /*
+   * A commit passes three points, and all commits pass each of them in the same order:
+   *
+   *   ordered   it has a revision and is in a memtable, where the checks of later commits see it
+   *   logged    its record is as durable as the settings promise
+   *   visible   readers see it
+   *
+   * It is ordered and handed to the log under the commit lock. A log that is done at once, since it
+   * writes without a sync or later, calls back before it returns, and the commit is visible
+   * when the lock is free again. A log that syncs calls back from a thread of its own, with one
+   * write and one sync for all that has queued up: group commit. A lone commit with a stand-in is
+   * written and synced by its own thread instead, after the lock is free: see DeferredWrite.
+   *
+   * So what is visible is a prefix of what is ordered, and what a crash leaves is a prefix too. Two
+   * commits to one key may be in one batch: the second is checked against the first, which is in a memtable although it is not logged yet.
+   *
+   * A failed write or sync is never tried again: the kernel may have dropped the pages and would
+   * report success for nothing. The store becomes read-only, and all waiting callers are told that
+   * the outcome is unknown.
+   *
+   * Overdue commits are found from outside, in rounds, and not by a timer for each: setting and
+   * canceling timers takes a good part of what an HTTP request costs.
+   */
+
+  /** A commit is overdue when more rounds than this have ended since it was ordered. */
+  public static final int ROUNDS_TO_WAIT = 8;
+
+  /** The most bytes that a record takes in addition to its keys, values and idempotency records. */
+  private static final int RECORD_BYTES = 256;
+
+  /** A record of a change of state takes less: its longest part is the label of a hold. */
+  private static final int STATE_RECORD_BYTES = 4096;
+
+  /**
+   * Bytes that a write takes in a record in addition to its key and its row: the lengths of both.
+   */
+  private static final int WRITE_BYTES = 10;
+
+  /** A few microseconds, for which a small commit holds the lock. Parking would cost more. */
+  private static final int MAX_SPINS = 200;
+
+  private final ReentrantLock lock;
+  private final MemTables memTables;
+  private final MemTableLimits limits;
+  private final RevisionAllocator revisions;
+  private final CommitLog log;
+  private final Watermarks watermarks;
+  private final StoreStateMachine state;
+  private final CommitObserver observer;
+  private final WriteStall stall = new WriteStall();
+
+  /** Commits that are ordered and not settled, in order. */
+  private final Queue<CommitTicket> pending = new ConcurrentLinkedQueue<>();
+
+  /** Rounds of the commit monitor that have ended. Written by one thread. */
+  private volatile long round;
+
+  /** Freezes of the active memtable when a flush was last asked for. Guarded by the commit lock. */
+  private long flushAskedAt = -1;
+
+  /** {@code lock} is the commit lock, which {@code memTables} and {@code revisions} have too. */
+  public CommitPipeline(
+      ReentrantLock lock,
+      MemTables memTables,
+      MemTableLimits limits,
+      RevisionAllocator revisions,
+      CommitLog log,
+      Watermarks watermarks,
+      StoreStateMachine state,
+      CommitObserver observer) {
+    this.lock = lock;
+    this.memTables = memTables;
+    this.limits = limits;
+    this.revisions = revisions;
+    this.log = log;
+    this.watermarks = watermarks;
+    this.state = state;
+    this.observer = observer;
+  }
+
+  /** The recent commits, for conflict checks. */
+  public MemTables memTables() {
+    return memTables;
+  }
+
+  /** The revision of the newest commit in order, visible or not yet. */
+  public long lastOrdered() {
+    return revisions.lastCommitted();
+  }
+
+  /** Gives every later record a revision above {@code revision}. Throws as a write does. */
+  public void skipRevisionsUpTo(long revision) {
+    lock.lock();
+    try {
+      state.requireWritable();
+      revisions.skipUpTo(revision);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Refuses writes to a store that is closed or read-only. */
+  public void requireWritable() {
+    state.requireWritable();
+  }
+
+  /**
+   * Waits while unflushed data is at its bound. Throws WRITE_STALL after {@code timeout}, and
+   * refuses writes as {@link #requireWritable} does.
+   */
+  public void awaitCapacity(Duration timeout) throws InterruptedException {
+    state.requireWritable();
+    // Once writes are refused, nothing frees capacity: waiting writers are let through, to be
+    // refused.
+    boolean hasCapacity =
+        stall.await(() -> memTables.view().bytes() < limits.maxBytes() || !state.isOpen(), timeout);
+    state.requireWritable();
+    if (!hasCapacity) {
+      observer.flushNeeded();
+      throw LimitErrors.writeStall(memTables.view().bytes(), limits.maxBytes(), timeout.toMillis());
+    }
+  }
+
+  /**
+   * Prepares writes for {@link #commit}, as far as that can be done before they have a revision.
+   * The idempotency records are stored if and only if the writes are; either may be empty.
+   */
+  public PreparedWrites prepare(WriteSet changes, List<IdempotencyRecord> records) {
+    return PreparedWrites.of(changes, records, limits.largeCommit());
+  }
+
+  /**
+   * Gives a transaction its place in the order and hands it to the log. Returns the ticket to wait
+   * with, or null if {@code attempt} refuses. Throws WRITE_STALL if the commit lock or capacity in
+   * the log is not available within {@code timeout}, and TRANSACTION_TOO_LARGE if the log cannot
+   * take so large a record.
+   *
+   * @param id the id of the transaction, or null if clients cannot ask for it
+   * @param label what the client calls it, or null
+   * @param attribution who makes it and why, or null
+   */
+  public @Nullable CommitTicket commit(
+      @Nullable String id,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      PreparedWrites writes,
+      CommitCallbacks attempt,
+      Duration timeout)
+      throws InterruptedException {
+    long bytes = logBytes(writes) + Attribution.estimateBytes(attribution);
+    if (bytes > log.maxRecordBytes()) {
+      throw LimitErrors.tooLarge(
+          ErrorCode.TRANSACTION_TOO_LARGE,
+          "The commit's log record",
+          "bytes large",
+          log.maxRecordBytes(),
+          bytes);
+    }
+    lockWithLogCapacity(bytes, timeout);
+    try {
+      if (!attempt.mayBeOrdered()) {
+        return null;
+      }
+      return order(
+          id, label, attribution, attempt.complete(writes, revisions.lastAssigned() + 1), attempt);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Gives a change of something other than keys its place in the order and hands it to the log.
+   * Throws as {@link #commit} does; then nothing was changed, unless the store has failed.
+   */
+  public CommitTicket order(MetadataChange change, Duration timeout) throws InterruptedException {
+    lockWithLogCapacity(STATE_RECORD_BYTES + change.extraBytes(), timeout);
+    try {
+      LogRecord logged = revisions.next(change);
+      memTables.apply(logged);
+      observer.metadataChanged(logged);
+      return append(logged, CommitCallbacks.BLIND);
+    } catch (RuntimeException | Error e) {
+      becomeReadOnly("Applying a metadata change failed.", e);
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static long logBytes(PreparedWrites prepared) {
+    List<Write> writes = prepared.writes();
+    long bytes = RECORD_BYTES + (long) WRITE_BYTES * writes.size();
+    for (int i = 0; i < writes.size(); i++) {
+      Write write = writes.get(i);
+      bytes += write.key().length() + VersionValueCodec.size(write.value());
+    }
+    for (KeyRange range : prepared.deletedRanges()) {
+      bytes += WRITE_BYTES + MemTable.estimateBytes(range);
+    }
+    for (IdempotencyRecord record : prepared.idempotencyRecords()) {
+      bytes += record.estimateBytes();
+    }
+    for (Key pending : prepared.changes().appended()) {
+      bytes +=
+          WRITE_BYTES + pending.length(); // the final key may be stored in an idempotency record
+    }
+    return bytes;
+  }
+
+  private void awaitLog(long bytes, Duration timeout) throws InterruptedException {
+    if (!stall.await(() -> log.hasCapacity(bytes) || !state.isOpen(), timeout)) {
+      throw LimitErrors.logStall(timeout.toMillis());
+    }
+  }
+
+  /** Takes the commit lock at a moment when the log has capacity for {@code bytes}. */
+  private void lockWithLogCapacity(long bytes, Duration timeout) throws InterruptedException {
+    boolean hasCapacity = false;
+    while (!hasCapacity) {
+      awaitLog(bytes, timeout);
+      // The lock holder writes to the log, which may take as long as the disk does.
+      if (!spinForLock() && !lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw LimitErrors.logStall(timeout.toMillis());
+      }
+      try {
+        state.requireWritable();
+        hasCapacity = log.hasCapacity(bytes);
+      } finally {
+        if (!hasCapacity) {
+          lock.unlock();
+        }
+      }
+    }
+  }
+
+  /** Tries to take the commit lock without parking, unless others are parked for it already. */
+  private boolean spinForLock() {
+    for (int i = 0; i < MAX_SPINS && lock.isLocked() && !lock.hasQueuedThreads(); i++) {
+      Thread.onSpinWait();
+    }
+    return lock.tryLock();
+  }
+
+  private CommitTicket order(
+      @Nullable String id,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      PreparedWrites writes,
+      CommitCallbacks attempt) {
+    try {
+      Commit commit = revisions.next(id, label, attribution, writes);
+      if (writes.memTable() != null && memTables.mayInsert()) {
+        memTables.insert(writes.memTable(), commit);
+      } else {
+        memTables.apply(commit);
+      }
+      observer.ordered(commit);
+      return append(commit, attempt);
+    } catch (RuntimeException | Error e) {
+      // The memtables may hold what the log never gets: nothing may become visible above it.
+      becomeReadOnly("Applying a commit failed.", e);
+      throw e;
+    }
+  }
+
+  private CommitTicket append(LogRecord logged, CommitCallbacks attempt) {
+    revisions.committed(logged);
+    requestFlushIfDue();
+    CommitTicket ticket = new CommitTicket(logged, round, attempt);
+    pending.add(ticket);
+    Runnable standIn = attempt.standIn();
+    if (standIn == null) {
+      log.append(List.of(logged), new LogCompletion(ticket));
+    } else {
+      Runnable write = log.appendOrDefer(List.of(logged), new LogCompletion(ticket));
+      if (write != null) {
+        ticket.defer(new DeferredWrite(write, standIn));
+      }
+    }
+    return ticket;
+  }
+
+  private void requestFlushIfDue() {
+    if (flushAskedAt != memTables.freezes() && memTables.needsFlush(limits)) {
+      flushAskedAt = memTables.freezes();
+      observer.flushNeeded();
+    }
+  }
+
+  /** Asks for a flush if the records applied from a leader make one due. */
+  public void afterApply() {
+    lock.lock();
+    try {
+      requestFlushIfDue();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Settles a commit when the log has it, or has failed. Called for one commit after the other, in
+   * order.
+   */
+  private final class LogCompletion implements AppendCallback {
+    private final CommitTicket ticket;
+
+    LogCompletion(CommitTicket ticket) {
+      this.ticket = ticket;
+    }
+
+    @Override
+    public void done(long durableUpTo) {
+      watermarks.markDurable(durableUpTo);
+      watermarks.publish(ticket.logged().revision());
+      leave();
+      ticket.complete();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      try {
+        becomeReadOnly("Writing the log failed.", cause);
+      } catch (RuntimeException | Error e) {
+        cause.addSuppressed(e); // whatever an observer does: callers must hear of it
+      }
+      leave();
+      ticket.fail(cause);
+    }
+
+    private void leave() {
+      CommitTicket first = pending.remove();
+      Invariant.check(first == ticket, "commits must complete in revision order");
+    }
+  }
+
+  /** The number of commits that are ordered and not settled. Looks at each. */
+  public int pending() {
+    return pending.size();
+  }
+
+  /**
+   * Ends a round of the commit monitor, and gives up on overdue commits. Called by one thread at a
+   * time.
+   */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+  public void endRound() {
+    round++;
+    for (CommitTicket ticket : pending) {
+      if (isOverdue(ticket)) {
+        ticket.giveUp();
+      }
+    }
+  }
+
+  /** Tells all callers that still wait for the log that their outcome is unknown. */
+  public void giveUp() {
+    pending.forEach(CommitTicket::giveUp);
+  }
+
+  private boolean isOverdue(CommitTicket ticket) {
+    return round - ticket.orderedInRound() > ROUNDS_TO_WAIT;
+  }
+
+  /** Whether a write of the log takes longer than any commit may. */
+  public boolean isStuck() {
+    CommitTicket first = pending.peek();
+    return first != null && isOverdue(first);
+  }
+
+  /**
+   * Refuses writes from now on: what the store holds is not certain. Only opening the store again
+   * can cure that, which {@code io.varve.store.StoreManager} does.
+   */
+  public void becomeReadOnly(String reason, Throwable cause) {
+    if (state.failed(reason)) {
+      stop();
+      observer.failed(reason, cause);
+    }
+  }
+
+  /**
+   * Waits until all that is ordered is visible, or the store fails. An interrupt does not end the
+   * wait. To be called when no more commits are ordered.
+   */
+  public void awaitSettled() {
+    long last;
+    lock.lock(); // a commit that is being ordered counts
+    try {
+      last = revisions.lastCommitted();
+    } finally {
+      lock.unlock();
+    }
+    boolean interrupted = false;
+    while (watermarks.visible() < last && state.isOpen()) {
+      try {
+        var _ = watermarks.await(last, Duration.ofSeconds(1));
+      } catch (InterruptedException _) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Ends all waits: nothing more will become visible, and no capacity will be freed. */
+  public void stop() {
+    watermarks.stop();
+    stall.freed();
+  }
+
+  /** To be called after a flush, and when the log has freed capacity. */
+  public void signalCapacity() {
+    stall.freed();
+  }
+}

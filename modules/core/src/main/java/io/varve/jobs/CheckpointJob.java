@@ -1,0 +1,100 @@
+package io.varve.jobs;
+
+import io.varve.checkpoint.Checkpoint;
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.CheckpointVerification;
+import io.varve.model.StoreErrors;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Creates a checkpoint, verifies it, and removes old ones. */
+public final class CheckpointJob implements Job<CheckpointManifest> {
+  /** The earliest time after a start at which a checkpoint is created: a start has enough to do. */
+  private static final Duration START_DELAY = Duration.ofMinutes(5);
+
+  private final CheckpointService checkpoints;
+  private final int keep;
+  private final boolean verify;
+  private final LongSupplier nanoTime;
+
+  /** Written by one run at a time, read by all. */
+  private volatile CheckpointStats stats = CheckpointStats.NONE;
+
+  /**
+   * A job over these checkpoints.
+   *
+   * @param keep the number of scheduled checkpoints to keep
+   * @param verify whether each is verified once it is created
+   */
+  public CheckpointJob(
+      CheckpointService checkpoints, int keep, boolean verify, LongSupplier nanoTime) {
+    this.checkpoints = checkpoints;
+    this.keep = keep;
+    this.verify = verify;
+    this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public String name() {
+    return "checkpoint";
+  }
+
+  @Override
+  public CheckpointManifest runOnce() {
+    return runOnce(CheckpointOrigin.SCHEDULED);
+  }
+
+  /** Creates a checkpoint as {@link #runOnce()} does, but on behalf of {@code origin}. */
+  public CheckpointManifest runOnce(CheckpointOrigin origin) {
+    long started = nanoTime.getAsLong();
+    try {
+      CheckpointManifest created = checkpoints.create(origin);
+      if (verify) {
+        requireValid(created.id());
+      }
+      checkpoints.retain(keep);
+      stats = stats.plus(created, since(started));
+      return created;
+    } catch (RuntimeException e) {
+      stats = stats.failed(e.toString(), since(started));
+      throw e;
+    }
+  }
+
+  private void requireValid(String id) {
+    CheckpointVerification found = checkpoints.verify(id);
+    if (!found.ok()) {
+      throw StoreErrors.checkpointDamaged(id, found.problems().getFirst());
+    }
+  }
+
+  private Duration since(long started) {
+    return Duration.ofNanos(nanoTime.getAsLong() - started);
+  }
+
+  /** All runs since the start. */
+  public CheckpointStats stats() {
+    return stats;
+  }
+
+  /**
+   * Returns when the first checkpoint is due: one interval after the last scheduled one, or soon.
+   * So a service that restarts more often than the interval still gets checkpoints.
+   */
+  public static Instant firstRun(Instant now, Duration interval, List<Checkpoint> existing) {
+    Instant latest = now.plus(interval);
+    Instant earliest = now.plus(START_DELAY.compareTo(interval) < 0 ? START_DELAY : interval);
+    return existing.stream()
+        .map(Checkpoint::manifest)
+        .filter(manifest -> manifest != null && manifest.origin() == CheckpointOrigin.SCHEDULED)
+        .map(manifest -> manifest.createdAt().plus(interval))
+        .max(Comparator.naturalOrder())
+        .map(due -> due.isAfter(latest) ? latest : due.isBefore(earliest) ? earliest : due)
+        .orElse(earliest);
+  }
+}

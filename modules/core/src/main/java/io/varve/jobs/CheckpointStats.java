@@ -1,0 +1,31 @@
+package io.varve.jobs;
+
+import io.varve.checkpoint.CheckpointManifest;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Totals of the checkpoints created since the start.
+ *
+ * @param runs checkpoints that were created and, if asked for, found valid
+ * @param failures attempts that failed
+ * @param last the last one that was created, or null before the first
+ * @param lastDuration time that the last attempt took
+ * @param lastError what the last attempt threw, or null if it succeeded
+ */
+public record CheckpointStats(
+    long runs,
+    long failures,
+    @Nullable CheckpointManifest last,
+    Duration lastDuration,
+    @Nullable String lastError) {
+  static final CheckpointStats NONE = new CheckpointStats(0, 0, null, Duration.ZERO, null);
+
+  CheckpointStats plus(CheckpointManifest created, Duration took) {
+    return new CheckpointStats(runs + 1, failures, created, took, null);
+  }
+
+  CheckpointStats failed(String error, Duration took) {
+    return new CheckpointStats(runs, failures + 1, last, took, error);
+  }
+}

@@ -1,0 +1,230 @@
+package io.varve.jobs;
+
+import io.varve.checkpoint.LocalCopies;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreException;
+import io.varve.model.history.Erasure;
+import io.varve.model.status.StoreState;
+import io.varve.mvcc.Eraser;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreSession;
+import io.varve.txn.options.TransactionOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the erasures of the store on this node, and tells which are done on all nodes.
+ * Thread-safe; one run at a time.
+ */
+public final class ErasureJob implements Job<Long> {
+  private static final Logger log = LoggerFactory.getLogger(ErasureJob.class);
+
+  private static final Erasure.Obstacle RUNNING =
+      Erasure.Obstacle.work("This node is removing the data from its files.");
+
+  private final StoreManager stores;
+  private final ExpiryJob expiry;
+  private final LocalCopies copies;
+  private final Eraser.Redaction redaction;
+  private final @Nullable Cluster cluster;
+  private final BooleanSupplier isDiskFull;
+
+  private volatile Progress progress = new Progress(null, 0, 0, List.of());
+
+  /** The part of an erasure that only a node of a cluster has. */
+  public interface Cluster {
+    /** Throws {@code STORE_UNAVAILABLE} if a member is known not to understand erasures. */
+    void requireSupport();
+
+    /**
+     * Takes the next step to remove the entries up to an erasure from the Raft log. Returns whether
+     * they are gone.
+     */
+    boolean purge(long revision);
+
+    /** Tells the other members the erasure up to which this node has no copy. */
+    void report(long erasedTo);
+
+    /** Returns what each other member has last reported, by its id; 0 if that is unknown. */
+    Map<String, Long> reportsOfOthers();
+  }
+
+  /** An erasure, and what it waits for. It is done if that is nothing. */
+  public record Status(Erasure erasure, List<Erasure.Obstacle> obstacles) {}
+
+  /**
+   * What the last run has found.
+   *
+   * @param eraser that of the store that was open; a reopened store may be another node's copy
+   * @param erasedTo this node has no copy of what the erasures up to this revision name
+   * @param seen the newest erasure that the run has known
+   */
+  private record Progress(
+      @Nullable Eraser eraser, long erasedTo, long seen, List<Erasure.Obstacle> obstacles) {}
+
+  /** Creates the job. A compaction needs space, so the job waits while {@code isDiskFull}. */
+  public ErasureJob(
+      StoreManager stores,
+      ExpiryJob expiry,
+      LocalCopies copies,
+      Eraser.Redaction redaction,
+      @Nullable Cluster cluster,
+      BooleanSupplier isDiskFull) {
+    this.stores = stores;
+    this.expiry = expiry;
+    this.copies = copies;
+    this.redaction = redaction;
+    this.cluster = cluster;
+    this.isDiskFull = isDiskFull;
+  }
+
+  @Override
+  public String name() {
+    return "erase";
+  }
+
+  /**
+   * Orders an erasure of the old versions in {@code range}. Throws what a commit throws.
+   *
+   * @param deletion options for a commit that deletes the keys first, so that their current values
+   *     are erased too; or null to keep these
+   */
+  public Erasure order(KeyRange range, @Nullable TransactionOptions deletion) {
+    if (cluster != null) {
+      cluster.requireSupport();
+    }
+    deleteExpiredKeys();
+    StoreSession session = stores.current();
+    if (deletion != null) {
+      var _ =
+          session
+              .transactions()
+              .execute(
+                  deletion,
+                  view -> {
+                    if (range.isSingle()) {
+                      view.delete(range.first());
+                    } else {
+                      view.deleteRange(range);
+                    }
+                    return true;
+                  });
+    }
+    return session.store().eraser().order(range);
+  }
+
+  /** An expired value is old to every reader, but is superseded only by its delete. */
+  private void deleteExpiredKeys() {
+    try {
+      var _ = expiry.runOnce();
+    } catch (StoreException e) {
+      log.warn(
+          "Some expired keys cannot be deleted before the erasure, and keep their values. {}",
+          e.detail());
+    }
+  }
+
+  /**
+   * Takes the steps that are possible now. Returns the erasure up to which this node has no copy.
+   */
+  @Override
+  public Long runOnce() {
+    Eraser eraser = stores.latest().store().eraser();
+    long newest = eraser.newest();
+    long before = progressOf(eraser).erasedTo;
+    if (before >= newest || !isOpen()) {
+      return before;
+    }
+    try {
+      progress = advance(eraser, before, newest);
+    } catch (StoreException e) {
+      progress =
+          new Progress(
+              eraser,
+              before,
+              newest,
+              List.of(
+                  Erasure.Obstacle.work(
+                      "The last attempt failed, and is repeated. " + e.detail())));
+      throw e;
+    }
+    if (cluster != null) {
+      cluster.report(progress.erasedTo);
+    }
+    if (progress.erasedTo > before) {
+      log.info(
+          "This node holds no copy of what the erasures up to revision {} name", progress.erasedTo);
+    }
+    return progress.erasedTo;
+  }
+
+  private boolean isOpen() {
+    return stores.state() == StoreState.OPEN || stores.state() == StoreState.FOLLOWING;
+  }
+
+  private Progress progressOf(Eraser eraser) {
+    Progress known = progress;
+    return known.eraser == eraser ? known : new Progress(eraser, 0, 0, List.of());
+  }
+
+  private Progress advance(Eraser eraser, long before, long newest) {
+    stores.latest().pageSnapshots().endBefore(newest); // an abandoned scan must not delay it
+    List<Erasure.Obstacle> obstacles =
+        new ArrayList<>(
+            isDiskFull.getAsBoolean() && eraser.erasedTo() < newest
+                ? List.of(
+                    Erasure.Obstacle.work(
+                        "The disk is too full to rewrite files. Free disk space."))
+                : eraser.advance(redaction));
+    long inStore = eraser.erasedTo(); // before the copies are listed: a later copy is clean
+    boolean isRaftLogClean = cluster == null || cluster.purge(newest);
+    LocalCopies.Findings found = copies.before(newest);
+    obstacles.addAll(found.obstacles());
+    if (!isRaftLogClean) {
+      obstacles.add(
+          Erasure.Obstacle.work(
+              "The Raft log, or a copy for another node, is still to be deleted."));
+    }
+    long erasedTo = isRaftLogClean ? Math.min(inStore, found.erasedTo()) : 0;
+    return new Progress(eraser, Math.max(before, erasedTo), newest, obstacles);
+  }
+
+  /**
+   * Returns the unfinished and the last finished erasures, the newest first. Asks the other
+   * members.
+   */
+  public List<Status> list() {
+    Eraser eraser = stores.store().eraser();
+    List<Erasure> erasures = eraser.list();
+    Progress here = progressOf(eraser);
+    Map<String, Long> others =
+        cluster == null || erasures.isEmpty() ? Map.of() : cluster.reportsOfOthers();
+    return erasures.reversed().stream()
+        .map(erasure -> new Status(erasure, obstacles(erasure.revision(), here, others)))
+        .toList();
+  }
+
+  private static List<Erasure.Obstacle> obstacles(
+      long revision, Progress here, Map<String, Long> others) {
+    List<Erasure.Obstacle> obstacles = new ArrayList<>();
+    if (revision > here.erasedTo) {
+      obstacles.addAll(
+          revision > here.seen || here.obstacles.isEmpty() ? List.of(RUNNING) : here.obstacles);
+    }
+    others.forEach(
+        (node, erasedTo) -> {
+          if (revision > erasedTo) {
+            String detail =
+                "Node %s is down, or has not finished. To learn what it waits for, run varve erasures on that node."
+                    .formatted(node);
+            obstacles.add(new Erasure.Obstacle(Erasure.Obstacle.Kind.NODE, node, detail));
+          }
+        });
+    return obstacles;
+  }
+}

@@ -1,0 +1,59 @@
+package io.varve.jobs;
+
+import io.varve.model.StoreException;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreSession;
+import io.varve.txn.ExpiredKeyDeleter;
+import java.util.List;
+import java.util.function.IntSupplier;
+
+/**
+ * Ends whatever has expired: transactions, snapshots of paged scans, idempotency records, holds,
+ * and keys.
+ */
+public final class ExpiryJob implements Job<Integer> {
+  /** How often a run starts again while expired keys are left; each time takes about a second. */
+  private static final int MAX_ROUNDS = 10;
+
+  private final StoreManager sessions;
+
+  public ExpiryJob(StoreManager sessions) {
+    this.sessions = sessions;
+  }
+
+  @Override
+  public String name() {
+    return "expire";
+  }
+
+  /** Returns how many it ended. If a part fails, the others still run before it throws. */
+  @Override
+  public synchronized Integer runOnce() {
+    StoreSession now = sessions.current();
+    ExpiredKeyDeleter keys = new ExpiredKeyDeleter(now.store(), now.transactions());
+    List<IntSupplier> parts =
+        List.of(
+            now.registry()::expireOverdue,
+            now.transactions()::expireOverdue,
+            now.pageSnapshots()::expireOverdue,
+            now.store()::expireIdempotencyRecords,
+            now.store().holds()::expireOverdue,
+            keys::expireOverdue);
+    StoreException failure = null;
+    int ended = 0;
+    for (int round = 0; round == 0 || (keys.isBehind() && round < MAX_ROUNDS); round++) {
+      for (IntSupplier part : parts) {
+        try {
+          ended += part.getAsInt();
+        } catch (StoreException e) {
+          failure = failure == null ? e : failure;
+        }
+      }
+    }
+    failure = failure == null ? keys.failure() : failure;
+    if (failure != null) {
+      throw failure;
+    }
+    return ended;
+  }
+}

@@ -1,0 +1,144 @@
+package io.varve.jobs;
+
+import io.varve.model.KeyRange;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.Retention;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes versions that are no longer needed, and old log records, within a time budget. */
+public final class PruneJob implements Job<PruneResult> {
+  private static final Logger log = LoggerFactory.getLogger(PruneJob.class);
+
+  private final AtomicReference<@Nullable RetentionPolicy> announced = new AtomicReference<>();
+  private final Supplier<MvccStore> store;
+  private final Duration budget;
+
+  /** Written by one run at a time, read by all. */
+  private volatile JobTotals<PruneResult> stats = new JobTotals<>(0, 0, PruneResult.NONE, null);
+
+  /** A job that prunes the {@code store} in use, for {@code budget} at a time. */
+  public PruneJob(Supplier<MvccStore> store, Duration budget) {
+    this.store = store;
+    this.budget = budget;
+  }
+
+  @Override
+  public String name() {
+    return "prune";
+  }
+
+  @Override
+  public PruneResult runOnce() {
+    return run(PruneRequest.scheduled(budget));
+  }
+
+  /**
+   * Prunes on request. Also trims the flushed log, whatever its settings say.
+   *
+   * @param retention the rule, or null for the retention in force. A rule also reaches the versions
+   *     that are not flushed yet
+   * @param keys the key or the prefix that {@code retention} applies to; all keys stand for those
+   *     without a rule
+   * @param dryRun whether to only count what would be removed
+   */
+  public PruneResult runOnce(@Nullable Retention retention, KeyRange keys, boolean dryRun) {
+    if (retention != null) {
+      var _ = store.get().flush();
+    }
+    return run(new PruneRequest(retention, dryRun, budget).withKeys(keys));
+  }
+
+  /**
+   * Prunes when disk space is short.
+   *
+   * @param historyBytes how much history under the default rule to give up
+   * @param trimsLog whether to trim all of the log that can be trimmed
+   */
+  PruneResult reclaimSpace(long historyBytes, boolean trimsLog) {
+    if (historyBytes > 0) {
+      store.get().giveUpHistory(historyBytes);
+    }
+    return run(trimsLog ? PruneRequest.reclaimingSpace(budget) : PruneRequest.scheduled(budget));
+  }
+
+  /**
+   * Logs the retention in force, unless it has been logged. In a cluster it changes at run time.
+   */
+  public void logRetention(RetentionPolicy policy) {
+    if (!policy.equals(announced.getAndSet(policy))) {
+      log.info("Retention in force: {}", describe(policy));
+    }
+  }
+
+  private static String describe(RetentionPolicy policy) {
+    Long maxBytes = policy.maxHistoryBytes();
+    Stream<String> rules =
+        policy.byKey().parts().stream()
+            .map(RangeMap.Part::value)
+            .distinct()
+            .map(
+                rule ->
+                    "%s keep-age %s, keep-versions %s"
+                        .formatted(
+                            rule.prefix() == null ? "by default" : "for " + rule.prefix(),
+                            describe(rule.retention().keepAge()),
+                            rule.retention().keepVersions()));
+    return rules.collect(Collectors.joining("; "))
+        + "; max-history-bytes "
+        + (maxBytes == null ? "not set" : maxBytes + "B");
+  }
+
+  /** Formats an age as a setting is written, such as {@code 7d} or {@code 1h30m}. */
+  private static String describe(Duration age) {
+    long[] parts = {
+      age.toDays(), age.toHoursPart(), age.toMinutesPart(), age.toSecondsPart(), age.toMillisPart()
+    };
+    String[] units = {"d", "h", "m", "s", "ms"};
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < parts.length; i++) {
+      if (parts[i] > 0) {
+        text.append(parts[i]).append(units[i]);
+      }
+    }
+    return text.isEmpty() ? "0s" : text.toString();
+  }
+
+  private PruneResult run(PruneRequest request) {
+    try {
+      MvccStore now = store.get();
+      logRetention(now.retentionPolicy());
+      PruneResult run = now.prune(request);
+      if (!request.dryRun()) {
+        stats = stats.succeeded(stats.work().plus(run));
+      }
+      return run;
+    } catch (RuntimeException e) {
+      stats = stats.failed(e.toString());
+      throw e;
+    }
+  }
+
+  /**
+   * Bytes that a compaction may free: of pruned versions, and of removed idempotency records and
+   * expiries.
+   */
+  long removedBytes() {
+    return stats.work().bytes() + store.get().removedMetaBytes();
+  }
+
+  /** All prunes since the start; a dry run does not count. */
+  public JobTotals<PruneResult> stats() {
+    return stats;
+  }
+}

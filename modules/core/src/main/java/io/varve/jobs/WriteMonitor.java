@@ -1,0 +1,217 @@
+package io.varve.jobs;
+
+import static java.util.Comparator.comparingLong;
+
+import io.varve.backpressure.WriteAdmission;
+import io.varve.backpressure.WriteMonitorStats;
+import io.varve.backpressure.WriteRules;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.status.StorageStats;
+import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.MvccStore;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreSession;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Monitors the disk and the engine, and decides which writes are admitted. Runs often, and costs a
+ * few system calls.
+ */
+public final class WriteMonitor implements Job<WriteMonitorStats> {
+  private static final Logger log = LoggerFactory.getLogger(WriteMonitor.class);
+
+  private final StoreManager sessions;
+  private final WriteAdmission admission;
+  private final WriteRules rules;
+  private final List<Path> directories;
+  private final Consumer<WriteMonitorStats> reclaimSpace;
+  private final LongSupplier nanoTime;
+  private final ReclaimBackoff backoff = new ReclaimBackoff();
+
+  /** Written by one run at a time, read by all. */
+  private volatile WriteMonitorStats stats = WriteMonitorStats.NONE;
+
+  private volatile @Nullable StoreStatus lastStatus;
+
+  private volatile boolean isDamaged;
+
+  /**
+   * Creates the monitor.
+   *
+   * @param directories of the store and then of its log, which may be on two disks
+   * @param reclaimSpace is called when space becomes short, when an alarm for it starts or changes,
+   *     from time to time while either lasts, and once afterward; must return at once
+   */
+  public WriteMonitor(
+      StoreManager sessions,
+      WriteAdmission admission,
+      WriteRules rules,
+      List<Path> directories,
+      Consumer<WriteMonitorStats> reclaimSpace,
+      LongSupplier nanoTime) {
+    this.sessions = sessions;
+    this.admission = admission;
+    this.rules = rules;
+    this.directories = List.copyOf(directories);
+    this.reclaimSpace = reclaimSpace;
+    this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public String name() {
+    return "monitor";
+  }
+
+  @Override
+  public WriteMonitorStats runOnce() {
+    List<Space> disks = directories.stream().map(Space::of).toList();
+    Space ofStore = disks.getFirst();
+    WriteRules.Reading reading = read(Collections.min(disks, comparingLong(Space::freeBytes)));
+    WriteMonitorStats before = stats;
+    WriteRules.Verdict now = rules.evaluate(before.verdict(), reading);
+    admission.setPolicy(now.policy(), capacityBytes(now.policy(), reading));
+    MvccStore store = sessions.latest().store();
+    store.setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(ofStore.totalBytes()));
+    // Giving up history frees nothing on a separate disk of the log.
+    long excessBytes =
+        rules.excessBytes(now.alarm(), reading.onDisk(ofStore.freeBytes(), ofStore.totalBytes()));
+    stats =
+        new WriteMonitorStats(
+            now,
+            reading,
+            rules.reserveBytes(reading.diskBytes()),
+            rules.maxStoreBytes(),
+            excessBytes);
+    if (excessBytes == 0) {
+      store.giveUpHistory(0); // a follower keeps the request until it leads
+    }
+    boolean isNew = logChange(before.verdict(), now, reading);
+    if (now.alarm().isFull()) {
+      StoreStatus status = lastStatus;
+      reclaimSpace(isNew, status == null ? Revision.ZERO : status.revisions().visible());
+    } else if (excessBytes > 0 || before.excessBytes() > 0) {
+      // No writer waits for this, so commits do not shorten the pauses.
+      reclaimSpace(excessBytes == 0 || before.excessBytes() == 0, Revision.ZERO);
+    }
+    return stats;
+  }
+
+  private long capacityBytes(WriteAdmission.Policy policy, WriteRules.Reading reading) {
+    StoreStatus status = lastStatus;
+    return policy.admitted() == WriteAdmission.Admitted.DELETES
+        ? rules.coordinationReserveBytes(reading, status == null ? 0 : status.logBytes())
+        : rules.capacityBytes(reading);
+  }
+
+  /** The space of a disk. */
+  private record Space(long freeBytes, long totalBytes) {
+    static Space of(Path directory) {
+      try {
+        FileStore disk = Files.getFileStore(directory);
+        return new Space(disk.getUsableSpace(), disk.getTotalSpace());
+      } catch (IOException e) {
+        throw StoreErrors.io("read the free disk space", e.toString(), e);
+      }
+    }
+  }
+
+  /** Reads the state of the engine; {@code disk} is the one that is full first. */
+  private WriteRules.Reading read(Space disk) {
+    StoreSession session = sessions.latest();
+    long free = disk.freeBytes();
+    long total = disk.totalBytes();
+    long pending = session.store().memTableBytes();
+    try {
+      MvccStore store = sessions.store();
+      StoreStatus status = store.status();
+      StorageStats engine = status.engine();
+      lastStatus = status;
+      isDamaged = store.stopIfDamaged();
+      if (engine.backgroundErrors() > 0) {
+        store.engineFailed();
+      }
+      // Writers must not wait for a compaction that waits for more writes.
+      store.allowPostponedCompaction(stats.verdict().alarm() == WriteRules.Alarm.NONE);
+      return new WriteRules.Reading(
+          free,
+          total,
+          pending,
+          engine.totalSstBytes() + status.logBytes() + engine.memtableBytes(),
+          engine.level0Files(),
+          engine.level0RoomBytes(),
+          engine.pendingCompactionBytes());
+    } catch (StoreException _) {
+      // The engine is not open, and no writer needs to be held up: only the disk matters.
+      return new WriteRules.Reading(free, total, pending, stats.reading().storeBytes(), 0, 0, 0);
+    }
+  }
+
+  private void reclaimSpace(boolean isNew, Revision visible) {
+    if (isNew) {
+      backoff.reset(visible, nanoTime.getAsLong());
+    }
+    if (isNew || backoff.isDue(visible, nanoTime.getAsLong())) {
+      reclaimSpace.accept(stats);
+    }
+  }
+
+  /** Logs a change of the verdict; returns whether there is one. */
+  private static boolean logChange(
+      WriteRules.Verdict before, WriteRules.Verdict now, WriteRules.Reading reading) {
+    if (before.alarm() == now.alarm() && before.policy().admitted() == now.policy().admitted()) {
+      return false;
+    }
+    if (now.alarm() == WriteRules.Alarm.NONE) {
+      log.info("The {} alarm has cleared; all writes are admitted.", before.alarm());
+    } else {
+      log.warn(
+          "{} alarm; writes admitted: {}. {}",
+          now.alarm(),
+          now.policy().admitted(),
+          explain(now.alarm(), reading));
+    }
+    return true;
+  }
+
+  private static String explain(WriteRules.Alarm alarm, WriteRules.Reading reading) {
+    return switch (alarm) {
+      case DISK ->
+          "The disk has %s of %s bytes free. Free disk space, delete keys, or enlarge the volume."
+              .formatted(reading.freeBytes(), reading.diskBytes());
+      case QUOTA ->
+          "The store has %s bytes. Delete keys, or raise varve.disk.max-store-bytes."
+              .formatted(reading.storeBytes());
+      case STALL ->
+          ("Compaction is behind, with %s files in level 0 and %s bytes pending. Writes are delayed"
+                  + " or refused until it catches up.")
+              .formatted(reading.level0Files(), reading.compactionBytes());
+      case NONE -> "";
+    };
+  }
+
+  /** Returns the last known status of the store, or null. Never waits for a disk. */
+  public @Nullable StoreStatus lastStatus() {
+    return lastStatus;
+  }
+
+  /** Whether the store was read-only because of a corrupt file when it was last seen open. */
+  public boolean isDamaged() {
+    return isDamaged;
+  }
+
+  public WriteMonitorStats stats() {
+    return stats;
+  }
+}

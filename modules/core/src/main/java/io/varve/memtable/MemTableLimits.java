@@ -1,0 +1,30 @@
+package io.varve.memtable;
+
+/**
+ * How large the unflushed data may grow. Bytes are estimated heap: key, value and overhead.
+ *
+ * @param flushBytes bytes at which a flush is asked for
+ * @param flushCommits commits at which a flush is asked for
+ * @param maxBytes bytes at which writers wait, and are refused in the end
+ * @param largeCommit the number of writes from which a commit gets a memtable of its own
+ */
+public record MemTableLimits(long flushBytes, long flushCommits, long maxBytes, int largeCommit) {
+  /** From here on, filling a table takes longer than the commit lock should be held. */
+  private static final int LARGE_COMMIT = 2_000;
+
+  /** Throws {@link IllegalArgumentException} unless a flush comes before the bound. */
+  public MemTableLimits {
+    if (flushBytes < 1 || flushCommits < 1 || maxBytes <= flushBytes || largeCommit < 1) {
+      throw new IllegalArgumentException(
+          ("The flush thresholds (%s bytes, %s commits) and the size of a large commit (%s writes)"
+                  + " must be positive, and the byte threshold must be below the memtable limit of %s"
+                  + " bytes.")
+              .formatted(flushBytes, flushCommits, largeCommit, maxBytes));
+    }
+  }
+
+  /** Limits with the default size of a large commit. */
+  public MemTableLimits(long flushBytes, long flushCommits, long maxBytes) {
+    this(flushBytes, flushCommits, maxBytes, LARGE_COMMIT);
+  }
+}

@@ -1,0 +1,61 @@
+package io.varve.model.ownership;
+
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.model.history.CoordinationKeys;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a revert treats keys. The owner of a range may have its own rule, such as the etcd API, which
+ * stores a counter with each value. Implementations are thread-safe.
+ */
+public interface RevertRule {
+  /** The rule for keys without an owner. */
+  RevertRule DEFAULT =
+      new RevertRule() {
+        @Override
+        public boolean isData(Key key) {
+          return true;
+        }
+
+        @Override
+        public boolean isHeld(Key key, @Nullable Value value) {
+          return CoordinationKeys.contains(key);
+        }
+
+        @Override
+        public boolean isSame(Value one, Value other) {
+          return one.equals(other);
+        }
+
+        @Override
+        public Value restore(Value earlier, @Nullable Entry current) {
+          return earlier;
+        }
+      };
+
+  /**
+   * Throws if a revision that a user has named may be one of another store.
+   *
+   * @param current reads the newest state
+   */
+  default void requireOwnRevision(Revision named, Function<Key, @Nullable Entry> current) {}
+
+  /** Returns false for a row of the owner's bookkeeping, which a revert does not even count. */
+  boolean isData(Key key);
+
+  /**
+   * Whether the key belongs to a lock, a claim or a lease while it has this value, or is absent. A
+   * revert leaves such a key alone, and counts it.
+   */
+  boolean isHeld(Key key, @Nullable Value value);
+
+  /** Whether two values of a key mean the same, so that a revert need not write. */
+  boolean isSame(Value one, Value other);
+
+  /** Returns the value that brings back {@code earlier}; {@code current} is null if absent. */
+  Value restore(Value earlier, @Nullable Entry current);
+}

@@ -1,0 +1,121 @@
+package io.varve.store;
+
+import io.varve.backpressure.WriteAdmission;
+import io.varve.checkpoint.DataDirectoryRestore;
+import io.varve.log.LogReplication;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.mvcc.MvccListener;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.ReopenState;
+import io.varve.storage.StorageService;
+import io.varve.storage.rocksdb.RocksDbLock;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.storage.rocksdb.RocksDbStorageService;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the store in a data directory. RocksDB deletes files when it is opened for writing, so it
+ * is first opened read-only and checked. The store stays on a read-only engine if that has lost
+ * writes, or if the disk has no space for a start.
+ */
+public record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource clock) {
+  /**
+   * Opens the store. Throws what {@link RocksDbStorageService#open} and {@link MvccStore#open}
+   * throw.
+   */
+  public MvccStore open(MvccListener listener, @Nullable ReopenState before) {
+    try (RocksDbLock _ = RocksDbLock.take(engine.directory())) {
+      DataDirectoryRestore.finish(settings.directory()); // a restore may have been cut short
+    }
+    if (!settings.acceptDataLoss() && hasLostWrites()) {
+      return openReadOnly(
+          listener, before, StoreErrors.corrupted("RocksDB has lost writes.", null));
+    }
+    try {
+      return MvccStore.open(
+          settings.acceptDataLoss()
+              ? RocksDbStorageService.openAcceptingLoss(engine)
+              : RocksDbStorageService.open(engine),
+          settings,
+          clock,
+          StoreId.of(new SecureRandom().nextLong()),
+          listener,
+          before);
+    } catch (StoreException e) {
+      // A node of a cluster cannot serve reads without writing its Raft log.
+      if (!isDiskFull(e) || settings.logs().replication() != null) {
+        throw e;
+      }
+      return openReadOnly(listener, before, StoreErrors.noSpaceToOpen(e));
+    }
+  }
+
+  /** Opens the store; a node of a cluster that finds it corrupt opens an empty one instead. */
+  public MvccStore openOrPlaceholder(MvccListener listener, @Nullable ReopenState before) {
+    try {
+      return open(listener, before);
+    } catch (StoreException e) {
+      LogReplication replication = settings.logs().replication();
+      if (replication == null) {
+        throw e;
+      }
+      Path directory = replication.placeholderAfter(e);
+      return new StoreOpener(
+              RocksDbSettings.defaults(DataDirectory.database(directory)),
+              MvccSettings.defaults(directory)
+                  .with(CommitLogOptions.in(directory.resolve("log")).with(replication)),
+              clock)
+          .open(listener, null);
+    }
+  }
+
+  /** Returns an opener of the same store as a member of a cluster, or standalone for null. */
+  public StoreOpener with(@Nullable LogReplication replication) {
+    return new StoreOpener(engine, settings.with(settings.logs().with(replication)), clock);
+  }
+
+  /**
+   * Returns false if the disk is full, and throws if it fails a test write. Without a disk that
+   * takes the writes of a recovery, reopening would fail and end the reads.
+   */
+  public static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
+    if (admission.policy().isDiskFull()) {
+      return false;
+    }
+    DataDirectory.requireWritable(data);
+    DataDirectory.requireWritable(DataDirectory.nearestExisting(logs));
+    return true;
+  }
+
+  private boolean hasLostWrites() {
+    try (StorageService unchanged = RocksDbStorageService.openUnchanged(engine)) {
+      return unchanged != null && MvccStore.hasLostWrites(unchanged, settings);
+    }
+  }
+
+  /** Throws {@code reason} if there is no store yet, or if commits in the heap would be lost. */
+  private MvccStore openReadOnly(
+      MvccListener listener, @Nullable ReopenState before, StoreException reason) {
+    boolean mustWrite = before != null && before.hasCommits();
+    StorageService unchanged = mustWrite ? null : RocksDbStorageService.openUnchanged(engine);
+    if (unchanged == null) {
+      throw reason;
+    }
+    return MvccStore.openReadOnly(unchanged, settings, clock, listener, before, reason);
+  }
+
+  /** Neither RocksDB nor the JDK has a type for ENOSPC and EDQUOT; both quote the C library. */
+  private static boolean isDiskFull(StoreException failure) {
+    String text = failure.detail() + failure.getCause();
+    return failure.code() != ErrorCode.STORAGE_CORRUPTED
+        && (text.contains("No space left") || text.contains("quota exceeded"));
+  }
+}

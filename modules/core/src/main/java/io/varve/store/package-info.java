@@ -1,0 +1,8 @@
+/**
+ * The store in use, with the services on top of it. It is opened at the start, opened again after
+ * an error, and replaced by a restore. {@link io.varve.store.StoreManager} is the entry point.
+ */
+@NullMarked
+package io.varve.store;
+
+import org.jspecify.annotations.NullMarked;

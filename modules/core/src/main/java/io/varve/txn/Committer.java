@@ -1,0 +1,507 @@
+package io.varve.txn;
+
+import io.varve.backpressure.WriteAdmission;
+import io.varve.commit.CommitCallbacks;
+import io.varve.commit.CommitPipeline;
+import io.varve.commit.CommitTicket;
+import io.varve.commit.LargeCommitLimiter;
+import io.varve.log.WriteSet;
+import io.varve.memtable.PreparedWrites;
+import io.varve.model.Durability;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
+import io.varve.model.history.Attribution;
+import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.schema.Expiry;
+import io.varve.txn.KeyReservations.Reservation;
+import io.varve.txn.append.GeneratedKeys;
+import io.varve.txn.append.HighestKeyCache;
+import io.varve.txn.buffer.TransactionBuffer;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.conflict.ConflictDetector;
+import io.varve.txn.conflict.HotKeys;
+import io.varve.txn.event.CommitPhase;
+import io.varve.txn.event.FailSafeListener;
+import io.varve.txn.event.TransactionListener;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which transactions may commit, and commits them. Thread-safe. */
+final class Committer implements AutoCloseable {
+  /*
+   * Every commit takes these steps, in commit():
+   *
+   *   admit     check the owners of ranges; wait until writes are admitted, and for the turn of a
+   *             large commit (see LargeCommitLimiter)
+   *   prepare   check against everything ordered so far, and prepare the writes; no lock
+   *   order     CommitPipeline: lock; check against what came since; order; hand to the log; unlock
+   *             if its keys are reserved: unlock, wait, and lock again (see KeyReservations)
+   *   wait      until it is visible, when the caller asks for it
+   */
+  private static final long RECORD_SYNCED_INTERVAL_MS = 1000;
+
+  private final MvccStore store;
+  private final CommitPipeline commits;
+  private final ConflictDetector detector;
+  private final TransactionSettings settings;
+  private final WriteAdmission admission;
+  private final LongSupplier nanoTime;
+  private final TransactionListener listener;
+  private final LargeCommitLimiter large;
+  private final RangeOwners owners;
+  private final ReadTimeClock readClock;
+  private final KeyReservations reservations;
+  private final HotKeys hotKeys;
+  private final HighestKeyCache highestKeys = new HighestKeyCache();
+  private final ScheduledExecutorService timer = timer("varve-log-sync");
+  private final ScheduledExecutorService commitMonitor = timer("varve-commit-watch");
+
+  /** The error for commits that arrive after closing has begun; null before. */
+  private volatile @Nullable Supplier<StoreException> refusal;
+
+  /** Why commits are refused for now, or null. */
+  private volatile @Nullable String pauseReason;
+
+  Committer(
+      MvccStore store,
+      TransactionSettings settings,
+      WriteAdmission admission,
+      LongSupplier nanoTime,
+      TransactionListener listener) {
+    this.store = store;
+    this.commits = store.commits();
+    this.detector = new ConflictDetector(commits);
+    this.settings = settings;
+    this.admission = admission;
+    this.nanoTime = nanoTime;
+    this.listener = new FailSafeListener(listener);
+    this.large = new LargeCommitLimiter(settings.stallTimeout());
+    this.owners = new RangeOwners(store, admission);
+    this.readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
+    this.reservations = new KeyReservations(readClock, settings.stallTimeout());
+    this.hotKeys = new HotKeys(nanoTime);
+  }
+
+  KeyReservations reservations() {
+    return reservations;
+  }
+
+  ReadTimeClock readClock() {
+    return readClock;
+  }
+
+  /** Opens the state at {@code point}. If that is pruned, each read says so for its own range. */
+  Snapshot snapshot(ReadPoint point) {
+    return switch (point) {
+      case ReadPoint.Latest _ -> readClock.snapshotNow(store::snapshot);
+      case ReadPoint.Stored _ -> store.snapshot();
+      case ReadPoint.AtRevision at ->
+          store.snapshotEvenIfPruned(at.revision()).asOf(at.readTimeMs());
+      case ReadPoint.AtTime at ->
+          store.snapshotEvenIfPruned(at.time()).asOf(at.time().toEpochMilli());
+    };
+  }
+
+  RangeOwners owners() {
+    return owners;
+  }
+
+  /** Gives every later commit a revision above {@code revision}. */
+  void skipRevisionsUpTo(Revision revision) {
+    requireNotClosing();
+    commits.skipRevisionsUpTo(revision.value());
+  }
+
+  HotKeys hotKeys() {
+    return hotKeys;
+  }
+
+  private static ScheduledExecutorService timer(String name) {
+    return Executors.newSingleThreadScheduledExecutor(
+        Thread.ofPlatform().name(name).daemon().factory());
+  }
+
+  void start() {
+    if (store.durability() == Durability.SYNC_ON_INTERVAL) {
+      every(settings.syncInterval().toMillis(), store::syncLog);
+    }
+    every(RECORD_SYNCED_INTERVAL_MS, store::recordSyncedRevision);
+    // On a timer of its own: the sync may hang for as long as the disk does.
+    long roundNanos =
+        Math.max(1, settings.commitTimeout().toNanos() / CommitPipeline.ROUNDS_TO_WAIT);
+    var _ =
+        commitMonitor.scheduleAtFixedRate(
+            commits::endRound, roundNanos, roundNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Runs {@code work} periodically until it throws; the store refuses writes from then on. */
+  private void every(long periodMs, Runnable work) {
+    var _ = timer.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
+  PendingCommit commit(CommitRequest request) {
+    return commit(request, null);
+  }
+
+  /** With a {@linkplain CommitCallbacks#standIn stand-in}, the caller must wait at once. */
+  PendingCommit commit(CommitRequest request, @Nullable Runnable standIn) {
+    Attempt attempt = new Attempt(request, standIn);
+    try {
+      attempt.checkOwners();
+      admit(request.writes());
+      attempt.lookUpGeneratedKeys();
+      // Writes that will hardly conflict are prepared while the previous large commit is logged.
+      PreparedWrites prepared = request.isContended() ? null : prepare(request);
+      attempt.takeTurnIfLarge();
+      request.phases().end(CommitPhase.ADMIT);
+      attempt.check();
+      if (attempt.conflicts.isEmpty()) {
+        prepared = prepared == null ? prepare(request) : prepared;
+        request.phases().end(CommitPhase.VALIDATE);
+        attempt.order(prepared);
+      }
+      return attempt;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    } finally {
+      attempt.leaveUnlessOrdered();
+    }
+  }
+
+  private PreparedWrites prepare(CommitRequest request) {
+    return commits.prepare(request.writes(), request.idempotencyRecords());
+  }
+
+  /**
+   * One commit attempt: its conflicts, its times, and whether it holds the turn of a large commit.
+   */
+  private final class Attempt implements CommitCallbacks, PendingCommit {
+    private final CommitRequest request;
+    private final @Nullable Runnable standIn;
+
+    /** The revision that was read; 0 if the writes depend on no read. */
+    private final long snapshot;
+
+    /**
+     * Whether it holds the turn of large commits. Once it is ordered, only {@link #settled} uses
+     * this.
+     */
+    private boolean hasTurn;
+
+    /** The reservation for which the last check refused it, or null. */
+    private @Nullable Reservation blocker;
+
+    /** How long it has waited for reservations. */
+    private long waitedNanos;
+
+    /** All commits up to this revision were checked for conflicts. */
+    private long checked;
+
+    private List<OwnedRange> checkedOwners = List.of();
+    private List<Conflict> conflicts = List.of();
+
+    /** Null unless the commit generates keys. */
+    private @Nullable GeneratedKeys generated;
+
+    /** Set under the commit lock if the commit depends on a key that expires. */
+    private volatile ReadTimeClock.@Nullable Limit readTimeLimit;
+
+    /** Null unless it is ordered. */
+    private @Nullable CommitTicket ticket;
+
+    /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
+    private long loggedNanos;
+
+    Attempt(CommitRequest request, @Nullable Runnable standIn) {
+      Snapshot read = request.snapshot();
+      this.request = request;
+      this.standIn = standIn;
+      this.snapshot = read == null ? 0 : read.revision().value();
+      this.checked = snapshot;
+    }
+
+    void checkOwners() {
+      checkedOwners = owners.check(request.writes(), request.owner(), checkedOwners);
+    }
+
+    void lookUpGeneratedKeys() {
+      if (!request.writes().appended().isEmpty()) {
+        generated =
+            new GeneratedKeys(
+                Objects.requireNonNull(request.buffer()).pendingKeys(),
+                request.writes(),
+                Objects.requireNonNull(request.snapshot()),
+                highestKeys,
+                request.transactionId() != null);
+      }
+    }
+
+    void takeTurnIfLarge() throws InterruptedException {
+      if (LargeCommitLimiter.isLarge(request.writes())) {
+        large.enter();
+        hasTurn = true;
+      }
+    }
+
+    void order(PreparedWrites prepared) throws InterruptedException {
+      // An older member of the cluster could not read the record, so the attribution is left out.
+      Attribution attribution =
+          request.attribution() != null && store.allowsHistoryRecords()
+              ? request.attribution()
+              : null;
+      do {
+        ticket =
+            commits.commit(
+                request.transactionId(),
+                request.label(),
+                attribution,
+                prepared,
+                this,
+                settings.commitTimeout());
+      } while (ticket == null && awaitBlocker());
+      if (ticket != null) {
+        Reservation reservation = request.reservation();
+        if (reservation != null) {
+          reservation.close();
+        }
+        request.phases().end(CommitPhase.APPLY);
+      }
+    }
+
+    void check() {
+      long ordered = commits.lastOrdered();
+      GeneratedKeys keys = generated;
+      if (keys != null) { // first: the detector then tells whether the memtables had all commits
+        commits
+            .memTables()
+            .forEachAfter(
+                checked,
+                logged -> {
+                  keys.note(logged.writes());
+                  return true;
+                });
+      }
+      TransactionBuffer buffer = request.buffer();
+      if (buffer != null) {
+        conflicts = detector.find(buffer, snapshot, checked);
+      }
+      checked = Math.max(checked, ordered);
+    }
+
+    @Override
+    public boolean mayBeOrdered() {
+      request.phases().end(CommitPhase.QUEUE);
+      requireNotClosing();
+      checkOwners();
+      check();
+      if (!conflicts.isEmpty()) {
+        return false;
+      }
+      blocker =
+          nanosToWait() > 0 ? reservations.blocking(request.writes(), request.reservation()) : null;
+      if (blocker != null || !precedesExpiries()) {
+        return false;
+      }
+      Runnable precondition = request.precondition();
+      if (precondition != null) {
+        precondition.run();
+      }
+      return true;
+    }
+
+    private long nanosToWait() {
+      return settings.stallTimeout().toNanos() - waitedNanos;
+    }
+
+    /** Waits for the reservation that kept it from being ordered; returns false if none did. */
+    private boolean awaitBlocker() throws InterruptedException {
+      Reservation other = blocker;
+      if (other == null) {
+        return false;
+      }
+      blocker = null;
+      leave(); // the other transaction may need the turn
+      long startNanos = System.nanoTime();
+      other.await(nanosToWait());
+      waitedNanos += System.nanoTime() - startNanos;
+      takeTurnIfLarge();
+      return true;
+    }
+
+    private boolean precedesExpiries() {
+      TransactionBuffer buffer = request.buffer();
+      Expiry first = buffer == null ? null : buffer.firstExpiry();
+      if (first == null) {
+        return true;
+      }
+      readTimeLimit = readClock.keepBefore(first.atMs(), commits.lastOrdered());
+      if (readTimeLimit == null) {
+        conflicts = List.of(Conflict.with(first, snapshot));
+      }
+      return conflicts.isEmpty();
+    }
+
+    @Override
+    public PreparedWrites complete(PreparedWrites prepared, long revision) {
+      PreparedWrites complete =
+          generated == null ? prepared : generated.complete(prepared, revision);
+      highestKeys.note(complete.writes());
+      return complete;
+    }
+
+    @Override
+    public void settled() {
+      if (request.phases().isTimed()) {
+        loggedNanos = nanoTime.getAsLong();
+      }
+      leave();
+    }
+
+    @Override
+    public @Nullable Runnable standIn() {
+      return standIn;
+    }
+
+    void leaveUnlessOrdered() {
+      if (ticket == null) {
+        leave();
+      }
+    }
+
+    private void leave() {
+      ReadTimeClock.Limit limit = readTimeLimit;
+      if (limit != null) {
+        readClock.release(limit);
+      }
+      if (hasTurn) {
+        hasTurn = false;
+        large.leave();
+      }
+    }
+
+    @Override
+    public CommitResult await() {
+      CommitTicket ordered = ticket;
+      if (ordered == null) {
+        return new CommitResult.Conflicted(conflicts);
+      }
+      Revision revision = awaitVisible(ordered);
+      return new CommitResult.Committed(
+          revision, true, generated == null ? List.of() : generated.keys());
+    }
+
+    @Override
+    public Supplier<Revision> requireOrdered() {
+      CommitTicket ordered = ticket;
+      if (ordered == null) {
+        throw TransactionErrors.conflict(conflicts.getFirst().describe(), conflicts);
+      }
+      return () -> awaitVisible(ordered);
+    }
+
+    private Revision awaitVisible(CommitTicket ordered) {
+      if (!ordered.await()) {
+        throw TransactionErrors.unknownOutcome(ordered.cause());
+      }
+      store.afterVisible();
+      request.phases().endAt(CommitPhase.WAL, loggedNanos);
+      request.phases().end(CommitPhase.PUBLISH);
+      return new Revision(ordered.logged().revision());
+    }
+  }
+
+  /** The conflicts of a transaction that changes nothing; its writes and reads are checked. */
+  List<Conflict> conflicts(TransactionBuffer buffer, long snapshot) {
+    return detector.find(buffer, snapshot, snapshot);
+  }
+
+  interface Interruptible<T extends @Nullable Object> {
+    T run() throws InterruptedException;
+  }
+
+  /** Runs {@code work}. Throws SHUTTING_DOWN if the thread is interrupted. */
+  static <T extends @Nullable Object> T interruptibly(Interruptible<T> work) {
+    try {
+      return work.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    }
+  }
+
+  /**
+   * Waits for admission and for capacity in the memtables. Comes first: in a read-only store there
+   * will never be capacity, and conflicts mean nothing.
+   */
+  private void admit(WriteSet writes) throws InterruptedException {
+    requireNotClosing();
+    admission.admit(writes); // first: a full disk explains a failed store better
+    requireOpen();
+    commits.awaitCapacity(settings.stallTimeout());
+  }
+
+  /** Throws if no write could be committed now. */
+  void requireAdmitted() {
+    requireNotClosing();
+    admission.admit(WriteSet.NONE);
+    requireOpen();
+  }
+
+  private void requireNotClosing() {
+    Supplier<StoreException> refuse = refusal;
+    if (refuse != null) {
+      throw refuse.get();
+    }
+    String paused = pauseReason;
+    if (paused != null) {
+      throw StoreErrors.unavailable(paused);
+    }
+  }
+
+  /** Refuses commits with {@code reason} from now on; null admits them again. */
+  void pause(@Nullable String reason) {
+    pauseReason = reason;
+  }
+
+  private void requireOpen() {
+    requireNotClosing();
+    commits.requireWritable();
+  }
+
+  TransactionListener listener() {
+    return listener;
+  }
+
+  /** Refuses new commits and waits for the ordered ones. */
+  @Override
+  public void close() {
+    close(StoreErrors::shuttingDown);
+  }
+
+  /** Closes for a successor; commits that arrive too late fail with {@code reason}. */
+  void closeToBeReplaced(String reason) {
+    close(() -> StoreErrors.unavailable(reason));
+  }
+
+  private void close(Supplier<StoreException> refuse) {
+    refusal = refuse;
+    try {
+      commits.awaitSettled();
+    } finally {
+      commitMonitor.close();
+      timer.close();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.varve.txn;
+
+import io.varve.log.WriteSet;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.history.Attribution;
+import io.varve.model.history.ChangePage;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.txn.buffer.TransactionBuffer;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A serializable transaction of the part of Varve that owns a range, such as a block of a chain.
+ *
+ * <p>It counts as having read the whole range. So its reads need no tracking, and several threads
+ * may read at once. It may write the keys of its owner, and its owner bounds its size. It must be
+ * closed.
+ */
+public final class OwnedRangeTransaction implements AutoCloseable {
+  private final StoreTransactionManager transactions;
+  private final Committer committer;
+  private final Snapshot snapshot;
+  private final String owner;
+  private final KeyRange range;
+
+  OwnedRangeTransaction(
+      StoreTransactionManager transactions,
+      Committer committer,
+      Snapshot snapshot,
+      String owner,
+      KeyRange range) {
+    this.transactions = transactions;
+    this.committer = committer;
+    this.snapshot = snapshot;
+    this.owner = owner;
+    this.range = range;
+  }
+
+  /** Returns the state that the transaction reads, which may not be visible yet. Thread-safe. */
+  public ReadView view() {
+    return new SnapshotReadView(snapshot, transactions.limits());
+  }
+
+  /** Returns that state without the limits on keys. It is closed with this transaction. */
+  public Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /** Gives every later commit a revision above {@code revision}. Throws as a commit does. */
+  public void skipRevisionsUpTo(Revision revision) {
+    committer.skipRevisionsUpTo(revision);
+  }
+
+  /**
+   * Returns the first changes of {@code part} after {@code since}, as {@link Snapshot#changes}
+   * does.
+   */
+  public ChangePage changes(KeyRange part, Revision since, ScanOptions options) {
+    return snapshot.changes(part, since, options);
+  }
+
+  /**
+   * Orders {@code writes}, which lie in the range. The next transaction sees them at once, so both
+   * can share a sync. Throws TRANSACTION_CONFLICT if the range has changed meanwhile, and what
+   * {@link Transaction#commit} throws.
+   *
+   * @return a wait that ends when the writes, and all that was read, are visible. It returns the
+   *     revision of the commit, or the one that was read if there are no writes. It throws
+   *     STORE_UNAVAILABLE if their outcome is unknown
+   */
+  public Supplier<Revision> commit(
+      WriteSet writes, String label, @Nullable Attribution attribution) {
+    Revision read = snapshot.revision();
+    if (writes.isEmpty()) {
+      return () -> {
+        transactions.awaitVisible(read);
+        return read;
+      };
+    }
+    TransactionBuffer reads = new TransactionBuffer(transactions.limits(), true);
+    reads.read(range);
+    CommitRequest request =
+        CommitRequest.blind(writes, List.of(), null, label)
+            .dependingOn(reads, snapshot)
+            .attributedTo(attribution)
+            .byOwner(owner, null);
+    return committer.commit(request).requireOrdered();
+  }
+
+  /** Commits like {@link #commit(WriteSet, String, Attribution)}, without an author. */
+  public Runnable commit(WriteSet writes, String label) {
+    Supplier<Revision> visible = commit(writes, label, null);
+    return () -> {
+      var _ = visible.get();
+    };
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+}

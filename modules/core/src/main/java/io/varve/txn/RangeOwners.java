@@ -1,0 +1,86 @@
+package io.varve.txn;
+
+import io.varve.backpressure.WriteAdmission;
+import io.varve.log.WriteSet;
+import io.varve.model.KeyRange;
+import io.varve.model.MirroredRange;
+import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.MvccStore;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses writes to a range that has another owner. A range is owned by configuration, as that of a
+ * chain is, or by a record in the log, as that of a mirror is. Thread-safe.
+ */
+final class RangeOwners {
+  private final MvccStore store;
+  private final WriteAdmission admission;
+  private volatile Cached cached;
+
+  /** All owned ranges, and the lists that they were derived from. */
+  private record Cached(
+      List<OwnedRange> reserved, List<MirroredRange> mirrored, List<OwnedRange> all) {
+    static Cached of(List<OwnedRange> reserved, List<MirroredRange> mirrored) {
+      List<OwnedRange> all = new ArrayList<>(reserved);
+      mirrored.forEach(range -> all.add(OwnedRange.ofMirror(range)));
+      return new Cached(reserved, mirrored, List.copyOf(all));
+    }
+  }
+
+  RangeOwners(MvccStore store, WriteAdmission admission) {
+    this.store = store;
+    this.admission = admission;
+    this.cached = Cached.of(admission.reserved(), store.mirroredRanges());
+  }
+
+  /**
+   * Throws the refusal of a range that {@code writes} touch and {@code writer} does not own. Exact
+   * only under the commit lock.
+   *
+   * @param writer the owner that commits, or null for any other writer
+   * @param checked what an earlier call returned for these writes, or an empty list; the keys are
+   *     compared again only if the ranges have changed since
+   * @return the ranges that were checked
+   */
+  List<OwnedRange> check(WriteSet writes, @Nullable String writer, List<OwnedRange> checked) {
+    List<OwnedRange> ranges = current();
+    if (!ranges.equals(checked)) {
+      for (int i = 0; i < ranges.size(); i++) {
+        OwnedRange range = ranges.get(i);
+        if (!range.owner().equals(writer) && writes.touches(range.prefix())) {
+          throw range.refusal().get();
+        }
+      }
+    }
+    return ranges;
+  }
+
+  /** Throws the refusal of the first owner in {@code range} that takes no reverts. */
+  void requireRevertible(KeyRange range) {
+    for (OwnedRange owned : current()) {
+      if (owned.revertRule() == null && KeyRange.prefix(owned.prefix()).overlaps(range)) {
+        throw owned.refusal().get();
+      }
+    }
+  }
+
+  /**
+   * Returns the range that takes reverts, or null. A commit has one owner, so there is no other.
+   */
+  @Nullable OwnedRange revertible() {
+    return current().stream().filter(owned -> owned.revertRule() != null).findAny().orElse(null);
+  }
+
+  private List<OwnedRange> current() {
+    List<OwnedRange> reserved = admission.reserved();
+    List<MirroredRange> mirrored = store.mirroredRanges();
+    Cached known = cached;
+    if (!known.reserved().equals(reserved) || !known.mirrored().equals(mirrored)) {
+      known = Cached.of(reserved, mirrored);
+      cached = known;
+    }
+    return known.all();
+  }
+}

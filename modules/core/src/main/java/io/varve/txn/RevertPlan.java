@@ -1,0 +1,240 @@
+package io.varve.txn;
+
+import io.varve.log.Write;
+import io.varve.model.Entry;
+import io.varve.model.HistoryErrors;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.Value;
+import io.varve.model.history.Change;
+import io.varve.model.history.ChangePage;
+import io.varve.model.history.DiffPage;
+import io.varve.model.history.Difference;
+import io.varve.model.history.RevertSummary;
+import io.varve.model.ownership.OwnedRange;
+import io.varve.model.ownership.RevertRule;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotDiff;
+import io.varve.txn.options.TransactionLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes that bring keys back to an earlier state. A revert changes data, not who holds what:
+ * it leaves the keys of locks, claims and leases alone, and those that were only renewed. Once they
+ * exceed the limits of a transaction, they are only counted. Used by one thread.
+ */
+final class RevertPlan {
+  private static final int PAGE_KEYS = 10_000;
+  private static final long PAGE_BYTES = 4 << 20;
+
+  private static final int LISTED_KEYS = 20;
+
+  private final TransactionLimits limits;
+  private final @Nullable OwnedRange owned;
+  private final LongConsumer meter;
+  private final List<Key> firstKeys = new ArrayList<>();
+  private final long nowMs;
+  private final List<Write> writes = new ArrayList<>();
+  private long added;
+  private long changed;
+  private long removed;
+  private long leftAlone;
+  private long bytes;
+
+  /**
+   * Creates an empty plan, in which a key that has expired at {@code nowMs} counts as absent.
+   *
+   * @param owned the range that has a {@link RevertRule} of its own, or null
+   * @param meter receives the heap bytes of each write that is kept, and may throw
+   */
+  RevertPlan(TransactionLimits limits, long nowMs, @Nullable OwnedRange owned, LongConsumer meter) {
+    this.owned = owned;
+    this.meter = meter;
+    this.limits = limits;
+    this.nowMs = nowMs;
+  }
+
+  /**
+   * Throws PRECONDITION_FAILED if a key of {@code range} was written after {@code since}, unless a
+   * revert would leave it alone.
+   */
+  void requireUnchanged(Snapshot since, Snapshot current, KeyRange range) {
+    for (KeyRange rest = range; rest != null; ) {
+      ChangePage page =
+          current.changes(
+              rest, since.revision(), new ScanOptions(PAGE_KEYS, PAGE_BYTES, false, true));
+      for (Change change : page.changes()) {
+        Key key = change.key();
+        if (ruleOf(key).isData(key)
+            && !isLeftAlone(key, valueOf(since.get(key)), valueOf(current.get(key)))) {
+          throw HistoryErrors.changedSince(key, change.revision(), since.revision());
+        }
+      }
+      rest = page.rest();
+    }
+  }
+
+  /** Throws if the owner of a part of {@code range} does not take {@code named} as a target. */
+  void requireOwnRevision(Revision named, Snapshot current, KeyRange range) {
+    if (owned != null && KeyRange.prefix(owned.prefix()).overlaps(range)) {
+      ruleOf(owned.prefix()).requireOwnRevision(named, current::get);
+    }
+  }
+
+  /** Plans the writes that make {@code range} in {@code current} what it is in {@code target}. */
+  void revertTo(Snapshot target, Snapshot current, KeyRange range) {
+    long targetMs = Math.max(target.commitTimeMs(), target.readTimeMs());
+    forEach(
+        new SnapshotDiff(target, current),
+        range,
+        difference ->
+            undo(
+                difference.key(),
+                valueOf(difference.before()),
+                unexpired(difference.after()),
+                targetMs));
+  }
+
+  /**
+   * Plans the writes that take back what the commit between two snapshots did to {@code range}.
+   * Throws PRECONDITION_FAILED if {@code current} has another value for one of its keys.
+   */
+  void undoCommit(Snapshot before, Snapshot after, Snapshot current, KeyRange range) {
+    long commitMs = after.commitTimeMs();
+    forEach(
+        new SnapshotDiff(before, after),
+        range,
+        difference -> {
+          Key key = difference.key();
+          Value earlier = valueOf(difference.before());
+          Value written = valueOf(difference.after());
+          Entry entry = current.get(key);
+          Value now = valueOf(entry);
+          if (isLeftAlone(key, earlier, written) || ruleOf(key).isHeld(key, now)) {
+            leftAlone++;
+          } else if (isSame(key, written, now) || isRenewal(written, now)) {
+            undo(key, earlier, entry, commitMs);
+          } else {
+            throw HistoryErrors.changedAfterCommit(key, after.revision());
+          }
+        });
+  }
+
+  /** Passes on the differences in data. */
+  private void forEach(SnapshotDiff diff, KeyRange range, Consumer<Difference> action) {
+    for (KeyRange rest = range; rest != null; ) {
+      DiffPage page = diff.page(rest, PAGE_KEYS, PAGE_BYTES);
+      for (Difference each : page.differences()) {
+        Key key = each.key();
+        if (ruleOf(key).isData(key)
+            && !isSame(key, valueOf(each.before()), valueOf(each.after()))) {
+          action.accept(each);
+        }
+      }
+      rest = page.rest();
+    }
+  }
+
+  /**
+   * Plans the write that replaces {@code current} with {@code earlier}, the value at {@code
+   * earlierMs}.
+   */
+  private void undo(Key key, @Nullable Value earlier, @Nullable Entry current, long earlierMs) {
+    Value now = valueOf(current);
+    Value wanted = earlier == null || earlier.isExpiredAt(nowMs) ? null : earlier;
+    if (wanted == null
+        && earlier != null
+        && !earlier.isExpiredAt(earlierMs)
+        && now != null
+        && now.expiresAtMs() != Value.NEVER) {
+      wanted = earlier.expiringAt(now.expiresAtMs()); // a session that lives on keeps its expiry
+    }
+    if (wanted == null && now == null) {
+      return;
+    } else if (isLeftAlone(key, wanted, now) || isSame(key, wanted, now)) {
+      leftAlone++;
+      return;
+    }
+    added += now == null ? 1 : 0;
+    changed += now != null && wanted != null ? 1 : 0;
+    removed += wanted == null ? 1 : 0;
+    add(new Write(key, wanted == null ? null : ruleOf(key).restore(wanted, current)));
+  }
+
+  private RevertRule ruleOf(Key key) {
+    return owned != null && key.startsWith(owned.prefix())
+        ? Objects.requireNonNull(owned.revertRule())
+        : RevertRule.DEFAULT;
+  }
+
+  private boolean isLeftAlone(Key key, @Nullable Value earlier, @Nullable Value later) {
+    RevertRule rule = ruleOf(key);
+    return rule.isHeld(key, earlier) || rule.isHeld(key, later) || isRenewal(earlier, later);
+  }
+
+  private boolean isSame(Key key, @Nullable Value one, @Nullable Value other) {
+    return one == null || other == null
+        ? Objects.equals(one, other)
+        : ruleOf(key).isSame(one, other);
+  }
+
+  private void add(Write write) {
+    bytes += write.bytes();
+    if (firstKeys.size() < LISTED_KEYS) {
+      firstKeys.add(write.key());
+    }
+    if (!isTooLarge()) {
+      meter.accept(Entry.heapBytes(write.key(), write.value()));
+      writes.add(write);
+    }
+  }
+
+  /** Whether the later value is the earlier one with a later expiry. */
+  private static boolean isRenewal(@Nullable Value earlier, @Nullable Value later) {
+    return earlier != null
+        && later != null
+        && earlier.expiresAtMs() != Value.NEVER
+        && later.expiresAtMs() != Value.NEVER
+        && later.expiresAtMs() > earlier.expiresAtMs()
+        && earlier.expiringAt(later.expiresAtMs()).equals(later);
+  }
+
+  private static @Nullable Value valueOf(@Nullable Entry entry) {
+    return entry == null ? null : entry.value();
+  }
+
+  RevertSummary summary(Revision target) {
+    return new RevertSummary(
+        target, added, changed, removed, leftAlone, bytes, isTooLarge(), List.copyOf(firstKeys));
+  }
+
+  private @Nullable Entry unexpired(@Nullable Entry entry) {
+    return entry == null || entry.value().isExpiredAt(nowMs) ? null : entry;
+  }
+
+  private boolean isTooLarge() {
+    return added + changed + removed > limits.maxOperations() || bytes > limits.maxBytes();
+  }
+
+  /** Adds the writes to {@code view}. Throws TRANSACTION_TOO_LARGE with the size of all of them. */
+  void writeTo(WriteView view) {
+    if (isTooLarge()) {
+      throw HistoryErrors.revertTooLarge(
+          added + changed + removed, bytes, limits.maxOperations(), limits.maxBytes());
+    }
+    for (Write write : writes) {
+      if (write.value() == null) {
+        view.delete(write.key());
+      } else {
+        view.put(write.key(), write.value());
+      }
+    }
+  }
+}

@@ -1,0 +1,501 @@
+package io.varve.txn;
+
+import io.varve.backpressure.WriteAdmission;
+import io.varve.model.HistoryErrors;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.StoreErrors;
+import io.varve.model.TransactionErrors;
+import io.varve.model.history.Attribution;
+import io.varve.model.history.ChangePage;
+import io.varve.model.history.HistoryEntry;
+import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotDiff;
+import io.varve.txn.KeyReservations.Reservation;
+import io.varve.txn.bulk.AdaptiveBatchChunk;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.conflict.ConflictKind;
+import io.varve.txn.conflict.HotKeys;
+import io.varve.txn.event.TransactionListener;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the transactions of one open store, and ends with it. Thread-safe. */
+public final class StoreTransactionManager implements MvccTransactionManager, AutoCloseable {
+  private static final long FIRST_PAUSE_NANOS = 50_000;
+
+  /** Attempts after which a closure reserves its keys; see {@link KeyReservations}. */
+  private static final int ATTEMPTS_WITHOUT_PRIORITY = 3;
+
+  private final MvccStore store;
+  private final TransactionSettings settings;
+  private final LongSupplier nanoTime;
+  private final Committer committer;
+  private final MirroredRangeManager mirrors;
+
+  /** Transactions of running closures, which end with them. */
+  private final AtomicInteger running = new AtomicInteger();
+
+  /** Open transactions that a caller holds, and may forget to end. */
+  private final AtomicInteger held = new AtomicInteger();
+
+  /** The transactions counted by {@link #held}, so that forgotten ones can be expired. */
+  private final Set<Transaction> open = ConcurrentHashMap.newKeySet();
+
+  private StoreTransactionManager(
+      MvccStore store,
+      TransactionSettings settings,
+      LongSupplier nanoTime,
+      WriteAdmission admission,
+      TransactionListener listener) {
+    this.store = store;
+    this.settings = settings;
+    this.nanoTime = nanoTime;
+    this.committer = new Committer(store, settings, admission, nanoTime, listener);
+    this.mirrors = new MirroredRangeManager(store, committer, settings.limits());
+  }
+
+  /** Starts transactions over {@code store}, which is closed with the manager. */
+  public static StoreTransactionManager start(
+      MvccStore store, TransactionSettings settings, LongSupplier nanoTime) {
+    return start(store, settings, nanoTime, new WriteAdmission(), TransactionListener.NONE);
+  }
+
+  /**
+   * Starts transactions over {@code store}. {@code admission} decides which writes are admitted,
+   * and {@code listener} is notified of all transactions.
+   */
+  public static StoreTransactionManager start(
+      MvccStore store,
+      TransactionSettings settings,
+      LongSupplier nanoTime,
+      WriteAdmission admission,
+      TransactionListener listener) {
+    StoreTransactionManager manager =
+        new StoreTransactionManager(store, settings, nanoTime, admission, listener);
+    manager.committer.start();
+    return manager;
+  }
+
+  @Override
+  public Transaction begin(TransactionOptions options, ReadPoint point) {
+    if (options.isolation() != Isolation.READ_ONLY && !(point instanceof ReadPoint.Latest)) {
+      throw StoreErrors.malformed(
+          "revision", "Only a READ_ONLY transaction can read the past. Ask for READ_ONLY.");
+    }
+    Transaction transaction =
+        begin(held, options, () -> committer.snapshot(point).requireAnyExact(), open::remove);
+    open.add(transaction);
+    return transaction;
+  }
+
+  /**
+   * Begins a transaction that counts as one of {@code kind}. Each kind has the full limit, so that
+   * forgotten transactions do not block closures.
+   */
+  private Transaction begin(
+      AtomicInteger kind,
+      TransactionOptions options,
+      Supplier<Snapshot> snapshot,
+      Consumer<Transaction> onEnd) {
+    int limit = settings.limits().maxActive();
+    if (kind.incrementAndGet() > limit) {
+      kind.decrementAndGet();
+      throw TransactionErrors.tooManyTransactions(limit);
+    }
+    Consumer<Transaction> leave = _ -> kind.decrementAndGet();
+    try {
+      return new Transaction(
+          options, settings.limits(), snapshot.get(), committer, nanoTime, leave.andThen(onEnd));
+    } catch (RuntimeException e) {
+      kind.decrementAndGet();
+      throw e;
+    }
+  }
+
+  /**
+   * Returns the state at {@code revision} without the expired keys that no later commit can have
+   * renewed. Throws as a read at that revision does.
+   */
+  public ReadPoint.AtRevision withoutExpired(Revision revision) {
+    try (Snapshot then = store.snapshotEvenIfPruned(revision);
+        Snapshot now = committer.snapshot(ReadPoint.LATEST)) {
+      long timeMs = now.revision().equals(revision) ? Long.MAX_VALUE : then.commitTimeMs();
+      return new ReadPoint.AtRevision(revision, Math.min(timeMs, now.readTimeMs()));
+    }
+  }
+
+  @Override
+  public <T> Executed<T> execute(TransactionOptions options, Function<WriteView, T> work) {
+    return execute(options, work, _ -> List.of());
+  }
+
+  /**
+   * Runs {@code work} like {@link #execute(TransactionOptions, Function)} and stores idempotency
+   * records with the commit, so that a repeated request gets the same response. {@code records}
+   * makes them from the result before the commit: if something was written, the revision in it is
+   * still the one that was read. If {@code records} throws, nothing is committed.
+   */
+  public <T> Executed<T> execute(
+      TransactionOptions options,
+      Function<WriteView, T> work,
+      Function<Executed<T>, List<IdempotencyRecord>> records) {
+    return execute(options, work, records, null);
+  }
+
+  /**
+   * Runs {@code work} like {@link #execute(TransactionOptions, Function, Function)}. With a
+   * stand-in, a lone commit writes and syncs the log on the calling thread, which is faster but
+   * waits for a disk that hangs.
+   *
+   * @param standIn tells the client that the outcome is unknown, if the calling thread is still in
+   *     that write after the commit timeout. It runs at most once, on another thread. This method
+   *     then throws the unknown outcome, once the disk and the stand-in have returned.
+   */
+  public <T> Executed<T> execute(
+      TransactionOptions options,
+      Function<WriteView, T> work,
+      Function<Executed<T>, List<IdempotencyRecord>> records,
+      @Nullable Runnable standIn) {
+    return execute(
+        options,
+        () -> committer.readClock().snapshotNow(store::snapshotOfOrdered),
+        work,
+        records,
+        standIn);
+  }
+
+  /**
+   * Runs a closure on {@code ordered}: all ordered commits, visible or not, since it will be
+   * ordered after them. So writers of a contended key need not wait for each other's syncs.
+   */
+  private <T> Executed<T> execute(
+      TransactionOptions options,
+      Supplier<Snapshot> ordered,
+      Function<? super Transaction, T> work,
+      Function<Executed<T>, List<IdempotencyRecord>> records,
+      @Nullable Runnable standIn) {
+    Reservation reservation = null;
+    try {
+      for (int attempt = 1; ; attempt++) {
+        try (Transaction transaction = begin(running, options, ordered, _ -> {})) {
+          transaction.commitWith(reservation);
+          transaction.useStandIn(standIn);
+          T result = apply(() -> work.apply(transaction), transaction);
+          boolean writes = transaction.hasWrites();
+          Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
+          switch (transaction.commit(apply(() -> records.apply(ahead), transaction))) {
+            case CommitResult.Committed committed -> {
+              release(reservation);
+              return executed(ahead, committed);
+            }
+            case CommitResult.Conflicted(List<Conflict> conflicts) -> {
+              requireAnotherAttempt(attempt, conflicts);
+              if (attempt < ATTEMPTS_WITHOUT_PRIORITY) {
+                pause(attempt);
+              } else {
+                reservation = reservation == null ? committer.reservations().create() : reservation;
+                reserve(reservation, transaction, conflicts);
+              }
+            }
+          }
+        }
+      }
+    } finally {
+      release(reservation);
+    }
+  }
+
+  private <T> Executed<T> executed(Executed<T> ahead, CommitResult.Committed committed) {
+    if (!committed.wrote()) {
+      awaitVisible(committed.revision());
+    }
+    return new Executed<>(
+        ahead.result(),
+        committed.revision(),
+        committed.wrote(),
+        ahead.attempts(),
+        committed.generatedKeys());
+  }
+
+  private static void reserve(
+      Reservation reservation, Transaction failed, List<Conflict> conflicts) {
+    boolean missedAnExpiry = conflicts.getFirst().kind() == ConflictKind.EXPIRED;
+    Committer.interruptibly(
+        () -> {
+          reservation.prepareAttempt(failed.footprint(), missedAnExpiry);
+          return true;
+        });
+  }
+
+  private static void release(@Nullable Reservation reservation) {
+    if (reservation != null) {
+      reservation.close();
+    }
+  }
+
+  /** Runs {@code work} like {@link #execute}, but shows it expired keys too. */
+  <T> Executed<T> executeOnStored(TransactionOptions options, Function<Transaction, T> work) {
+    return execute(options, store::snapshotOfOrdered, work, _ -> List.of(), null);
+  }
+
+  private <T> T apply(Supplier<T> work, Transaction transaction) {
+    try {
+      return work.get();
+    } catch (RuntimeException | Error e) {
+      awaitVisible(transaction.readRevision());
+      throw e;
+    }
+  }
+
+  /**
+   * Waits until a commit above {@code revision} is visible, and returns whether one is. Throws
+   * {@code SHUTTING_DOWN} if the thread is interrupted.
+   */
+  public boolean awaitCommitAfter(Revision revision, Duration limit) {
+    return Committer.interruptibly(
+        () -> store.awaitVisible(new Revision(revision.value() + 1), limit));
+  }
+
+  void awaitVisible(Revision revision) {
+    if (!Committer.interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
+      throw StoreErrors.unavailable(
+          "The commits that this request read are not confirmed by the log yet. Try again later.");
+    }
+  }
+
+  private void requireAnotherAttempt(int attempt, List<Conflict> conflicts) {
+    if (attempt >= settings.maxAttempts()) {
+      throw TransactionErrors.conflict(conflicts.getFirst().describe(), conflicts, attempt);
+    }
+  }
+
+  private static void pause(int attempt) {
+    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
+  }
+
+  @Override
+  public <T extends @Nullable Object> T read(ReadPoint point, Function<ReadView, T> work) {
+    try (Snapshot snapshot = committer.snapshot(point)) {
+      return work.apply(new SnapshotReadView(snapshot, settings.limits()));
+    }
+  }
+
+  /**
+   * Runs {@code work} on the differences between two states. Throws as {@link #read} does, for
+   * both, and MALFORMED_REQUEST if {@code from} is the later one.
+   */
+  public <T> T diff(ReadPoint from, ReadPoint to, Function<SnapshotDiff, T> work) {
+    try (Snapshot earlier = committer.snapshot(from);
+        Snapshot later = committer.snapshot(to)) {
+      if (earlier.revision().value() > later.revision().value()) {
+        throw HistoryErrors.invertedPeriod(
+            "revision " + earlier.revision(), "revision " + later.revision());
+      }
+      return work.apply(new SnapshotDiff(earlier, later));
+    }
+  }
+
+  @Override
+  public List<HistoryEntry> history(Key key, int limit) {
+    return historyBefore(Revision.MAX_VALUE, key, limit, Long.MAX_VALUE);
+  }
+
+  /**
+   * Returns up to {@code limit} versions of {@code key} below revision {@code before}, newest
+   * first, and none after their values reach {@code maxBytes}.
+   */
+  public List<HistoryEntry> historyBefore(long before, Key key, int limit, long maxBytes) {
+    settings.limits().check(key);
+    try (Snapshot snapshot = store.snapshot()) {
+      return snapshot.historyBefore(before, key, limit, maxBytes);
+    }
+  }
+
+  @Override
+  public <T> T changes(
+      ReadPoint point,
+      KeyRange range,
+      Revision since,
+      ScanOptions options,
+      BiFunction<Revision, ChangePage, T> work) {
+    try (Snapshot snapshot = committer.snapshot(point)) {
+      return work.apply(snapshot.revision(), snapshot.changes(range, since, options));
+    }
+  }
+
+  @Override
+  public AdaptiveBatchWriter bulkWriter(
+      long expected,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      Consumer<AdaptiveBatchChunk> listener) {
+    return AdaptiveBatchWriter.create(
+        store,
+        writes ->
+            committer
+                .commit(
+                    CommitRequest.blind(writes, List.of(), null, label).attributedTo(attribution))
+                .requireOrdered(),
+        settings.batch(),
+        expected,
+        settings.limits(),
+        nanoTime,
+        listener);
+  }
+
+  /**
+   * Throws STORE_UNAVAILABLE, SHUTTING_DOWN, DISK_FULL or WRITE_STALL if no write could be
+   * committed now.
+   */
+  public void requireWritable() {
+    committer.requireAdmitted();
+  }
+
+  /**
+   * Runs {@code work} while no commit is ordered: commits throw {@code STORE_UNAVAILABLE} with
+   * {@code reason}. Reads continue. Called by one thread at a time.
+   */
+  public <T> T withoutCommits(String reason, Supplier<T> work) {
+    committer.pause(reason);
+    try {
+      return work.get();
+    } finally {
+      committer.pause(null);
+    }
+  }
+
+  /**
+   * Whether a write to the log has taken longer than the commit timeout, as on a disk that hangs.
+   */
+  public boolean isStuck() {
+    return store.commits().isStuck();
+  }
+
+  /**
+   * Rolls back every transaction that is open for longer than its timeout, and returns how many.
+   */
+  public int expireOverdue() {
+    int expired = 0;
+    for (Transaction transaction : open) {
+      if (transaction.expireIfOverdue()) {
+        expired++;
+      }
+    }
+    return expired;
+  }
+
+  /** The keys that most transactions conflict on. */
+  public HotKeys hotKeys() {
+    return committer.hotKeys();
+  }
+
+  public int activeTransactions() {
+    return held.get() + running.get();
+  }
+
+  /** Age of the oldest open transaction, those of closures excluded; 0 if there is none. */
+  public long oldestAgeNanos() {
+    long oldest = 0;
+    for (Transaction transaction : open) {
+      oldest = Math.max(oldest, transaction.ageNanos());
+    }
+    return oldest;
+  }
+
+  /** The number of commits that are ordered but not yet logged. */
+  public int queuedCommits() {
+    return store.commits().pending();
+  }
+
+  /**
+   * Begins a transaction of the {@linkplain OwnedRange#owner owner} of {@code range}, on all
+   * ordered commits, visible or not.
+   */
+  public OwnedRangeTransaction beginOwned(String owner, KeyRange range) {
+    return new OwnedRangeTransaction(this, committer, store.snapshotOfOrdered(), owner, range);
+  }
+
+  /** The ranges that are mirrored from another store. */
+  public MirroredRangeManager mirrors() {
+    return mirrors;
+  }
+
+  public TransactionLimits limits() {
+    return settings.limits();
+  }
+
+  /**
+   * Refuses new transactions, finishes the commits under way, and closes the store. Runs on a
+   * thread of its own and waits for it even when interrupted: an interrupted thread cannot write
+   * files, and what is only in the heap must be written now.
+   */
+  @Override
+  public void close() {
+    end(
+        () -> {
+          try (store) {
+            committer.close();
+          }
+        });
+  }
+
+  /** Closes for a successor; later callers fail with {@code reason}. */
+  public void closeToBeReplaced(String reason) {
+    end(
+        () -> {
+          try {
+            committer.closeToBeReplaced(reason);
+          } finally {
+            store.closeToBeReplaced(reason);
+          }
+        });
+  }
+
+  /** Ends transactions and the store after a failure, without writing anything. */
+  public void abandon(String reason) {
+    end(
+        () -> {
+          try {
+            store.abandon(reason);
+          } finally {
+            committer.closeToBeReplaced(reason);
+          }
+        });
+  }
+
+  private static void end(Runnable ending) {
+    Thread.Builder closer = Thread.ofPlatform().name("varve-manager-close");
+    try {
+      CompletableFuture.runAsync(ending, work -> closer.start(work)).join();
+    } catch (CompletionException e) {
+      switch (e.getCause()) {
+        case RuntimeException cause -> throw cause;
+        case Error cause -> throw cause;
+        case null, default -> throw e;
+      }
+    }
+  }
+}

@@ -1,0 +1,630 @@
+package io.varve.txn;
+
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.Entry;
+import io.varve.model.ErrorCode;
+import io.varve.model.HistoryErrors;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.Key;
+import io.varve.model.KeyCount;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
+import io.varve.model.Value;
+import io.varve.model.history.Attribution;
+import io.varve.model.history.RevertSummary;
+import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.read.LatestVersionCheck;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.txn.KeyReservations.Reservation;
+import io.varve.txn.append.GeneratedKeys;
+import io.varve.txn.buffer.OwnWritesScan;
+import io.varve.txn.buffer.TransactionBuffer;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.event.PhaseTimes;
+import io.varve.txn.event.TransactionEnd;
+import io.varve.txn.event.TransactionOutcome;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction that reads one revision and buffers its writes until {@link #commit()}.
+ *
+ * <p>Used by one thread at a time; only {@link #expireIfOverdue()} may be called by other threads.
+ * Must be closed, which rolls it back unless it was committed.
+ */
+public final class Transaction implements WriteView, AutoCloseable {
+  private final TransactionOptions options;
+  private final TransactionLimits limits;
+  private final Snapshot snapshot;
+  private final TransactionBuffer buffer;
+  private final Committer committer;
+  private final LongSupplier nanoTime;
+  private final long startNanos;
+  private final boolean isTimed;
+  private final Consumer<Transaction> onEnd;
+  private final AtomicReference<TransactionState> state =
+      new AtomicReference<>(TransactionState.ACTIVE);
+
+  /** The times of its commit, which one thread attempts; reported when the transaction ends. */
+  private PhaseTimes phases = PhaseTimes.NONE;
+
+  private List<Conflict> conflicts = List.of();
+
+  /** The priority of a closure that has conflicted too often, or null. */
+  private @Nullable Reservation reservation;
+
+  /** Reports an unknown outcome while its thread is in a write of the log; or null. */
+  private @Nullable Runnable standIn;
+
+  /** Who commits and why, or null. */
+  private @Nullable Attribution attribution;
+
+  /** The result of {@link #effectiveWrites()} since the last write, or null. */
+  private @Nullable WriteSet effective;
+
+  /** Whether every deleted key is known to be stored, so that none has to be read. */
+  private boolean deletesOnlyStored;
+
+  /** Set by a revert that may write for the owner of a range. Any further write makes it void. */
+  private @Nullable OwnedWrites ownedWrites;
+
+  private record OwnedWrites(String owner, WriteSet writes) {}
+
+  Transaction(
+      TransactionOptions options,
+      TransactionLimits limits,
+      Snapshot snapshot,
+      Committer committer,
+      LongSupplier nanoTime,
+      Consumer<Transaction> onEnd) {
+    this.options = options;
+    this.attribution = options.attribution();
+    this.limits = limits;
+    this.buffer = new TransactionBuffer(limits, options.isolation() == Isolation.SERIALIZABLE);
+    this.snapshot = snapshot.reportingExpiries(buffer::dependOn);
+    this.committer = committer;
+    this.nanoTime = nanoTime;
+    this.startNanos = nanoTime.getAsLong();
+    this.onEnd = onEnd;
+    this.isTimed = committer.listener().begun();
+  }
+
+  public TransactionOptions options() {
+    return options;
+  }
+
+  public TransactionState state() {
+    return state.get();
+  }
+
+  @Override
+  public Revision readRevision() {
+    return snapshot.revision();
+  }
+
+  @Override
+  public ReadPoint.AtRevision readPoint() {
+    return new ReadPoint.AtRevision(snapshot.revision(), snapshot.readTimeMs());
+  }
+
+  @Override
+  public @Nullable Entry get(Key key) {
+    return find(key, true);
+  }
+
+  @Override
+  public @Nullable Entry head(Key key) {
+    return find(key, false);
+  }
+
+  private @Nullable Entry find(Key key, boolean withValue) {
+    limits.check(key);
+    requireActive();
+    buffer.countOperation();
+    Write own = buffer.written(key);
+    if (own != null) {
+      Value value = visible(own);
+      if (value == null) {
+        return null;
+      }
+      return new Entry(
+          key, withValue ? snapshot.resolve(key, value) : value.expiryOnly(), Revision.ZERO);
+    }
+    if (buffer.deletedKeys().contains(key)) {
+      return null;
+    }
+    buffer.read(key);
+    Entry entry = withValue ? snapshot.get(key) : snapshot.head(key);
+    requireActive(); // had it expired meanwhile, the snapshot would not hold any more
+    return entry;
+  }
+
+  /** Returns the value of an own write, or null if it is a delete or has expired. */
+  private @Nullable Value visible(Write own) {
+    Value value = own.value();
+    return value == null || value.isExpiredAt(snapshot.readTimeMs()) ? null : value;
+  }
+
+  @Override
+  public ScanPage scan(KeyRange range, ScanOptions page) {
+    requireActive();
+    buffer.countOperation();
+    return read(range, page);
+  }
+
+  /** Counts as one operation for each entry, and takes no more than the limits allow. */
+  @Override
+  public ScanPage pop(KeyRange range, ScanOptions page) {
+    requireWritable();
+    int limit = Math.clamp((long) limits.maxOperations() - buffer.operations(), 1, page.limit());
+    long bytes = Math.clamp(limits.maxBytes() - limits.maxKeyBytes(), 1, page.maxBytes());
+    ScanPage found = read(range, new ScanOptions(limit, bytes, page.reverse(), page.keysOnly()));
+    if (found.entries().isEmpty()) {
+      buffer.countOperation();
+    }
+    found.entries().forEach(entry -> delete(entry.key()));
+    return found;
+  }
+
+  private ScanPage read(KeyRange range, ScanOptions page) {
+    ScanPage found = new OwnWritesScan(snapshot, buffer).page(range, page);
+    buffer.read(range, found.rest(), page.reverse());
+    requireActive();
+    return found;
+  }
+
+  @Override
+  public KeyCount count(KeyRange range, long limit) {
+    requireActive();
+    buffer.countOperation();
+    KeyCount found = new OwnWritesScan(snapshot, buffer).count(range, limit);
+    buffer.read(range, found.rest(), false);
+    KeyRange covered = OwnWritesScan.covered(range, found.rest(), false);
+    requireActive();
+    long appended = buffer.appendsIn(covered).stream().filter(own -> visible(own) != null).count();
+    return new KeyCount(found.keys() + appended, found.rest());
+  }
+
+  @Override
+  public boolean hasChanged(KeyRange range, Revision since) {
+    requireActive();
+    buffer.countOperation();
+    boolean changed =
+        buffer.touches(range)
+            || !buffer.appendsIn(range).isEmpty()
+            || snapshot.hasChanged(range, since);
+    buffer.read(range);
+    requireActive();
+    return changed;
+  }
+
+  @Override
+  public void put(Key key, Value value) {
+    limits.check(key);
+    limits.check(value);
+    requireWritable();
+    effective = null;
+    buffer.write(key, value);
+  }
+
+  @Override
+  public boolean touch(Key key, long expiresAtMs) {
+    limits.check(key);
+    requireWritable();
+    Value renewed = renewed(key, expiresAtMs);
+    requireActive(); // had it expired meanwhile, the snapshot would not hold any more
+    if (renewed == null) {
+      buffer.countOperation();
+      return false;
+    }
+    effective = null;
+    buffer.write(key, renewed);
+    return true;
+  }
+
+  private @Nullable Value renewed(Key key, long expiresAtMs) {
+    Write own = buffer.written(key);
+    if (own != null) {
+      Value value = visible(own);
+      return value == null ? null : value.expiringAt(expiresAtMs);
+    }
+    if (buffer.deletedKeys().contains(key)) {
+      return null;
+    }
+    buffer.read(key);
+    return snapshot.renew(key, expiresAtMs);
+  }
+
+  @Override
+  public Key append(Key prefix, Value value) {
+    limits.check(value);
+    requireWritable();
+    effective = null;
+    return buffer.append(prefix, value);
+  }
+
+  @Override
+  public void delete(Key key) {
+    limits.check(key);
+    requireWritable();
+    effective = null;
+    buffer.write(key, null);
+  }
+
+  /** Opens a check of the versions in its snapshot, which does not count as a read. */
+  LatestVersionCheck checkVersions() {
+    requireActive();
+    return snapshot.checkVersions();
+  }
+
+  /**
+   * Deletes a key that is stored in its snapshot, without reading it, and whatever the limit for
+   * keys is now. A transaction that calls this deletes no other keys.
+   */
+  void deleteStored(Key key) {
+    requireWritable();
+    effective = null;
+    deletesOnlyStored = true;
+    buffer.write(key, null);
+  }
+
+  @Override
+  public void deleteRange(KeyRange range) {
+    limits.check(range);
+    requireWritable();
+    if (!range.isEmpty()) {
+      GeneratedKeys.requireInsideOrOutside(buffer.pendingKeys(), range, snapshot);
+    }
+    effective = null;
+    buffer.deleteRange(range);
+  }
+
+  @Override
+  public RevertSummary revert(RevertRequest request, LongConsumer meter) {
+    requireWritable();
+    if (request.keys().ranges().stream().anyMatch(buffer::touches)) {
+      throw new IllegalStateException("Cannot revert a range that this transaction has written.");
+    }
+    OwnedRange owned = buffer.hasWrites() ? null : committer.owners().revertible();
+    RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs(), owned, meter);
+    Revision target =
+        switch (request) {
+          case RevertRequest.ToState toState -> plan(toState, plan);
+          case RevertRequest.OfCommit ofCommit -> plan(ofCommit, plan);
+        };
+    for (KeyRange range : request.keys().ranges()) {
+      if (range.isSingle()) {
+        buffer.read(range.first());
+      } else {
+        buffer.read(range);
+      }
+    }
+    if (!request.isDryRun()) {
+      plan.writeTo(this);
+      ownedWrites = owned == null ? null : new OwnedWrites(owned.owner(), effectiveWrites());
+    }
+    return plan.summary(target);
+  }
+
+  /** Returns the revision whose state is brought back. */
+  private Revision plan(RevertRequest.ToState request, RevertPlan plan) {
+    KeyRange range = request.range();
+    limits.check(range);
+    committer.owners().requireRevertible(range);
+    if (request.target() instanceof ReadPoint.AtRevision named) {
+      plan.requireOwnRevision(named.revision(), snapshot, range);
+    }
+    Revision unchangedSince = request.ifUnchangedSince();
+    if (unchangedSince != null) {
+      try (Snapshot since = committer.snapshot(new ReadPoint.AtRevision(unchangedSince))) {
+        plan.requireUnchanged(since, snapshot, range);
+      }
+    }
+    try (Snapshot target = committer.snapshot(request.target())) {
+      target.requireRevertTarget();
+      plan.revertTo(target, snapshot, range);
+      return target.revision();
+    } catch (StoreException e) {
+      throw HistoryErrors.ofRevertTarget(e);
+    }
+  }
+
+  /** Returns the revision before the commit. */
+  private Revision plan(RevertRequest.OfCommit request, RevertPlan plan) {
+    try (Snapshot after = committer.snapshot(new ReadPoint.AtRevision(request.commit()));
+        Snapshot before = after.previous()) {
+      request.keys().ranges().forEach(range -> plan.undoCommit(before, after, snapshot, range));
+      return before.revision();
+    } catch (StoreException e) {
+      throw HistoryErrors.ofCommitToTakeBack(e);
+    }
+  }
+
+  /**
+   * Commits the transaction. When this returns {@code Committed}, all writes are visible and as
+   * durable as the settings promise. Throws {@code TRANSACTION_EXPIRED}, {@code
+   * TRANSACTION_FINISHED} or, with {@code outcome: unknown}, {@code STORE_UNAVAILABLE}; the
+   * transaction is then over as well. After {@code WRITE_STALL} it stays open and can be committed
+   * again.
+   */
+  public CommitResult commit() {
+    return commit(List.of());
+  }
+
+  /** Commits the transaction, and stores the idempotency records if and only if that succeeds. */
+  public CommitResult commit(List<IdempotencyRecord> records) {
+    requireActive();
+    if (!state.compareAndSet(TransactionState.ACTIVE, TransactionState.COMMITTING)) {
+      throw refused();
+    }
+    TransactionState end = TransactionState.ROLLED_BACK;
+    try {
+      CommitResult result = commitWritesOrRecords(records);
+      end =
+          switch (result) {
+            case CommitResult.Committed _ -> TransactionState.COMMITTED;
+            case CommitResult.Conflicted conflicted -> {
+              conflicts = conflicted.conflicts();
+              yield TransactionState.CONFLICTED;
+            }
+          };
+      return result;
+    } catch (StoreException e) {
+      if (e.code() == ErrorCode.WRITE_STALL) {
+        end = TransactionState.ACTIVE; // nothing was written, and a retry may succeed soon
+      }
+      throw e;
+    } finally {
+      if (end == TransactionState.ACTIVE) {
+        state.set(end);
+      } else {
+        end(TransactionState.COMMITTING, end);
+      }
+    }
+  }
+
+  private CommitResult commitWritesOrRecords(List<IdempotencyRecord> records) {
+    WriteSet writes = effectiveWrites();
+    long read = snapshot.revision().value();
+    if (!writes.isEmpty()) {
+      if (options.isolation() == Isolation.SNAPSHOT && buffer.firstExpiry() != null) {
+        dependOnWrittenKeysOnly();
+      }
+      phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
+      CommitRequest request =
+          CommitRequest.ofTransaction(
+                  writes, records, options, buffer, snapshot, phases, reservation)
+              .attributedTo(attribution);
+      if (ownedWrites != null && ownedWrites.writes().equals(writes)) {
+        request = request.byOwner(ownedWrites.owner(), null);
+      }
+      return committer.commit(request, standIn).await();
+    }
+    if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
+      List<Conflict> found = committer.conflicts(buffer, read);
+      if (!found.isEmpty()) {
+        return new CommitResult.Conflicted(found);
+      }
+    }
+    if (!records.isEmpty()) {
+      // In a commit of their own. After it, all that was read is visible: it was ordered earlier.
+      var request = CommitRequest.blind(WriteSet.NONE, records, options.id(), options.label());
+      var _ = committer.commit(request).await();
+    }
+    return new CommitResult.Committed(snapshot.revision(), false);
+  }
+
+  /** An expiry counts as a write, so under SNAPSHOT it conflicts only with a write of its key. */
+  private void dependOnWrittenKeysOnly() {
+    buffer.forgetExpiries();
+    for (Key key : buffer.keysWritten()) {
+      var _ = snapshot.head(key); // reports the expiry
+    }
+  }
+
+  /**
+   * Returns the writes that change something. A delete of a key that is missing in the snapshot
+   * creates no version: if the transaction commits, no other has written the key since. The same
+   * holds for ranges. An expired key is deleted, so that no node with a slower clock still shows
+   * it.
+   */
+  private WriteSet effectiveWrites() {
+    WriteSet known = effective;
+    if (known == null) {
+      KeyRanges deleted = buffer.deletedKeys();
+      List<KeyRange> ranges = new ArrayList<>(deleted.ranges());
+      ranges.removeIf(range -> !snapshot.hasKeys(range));
+      List<Write> writes = buffer.writes();
+      Snapshot stored = snapshot.asOf(Value.NEVER);
+      writes.removeIf(
+          write ->
+              write.value() == null
+                  && !deletesOnlyStored
+                  && (deleted.contains(write.key()) || stored.head(write.key()) == null));
+      writes.addAll(buffer.appends());
+      known = new WriteSet(ranges, writes, Set.copyOf(buffer.pendingKeys()));
+      effective = known;
+    }
+    return known;
+  }
+
+  /** Whether a commit would change anything. The transaction must be active. */
+  public boolean hasWrites() {
+    boolean has = !effectiveWrites().isEmpty();
+    requireActive(); // had it expired meanwhile, the snapshot would not hold any more
+    return has;
+  }
+
+  /** Passes {@code action} all keys written so far, as single keys and deleted ranges. */
+  public void forEachWritten(Consumer<KeyRange> action) {
+    buffer.keysWritten().forEach(key -> action.accept(KeyRange.single(key)));
+    buffer.pendingKeys().forEach(key -> action.accept(KeyRange.single(key)));
+    buffer.deletedKeys().ranges().forEach(action);
+  }
+
+  /** Lets its commit pass younger reservations; it releases {@code own} once it is ordered. */
+  void commitWith(@Nullable Reservation own) {
+    reservation = own;
+  }
+
+  /** Lets its commit write and sync the log on its own thread, unless {@code reporter} is null. */
+  public void useStandIn(@Nullable Runnable reporter) {
+    standIn = reporter;
+  }
+
+  /** Replaces the attribution of the options, for a caller that knows it only at the commit. */
+  public void attributeTo(@Nullable Attribution changed) {
+    attribution = changed;
+  }
+
+  /** See {@link TransactionBuffer#footprint}. */
+  List<KeyRange> footprint() {
+    return buffer.footprint();
+  }
+
+  /** The keys that its commit is to generate, in their pending form. */
+  public List<Key> pendingKeys() {
+    return buffer.pendingKeys();
+  }
+
+  /** Estimated heap bytes of its reads and writes. */
+  public long heapBytes() {
+    return buffer.heapBytes();
+  }
+
+  /**
+   * Runs {@code steps} atomically: if it throws, its writes are undone. Its reads still count for
+   * conflicts.
+   */
+  public <T> T atomically(Function<WriteView, T> steps) {
+    buffer.begin();
+    try {
+      return steps.apply(this);
+    } catch (RuntimeException | Error e) {
+      buffer.undo();
+      effective = null;
+      throw e;
+    } finally {
+      buffer.end();
+    }
+  }
+
+  /**
+   * Creates a savepoint for {@link #rollbackTo} and returns its number, from 1. Throws as {@link
+   * #put} does.
+   */
+  public int savepoint() {
+    requireWritable();
+    buffer.countOperation();
+    return buffer.savepoint();
+  }
+
+  /**
+   * Undoes the writes after a savepoint and drops the later savepoints; this one stays. Reads still
+   * count for conflicts. Throws NOT_FOUND if there is no such savepoint.
+   */
+  public void rollbackTo(int savepoint) {
+    requireWritable();
+    buffer.rollbackTo(savepoint);
+    effective = null;
+  }
+
+  /** Rolls the transaction back. Throws if it is over already. */
+  public void rollback() {
+    requireActive();
+    if (!end(TransactionState.ACTIVE, TransactionState.ROLLED_BACK)) {
+      throw refused();
+    }
+  }
+
+  /**
+   * Rolls back and returns true if the transaction is open for longer than its timeout. Any thread
+   * may call this.
+   */
+  public boolean expireIfOverdue() {
+    return ageNanos() > options.timeout().toNanos()
+        && end(TransactionState.ACTIVE, TransactionState.EXPIRED);
+  }
+
+  /** Rolls the transaction back if it is still open. Idempotent. */
+  @Override
+  public void close() {
+    end(TransactionState.ACTIVE, TransactionState.ROLLED_BACK);
+  }
+
+  private boolean end(TransactionState from, TransactionState to) {
+    if (!state.compareAndSet(from, to)) {
+      return false;
+    }
+    snapshot.close();
+    onEnd.accept(this);
+    if (!conflicts.isEmpty()) {
+      committer.hotKeys().note(conflicts);
+    }
+    committer
+        .listener()
+        .ended(
+            new TransactionEnd(
+                options,
+                outcome(from, to),
+                buffer.operations(),
+                ageNanos(),
+                isTimed,
+                phases,
+                conflicts));
+    return true;
+  }
+
+  private static TransactionOutcome outcome(TransactionState from, TransactionState to) {
+    return switch (to) {
+      case COMMITTED -> TransactionOutcome.COMMITTED;
+      case CONFLICTED -> TransactionOutcome.CONFLICT;
+      case EXPIRED -> TransactionOutcome.EXPIRED;
+      case ACTIVE, COMMITTING, ROLLED_BACK ->
+          from == TransactionState.COMMITTING
+              ? TransactionOutcome.ERROR
+              : TransactionOutcome.ABORTED;
+    };
+  }
+
+  long ageNanos() {
+    return nanoTime.getAsLong() - startNanos;
+  }
+
+  private void requireActive() {
+    if (state.get() != TransactionState.ACTIVE || expireIfOverdue()) {
+      throw refused();
+    }
+  }
+
+  private void requireWritable() {
+    requireActive();
+    if (options.isolation() == Isolation.READ_ONLY) {
+      throw StoreErrors.malformed(
+          "isolation", "The transaction is READ_ONLY. Begin one that may write.");
+    }
+  }
+
+  private RuntimeException refused() {
+    return state.get() == TransactionState.EXPIRED
+        ? TransactionErrors.transactionExpired(options.timeout().toMillis())
+        : TransactionErrors.transactionFinished();
+  }
+}

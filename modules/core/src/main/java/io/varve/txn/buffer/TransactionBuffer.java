@@ -1,0 +1,408 @@
+package io.varve.txn.buffer;
+
+import io.varve.log.Write;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.RevisionKey;
+import io.varve.model.TransactionErrors;
+import io.varve.model.Value;
+import io.varve.mvcc.schema.Expiry;
+import io.varve.txn.options.TransactionLimits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads and writes of a transaction: the last write of each key, and the keys and ranges that
+ * the commit has to check. Used by one thread.
+ */
+public final class TransactionBuffer {
+  /** Heap bytes of a write or read besides its data: objects and table entries. */
+  private static final int OVERHEAD_BYTES = 150;
+
+  private static final int NO_STEP = -1;
+
+  /**
+   * Bounded since every read, and every conflict check with this transaction, looks at each of
+   * them.
+   */
+  private static final int MAX_DELETED_RANGES = 100;
+
+  private final TransactionLimits limits;
+  private final boolean tracksReads;
+  private final Map<Key, Write> writes = new HashMap<>();
+  private final Set<Key> keysRead = new HashSet<>();
+  private final List<KeyRange> rangesRead = new ArrayList<>();
+
+  /** Ranges that were deleted. The remaining writes in each came after the delete. */
+  private final List<KeyRange> deletedRanges = new ArrayList<>();
+
+  /** {@link #deletedRanges} as a set of keys; null after a change. */
+  private @Nullable KeyRanges deletedKeys = KeyRanges.NONE;
+
+  /** Puts whose keys the commit generates, including those that a range has deleted since. */
+  private final List<Append> appends = new ArrayList<>();
+
+  /** Spans all ranges of which only a part was read, or null. */
+  private @Nullable KeyRange partlyRead;
+
+  /** The earliest expiry of a key that was read, or null. */
+  private @Nullable Expiry firstExpiry;
+
+  private int operations;
+  private long bytes;
+  private long readBytes;
+
+  /** The writes by key, from the first scan on. */
+  private @Nullable TreeMap<Key, Write> ordered;
+
+  /**
+   * What each write replaced since {@link #begin} or the first savepoint, newest last. Null outside
+   * of a step if there is no savepoint.
+   */
+  private @Nullable List<Replaced> undo;
+
+  /** Index in {@link #undo} at which the current step begins, or -1. */
+  private int stepStart = NO_STEP;
+
+  /** The index of each savepoint in {@link #undo}. */
+  private final List<Integer> savepoints = new ArrayList<>();
+
+  /** Heap bytes of the replaced writes. */
+  private long undoBytes;
+
+  /**
+   * The state of a key before a write.
+   *
+   * @param key the key; null if a range was deleted or a put was appended
+   * @param write the write that was replaced, or null; without a key, the appended put
+   */
+  private record Replaced(@Nullable Key key, @Nullable Write write) {
+    static final Replaced RANGE = new Replaced(null, null);
+  }
+
+  /**
+   * A put under its pending key.
+   *
+   * @param rangesBefore how many of the deleted ranges came before it
+   */
+  private record Append(Write write, int rangesBefore) {}
+
+  public TransactionBuffer(TransactionLimits limits, boolean tracksReads) {
+    this.limits = limits;
+    this.tracksReads = tracksReads;
+  }
+
+  /** Counts an operation, or throws {@code TRANSACTION_TOO_LARGE} without counting it. */
+  public void countOperation() {
+    limits.checkOperations(operations + 1);
+    operations++;
+  }
+
+  public int operations() {
+    return operations;
+  }
+
+  public void write(Key key, @Nullable Value value) {
+    Write write = new Write(key, value);
+    Write replaced = writes.get(key);
+    long now = bytes + write.bytes() - (replaced == null ? 0 : replaced.bytes());
+    limits.checkBytes(now);
+    countOperation();
+    note(new Replaced(key, replaced));
+    set(key, write);
+    bytes = now;
+  }
+
+  private void note(Replaced before) {
+    if (undo != null) {
+      undo.add(before);
+      undoBytes += OVERHEAD_BYTES + bytes(before.write());
+    }
+  }
+
+  /** Deletes a range, including the own writes in it. */
+  public void deleteRange(KeyRange range) {
+    if (deletedRanges.size() >= MAX_DELETED_RANGES) {
+      throw TransactionLimits.transactionTooLarge(
+          "deleted ranges long", MAX_DELETED_RANGES, deletedRanges.size() + 1);
+    }
+    countOperation();
+    for (Write own : List.copyOf(writtenIn(range).values())) {
+      note(new Replaced(own.key(), own));
+      set(own.key(), null);
+      bytes -= own.bytes();
+    }
+    if (!range.isEmpty()) {
+      note(Replaced.RANGE);
+      deletedRanges.add(range);
+      deletedKeys = null;
+      readBytes += bytes(range); // not subtracted if the delete is undone, as for reads
+    }
+  }
+
+  private static long bytes(KeyRange range) {
+    return OVERHEAD_BYTES
+        + (range.start() == null ? 0L : range.start().length())
+        + (range.end() == null ? 0L : range.end().length());
+  }
+
+  /** The keys that were deleted with ranges; some may have been written since. */
+  public KeyRanges deletedKeys() {
+    KeyRanges deleted = deletedKeys;
+    if (deleted == null) {
+      deleted = KeyRanges.of(deletedRanges);
+      deletedKeys = deleted;
+    }
+    return deleted;
+  }
+
+  /** Whether the transaction has written or deleted a key of {@code range}. */
+  public boolean touches(KeyRange range) {
+    return (!writes.isEmpty() && !writtenIn(range).isEmpty()) || deletedKeys().touch(range);
+  }
+
+  /** Adds a put whose key the commit generates, and returns the pending key. */
+  public Key append(Key prefix, Value value) {
+    if (appends.size() > RevisionKey.MAX_NUMBER) {
+      throw TransactionLimits.transactionTooLarge(
+          "keys made of the revision long", RevisionKey.MAX_NUMBER, appends.size());
+    }
+    Write write = new Write(RevisionKey.pending(prefix, appends.size()), value);
+    limits.check(write.key());
+    limits.checkBytes(bytes + write.bytes());
+    countOperation();
+    note(new Replaced(null, write));
+    appends.add(new Append(write, deletedRanges.size()));
+    bytes += write.bytes();
+    return write.key();
+  }
+
+  /** The puts whose keys the commit generates, in order and numbered without a gap. */
+  public List<Write> appends() {
+    if (appends.isEmpty()) {
+      return List.of();
+    }
+    List<Write> left = new ArrayList<>(appendsIn(KeyRange.ALL));
+    if (left.size() < appends.size()) {
+      for (int i = 0; i < left.size(); i++) {
+        left.set(i, new Write(RevisionKey.renumber(left.get(i).key(), i), left.get(i).value()));
+      }
+    }
+    return left;
+  }
+
+  /** The puts whose pending keys are in {@code range}, and that no later range has deleted. */
+  public List<Write> appendsIn(KeyRange range) {
+    return appends.stream()
+        .filter(append -> range.contains(append.write().key()) && !isDeleted(append))
+        .map(Append::write)
+        .toList();
+  }
+
+  private boolean isDeleted(Append append) {
+    return deletedRanges.subList(append.rangesBefore(), deletedRanges.size()).stream()
+        .anyMatch(range -> range.contains(append.write().key()));
+  }
+
+  /** The pending keys of {@link #appends}. */
+  public List<Key> pendingKeys() {
+    return appends.isEmpty() ? List.of() : appends().stream().map(Write::key).toList();
+  }
+
+  private void set(Key key, @Nullable Write write) {
+    if (write == null) {
+      writes.remove(key);
+    } else {
+      writes.put(key, write);
+    }
+    if (ordered != null) {
+      if (write == null) {
+        ordered.remove(key);
+      } else {
+        ordered.put(key, write);
+      }
+    }
+  }
+
+  public @Nullable Write written(Key key) {
+    return writes.get(key);
+  }
+
+  /** The own writes in a range, by key. */
+  NavigableMap<Key, Write> writtenIn(KeyRange range) {
+    TreeMap<Key, Write> byKey = ordered;
+    if (byKey == null) {
+      byKey = new TreeMap<>(writes);
+      ordered = byKey;
+    }
+    NavigableMap<Key, Write> part = byKey;
+    if (range.start() != null) {
+      part = part.tailMap(range.start(), true);
+    }
+    return range.end() == null ? part : part.headMap(range.end(), false);
+  }
+
+  public void read(Key key) {
+    if (tracksReads && keysRead.add(key)) {
+      readBytes += OVERHEAD_BYTES + key.length();
+    }
+  }
+
+  public void read(KeyRange range) {
+    if (tracksReads && !range.isEmpty()) {
+      rangesRead.add(range);
+      readBytes += bytes(range);
+    }
+  }
+
+  /**
+   * Notes a read of {@code range} that stopped before {@code rest}, or at the end if that is null.
+   */
+  public void read(KeyRange range, @Nullable KeyRange rest, boolean reverse) {
+    read(OwnWritesScan.covered(range, rest, reverse));
+    if (tracksReads && rest != null) {
+      List<KeyRange> both =
+          KeyRanges.of(partlyRead == null ? List.of(range) : List.of(partlyRead, range)).ranges();
+      partlyRead = new KeyRange(both.getFirst().start(), both.getLast().end());
+    }
+  }
+
+  /**
+   * Returns the keys on which another attempt may conflict. That includes all of a range of which a
+   * part was read, since the part moves as keys are deleted.
+   */
+  public List<KeyRange> footprint() {
+    List<KeyRange> used = new ArrayList<>(rangesRead);
+    used.addAll(deletedRanges);
+    keysRead.forEach(key -> used.add(KeyRange.single(key)));
+    writes.keySet().forEach(key -> used.add(KeyRange.single(key)));
+    if (partlyRead != null) {
+      used.add(partlyRead);
+    }
+    return used;
+  }
+
+  /** Notes that a key was read which has yet to expire. */
+  public void dependOn(Expiry expiry) {
+    if (firstExpiry == null || expiry.atMs() < firstExpiry.atMs()) {
+      firstExpiry = expiry;
+    }
+  }
+
+  /** The expiry that the commit must precede, or null. */
+  public @Nullable Expiry firstExpiry() {
+    return firstExpiry;
+  }
+
+  public void forgetExpiries() {
+    firstExpiry = null;
+  }
+
+  /** Begins a step, whose writes {@link #undo()} can undo. Steps do not nest. */
+  public void begin() {
+    if (stepStart != NO_STEP) {
+      throw new IllegalStateException(
+          "Cannot begin an atomic step: the previous one has not ended.");
+    }
+    stepStart = journal().size();
+  }
+
+  private List<Replaced> journal() {
+    List<Replaced> journal = undo;
+    if (journal == null) {
+      journal = new ArrayList<>();
+      undo = journal;
+    }
+    return journal;
+  }
+
+  public void undo() {
+    if (stepStart == NO_STEP) {
+      throw new IllegalStateException("There is no atomic step to undo; call begin first.");
+    }
+    undoTo(stepStart);
+  }
+
+  private void undoTo(int position) {
+    List<Replaced> later = journal().subList(position, journal().size());
+    for (Replaced before : later.reversed()) {
+      undoBytes -= OVERHEAD_BYTES + bytes(before.write());
+      if (before.key() != null) {
+        bytes += bytes(before.write()) - bytes(writes.get(before.key()));
+        set(before.key(), before.write());
+      } else if (before.write() != null) {
+        bytes -= appends.removeLast().write().bytes();
+      } else {
+        deletedRanges.removeLast();
+        deletedKeys = null;
+      }
+    }
+    later.clear();
+  }
+
+  public void end() {
+    stepStart = NO_STEP;
+    if (savepoints.isEmpty()) {
+      undo = null;
+      undoBytes = 0;
+    }
+  }
+
+  /** Creates a savepoint and returns its number, from 1. */
+  public int savepoint() {
+    savepoints.add(journal().size());
+    return savepoints.size();
+  }
+
+  /**
+   * Undoes the writes after a savepoint and drops the later savepoints. Throws {@code NOT_FOUND}.
+   */
+  public void rollbackTo(int savepoint) {
+    if (savepoint < 1 || savepoint > savepoints.size()) {
+      throw TransactionErrors.savepointNotFound(savepoint);
+    }
+    undoTo(savepoints.get(savepoint - 1));
+    savepoints.subList(savepoint, savepoints.size()).clear();
+  }
+
+  private static long bytes(@Nullable Write write) {
+    return write == null ? 0 : write.bytes();
+  }
+
+  /** Estimated heap bytes of all reads and writes. */
+  public long heapBytes() {
+    return bytes + readBytes + undoBytes + (long) OVERHEAD_BYTES * (writes.size() + appends.size());
+  }
+
+  public boolean hasWrites() {
+    return !writes.isEmpty() || !appends.isEmpty() || !deletedRanges.isEmpty();
+  }
+
+  public boolean isRead(Key key) {
+    return keysRead.contains(key);
+  }
+
+  public Set<Key> keysWritten() {
+    return writes.keySet();
+  }
+
+  public Set<Key> keysRead() {
+    return keysRead;
+  }
+
+  public List<KeyRange> rangesRead() {
+    return rangesRead;
+  }
+
+  public List<Write> writes() {
+    return new ArrayList<>(writes.values());
+  }
+}

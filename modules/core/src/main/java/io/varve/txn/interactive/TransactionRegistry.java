@@ -1,0 +1,504 @@
+package io.varve.txn.interactive;
+
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.Durability;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.LimitErrors;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
+import io.varve.model.capacity.CallerShare;
+import io.varve.model.capacity.IdempotencyAccount;
+import io.varve.model.capacity.TableUsage;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.txn.CommitResult;
+import io.varve.txn.IdempotentRequests;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.Transaction;
+import io.varve.txn.TransactionState;
+import io.varve.txn.WriteView;
+import io.varve.txn.append.GeneratedKeys;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionOptions;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry of interactive transactions, which take many calls. They are found by id and expire
+ * with their lease. Thread-safe: a second concurrent call to a transaction is refused.
+ */
+public final class TransactionRegistry {
+  /*
+   * The end of a transaction is stored in two places. A commit stores an idempotency record in its
+   * own log record, so a query after a crash gets the right response. All other ends changed
+   * nothing and are remembered only in the heap. So an unknown id means that the transaction did
+   * not commit, or did so long ago. The exception is a commit that the slot of a client records: only
+   * that client can learn its outcome after a restart, by repeating the commit.
+   *
+   * An unconfirmed commit leaves its idempotency record in the table, above the visible revision.
+   * Queries report it as unknown until the log is written or a restart has settled it.
+   *
+   * Transactions are found by id and owner, also in the store, where the owner is part of the id of
+   * an idempotency record. So the transaction of another client is reported as not found.
+   */
+  /** The step of a call whose client does not number its steps. */
+  public static final long UNNUMBERED = 0;
+
+  private static final String SCOPE = "transaction";
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+  private static final int CONTENT_BYTES = 2 * Long.BYTES;
+
+  /**
+   * In an idempotency record, stands for the revision of the commit, which is not known when it is
+   * encoded.
+   */
+  private static final long OF_COMMIT = -1;
+
+  private static final long RETRY_MS = 1_000;
+
+  private final MvccStore store;
+  private final StoreTransactionManager transactions;
+  private final RegistrySettings settings;
+  private final RandomGenerator random;
+  private final InstantSource clock;
+  private final EndedTransactions ended;
+  private final PerOwnerLimit ownerLimit;
+  private final Map<TransactionRef, OpenTransaction> open = new ConcurrentHashMap<>();
+
+  /** Heap bytes of open transactions. */
+  private final AtomicLong openBytes = new AtomicLong();
+
+  /**
+   * Creates a registry over {@code store} and its {@code transactions}.
+   *
+   * @param random generates ids; secure enough that they cannot be guessed
+   */
+  public TransactionRegistry(
+      MvccStore store,
+      StoreTransactionManager transactions,
+      RegistrySettings settings,
+      RandomGenerator random,
+      InstantSource clock) {
+    this.store = store;
+    this.transactions = transactions;
+    this.settings = settings;
+    this.random = random;
+    this.clock = clock;
+    this.ended = new EndedTransactions(settings.maxEnded(), settings.keep(), clock);
+    this.ownerLimit = new PerOwnerLimit(settings.maxPerOwner());
+  }
+
+  /**
+   * Begins a transaction of {@code owner} under a new id; one in the options is ignored. Throws as
+   * {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or
+   * too long, {@code TOO_MANY_REQUESTS} if open transactions take too much heap, and {@code
+   * STORE_UNAVAILABLE} if there is no capacity for its outcome.
+   */
+  public TransactionStatus begin(String owner, TransactionOptions options, ReadPoint point) {
+    return begin(owner, options, point, false);
+  }
+
+  /**
+   * Begins a transaction as {@link #begin(String, TransactionOptions, ReadPoint)} does.
+   *
+   * @param isNumbered whether its commit will be a call in the slot of a client
+   */
+  public TransactionStatus begin(
+      String owner, TransactionOptions options, ReadPoint point, boolean isNumbered) {
+    if (options.timeout().compareTo(settings.maxTimeout()) > 0 || options.timeout().isZero()) {
+      throw StoreErrors.malformed(
+          "timeout", "The timeout must be above 0 and at most " + settings.maxTimeout() + ".");
+    }
+    requireHeap(owner);
+    requireShare(owner);
+    boolean needsSlot =
+        options.isolation() != Isolation.READ_ONLY && admitOutcome(owner, isNumbered);
+    String id = HexFormat.of().toHexDigits(random.nextLong());
+    id += HexFormat.of().toHexDigits(random.nextLong());
+    TransactionOptions identified = options.withId(id);
+    Transaction transaction =
+        ownerLimit.acquire(owner, () -> transactions.begin(identified, point));
+    Instant expiresAt = clock.instant().plus(options.timeout());
+    TransactionRef ref = new TransactionRef(owner, id);
+    OpenTransaction begun = new OpenTransaction(ref, transaction, expiresAt);
+    if (needsSlot) {
+      begun.requireCommitInSlot();
+    }
+    open.put(ref, begun);
+    return begun.status();
+  }
+
+  /**
+   * Checks the capacity for the outcome now, because a commit is never refused for it. Returns
+   * whether only a slot can store the outcome.
+   */
+  private boolean admitOutcome(String owner, boolean isNumbered) {
+    IdempotencyTable table = store.idempotency();
+    IdempotencyAccount requests = IdempotencyAccount.ofRequests(owner);
+    if (!isNumbered) {
+      table.requireCapacity(requests);
+      return false;
+    }
+    IdempotencyAccount slots = IdempotencyAccount.ofSlots(owner);
+    if (!table.hasSlotForCommit(slots)) {
+      table.requireCapacity(slots);
+    }
+    return !table.hasCapacity(requests);
+  }
+
+  /** Refuses an owner who has used their share. The manager refuses all owners at the limit. */
+  private void requireShare(String owner) {
+    int limit = transactions.limits().maxActive();
+    int used = open.size();
+    if (used < limit
+        && !CallerShare.allows(owner.isEmpty(), used, limit, () -> openOf(owner).count())) {
+      throw TransactionErrors.tooManyTransactionsOfCaller(openOf(owner).count());
+    }
+  }
+
+  private Stream<OpenTransaction> openOf(String owner) {
+    return open.values().stream().filter(each -> each.ref().owner().equals(owner));
+  }
+
+  /**
+   * Lets {@code work} read and write in a transaction; if it throws, its writes are undone. Throws
+   * {@code TRANSACTION_NOT_FOUND}, {@code TRANSACTION_BUSY}, {@code TRANSACTION_FINISHED}, {@code
+   * TRANSACTION_EXPIRED}, {@code TOO_MANY_REQUESTS} and what the view throws.
+   */
+  public <T extends @Nullable Object> T call(TransactionRef ref, Function<WriteView, T> work) {
+    return call(ref, UNNUMBERED, work);
+  }
+
+  /**
+   * Runs {@code work} as {@link #call(TransactionRef, Function)} does, as the step with this
+   * number. The steps that succeed count from 1; any other than the next one throws {@code
+   * WRONG_STEP}. So a request that the network repeats or delays changes nothing.
+   */
+  public <T extends @Nullable Object> T call(
+      TransactionRef ref, long step, Function<WriteView, T> work) {
+    requireHeap(ref.owner());
+    return runExclusively(
+        ref,
+        called -> {
+          try {
+            return called.step(step, () -> called.transaction().atomically(work));
+          } finally {
+            called.count(openBytes);
+          }
+        });
+  }
+
+  /** Creates a savepoint and returns its number. Throws as {@link #call} does. */
+  public int savepoint(TransactionRef ref, long step) {
+    return runExclusively(ref, called -> called.step(step, called.transaction()::savepoint));
+  }
+
+  /**
+   * Undoes the writes of a transaction after a savepoint. Throws NOT_FOUND if there is no such
+   * savepoint, and as {@link #call} does.
+   */
+  public void rollbackTo(TransactionRef ref, long step, int savepoint) {
+    var _ =
+        runExclusively(
+            ref,
+            called ->
+                called.step(
+                    step,
+                    () -> {
+                      called.transaction().rollbackTo(savepoint);
+                      called.count(openBytes);
+                      return savepoint;
+                    }));
+  }
+
+  private void requireHeap(String owner) {
+    long bytes = openBytes.get();
+    LongSupplier own = () -> openOf(owner).mapToLong(OpenTransaction::countedBytes).sum();
+    if (!CallerShare.allows(owner.isEmpty(), bytes, settings.maxOpenBytes(), own)) {
+      throw LimitErrors.tooManyRequests(
+          "Open transactions hold "
+              + bytes
+              + " bytes; the limit is "
+              + settings.maxOpenBytes()
+              + ", of which one caller gets at most 90 %. Finish one or try later.",
+          settings.maxOpenBytes(),
+          RETRY_MS);
+    }
+  }
+
+  /** Runs {@code work} with exclusive use of an open transaction. Throws if it is over. */
+  private <T extends @Nullable Object> T runExclusively(
+      TransactionRef ref, Function<OpenTransaction, T> work) {
+    return runExclusively(
+        ref,
+        work,
+        () -> {
+          throw refusal(statusOfEnded(ref));
+        });
+  }
+
+  /**
+   * Runs {@code work} with exclusive use of an open transaction, or {@code ifEnded} if it is over.
+   */
+  private <T extends @Nullable Object> T runExclusively(
+      TransactionRef ref, Function<OpenTransaction, T> work, Supplier<T> ifEnded) {
+    OpenTransaction called = open.get(ref);
+    if (called == null) {
+      return ifEnded.get();
+    }
+    if (!called.enter()) {
+      throw TransactionErrors.transactionBusy();
+    }
+    try {
+      // It may have ended in the call before this one.
+      return open.get(ref) == called ? work.apply(called) : ifEnded.get();
+    } finally {
+      try {
+        noteEnd(called);
+      } finally {
+        called.leave();
+      }
+    }
+  }
+
+  /** Moves a transaction to the ended ones if it is over. */
+  private void noteEnd(OpenTransaction over) {
+    TransactionState state = over.transaction().state();
+    if (state == TransactionState.ACTIVE || state == TransactionState.COMMITTING) {
+      return;
+    }
+    try {
+      if (!over.mayBeCommitted(state) || isOnlyKnownHere(over)) {
+        ended.add(over.ref(), over.end(state));
+      }
+    } finally {
+      if (open.remove(over.ref(), over)) {
+        ownerLimit.release(over.ref().owner());
+      }
+      over.uncount(openBytes);
+    }
+  }
+
+  /** Whether a commit has ended in a way that is certain, and that no record under its id tells. */
+  private boolean isOnlyKnownHere(OpenTransaction over) {
+    return over.hasOutcomeInSlot()
+        ? over.isCommitted()
+        : store.idempotency().find(recordId(over.ref())) == null;
+  }
+
+  /**
+   * Commits a transaction; a repeated call returns the same response. Throws {@code
+   * TRANSACTION_CONFLICT}, which ends the transaction, and what {@link #call} and {@link
+   * Transaction#commit} throw.
+   */
+  public CommittedTransaction commit(TransactionRef ref, FinalStep last) {
+    return runExclusively(
+        ref,
+        called ->
+            called.step(
+                last.step(), () -> called.transaction().atomically(_ -> commit(called, last))),
+        () -> committed(statusOfEnded(ref)));
+  }
+
+  private CommittedTransaction commit(OpenTransaction called, FinalStep last) {
+    if (called.needsSlot() && !last.isInSlot()) {
+      throw StoreErrors.malformed(
+          "Varve-Call-Id", "This transaction began as numbered, so its commit needs this header.");
+    }
+    Transaction transaction = called.transaction();
+    last.writes().accept(transaction);
+    transaction.forEachWritten(last.guard());
+    transaction.attributeTo(last.attribution());
+    transaction.useStandIn(last.standIn());
+    called.keepOutcomeInSlot(last.isInSlot());
+    boolean wrote = transaction.hasWrites();
+    boolean durableWithCommit = store.durability() == Durability.SYNC_ON_COMMIT;
+    Revision read = transaction.readRevision();
+    CommittedTransaction ahead =
+        new CommittedTransaction(
+            called.ref().id(),
+            read,
+            wrote,
+            durableWithCommit ? read : store.durable(),
+            transaction.pendingKeys());
+    List<IdempotencyRecord> records = new ArrayList<>();
+    if (wrote || !last.isInSlot()) { // a slot only keeps writes from being repeated
+      records.addAll(last.records().apply(ahead));
+    }
+    if (!last.isInSlot() && transaction.options().isolation() != Isolation.READ_ONLY) {
+      IdempotencyRecord outcome = commitRecord(called.ref(), ahead, durableWithCommit);
+      records.add(IdempotencyAccount.ofRequests(called.ref().owner()).charge(outcome));
+    }
+    return switch (transaction.commit(records)) {
+      case CommitResult.Committed committed -> {
+        CommittedTransaction done = ahead.at(committed, durableWithCommit);
+        called.committed(done);
+        yield done;
+      }
+      case CommitResult.Conflicted conflicted -> {
+        called.conflicted(conflicted.conflicts());
+        throw Conflict.error(conflicted.conflicts());
+      }
+    };
+  }
+
+  private IdempotencyRecord commitRecord(
+      TransactionRef ref, CommittedTransaction ahead, boolean durableWithCommit) {
+    ByteBuffer content = ByteBuffer.allocate(CONTENT_BYTES);
+    content.putLong(ahead.wrote() ? OF_COMMIT : ahead.revision().value());
+    content.putLong(durableWithCommit ? OF_COMMIT : ahead.durable().value());
+    return IdempotencyRecord.of(recordId(ref), settings.keep(), content.array());
+  }
+
+  private CommittedTransaction readCommitRecord(String id, CommittedIdempotencyRecord stored) {
+    ByteBuffer content = ByteBuffer.wrap(stored.record().content());
+    if (content.remaining() != CONTENT_BYTES) {
+      throw StoreErrors.corrupted(
+          "the idempotency record of a transaction has "
+              + content.remaining()
+              + " bytes, not "
+              + CONTENT_BYTES
+              + ".",
+          null);
+    }
+    long read = content.getLong();
+    long durable = content.getLong();
+    boolean wrote = read == OF_COMMIT;
+    Revision revision = new Revision(wrote ? stored.revision() : read);
+    return new CommittedTransaction(
+        id,
+        revision,
+        wrote,
+        durable == OF_COMMIT ? revision : new Revision(durable),
+        GeneratedKeys.storedWith(store, stored));
+  }
+
+  private static CommittedTransaction committed(TransactionStatus status) {
+    CommittedTransaction commit = status.commit();
+    if (commit != null) {
+      return commit;
+    }
+    throw status.state() == TransactionState.CONFLICTED
+        ? Conflict.error(status.conflicts())
+        : refusal(status);
+  }
+
+  /**
+   * Rolls a transaction back; does nothing if it is rolled back already. Throws as {@link #call}
+   * does.
+   */
+  public void rollback(TransactionRef ref) {
+    TransactionStatus status =
+        runExclusively(
+            ref,
+            called -> {
+              called.rollback();
+              return TransactionStatus.ended(ref.id(), TransactionState.ROLLED_BACK, List.of());
+            },
+            () -> statusOfEnded(ref));
+    if (status.state() != TransactionState.ROLLED_BACK) {
+      throw refusal(status);
+    }
+  }
+
+  private static StoreException refusal(TransactionStatus ended) {
+    return ended.state() == TransactionState.EXPIRED
+        ? TransactionErrors.transactionExpired()
+        : TransactionErrors.transactionFinished(ended.state().name());
+  }
+
+  /**
+   * Returns the status of a transaction. Throws {@code TRANSACTION_NOT_FOUND} if it is not known,
+   * and {@code STORE_UNAVAILABLE} with {@code outcome: unknown} if its commit is neither confirmed
+   * nor refused.
+   */
+  public TransactionStatus status(TransactionRef ref) {
+    OpenTransaction found = open.get(ref);
+    if (found == null) {
+      return statusOfEnded(ref);
+    }
+    if (found.transaction().expireIfOverdue()) {
+      noteEnd(found);
+    }
+    return found.status();
+  }
+
+  private TransactionStatus statusOfEnded(TransactionRef ref) {
+    TransactionStatus remembered = ended.find(ref);
+    if (remembered != null) {
+      return remembered;
+    }
+    CommittedIdempotencyRecord stored =
+        ID.matcher(ref.id()).matches() ? store.idempotency().find(recordId(ref)) : null;
+    if (stored == null) {
+      throw TransactionErrors.transactionNotFound();
+    }
+    IdempotentRequests.awaitVisible(store, stored, settings.commitTimeout());
+    return TransactionStatus.committed(readCommitRecord(ref.id(), stored));
+  }
+
+  /** An empty owner is left out, so that ids stay the same where clients do not authenticate. */
+  private static IdempotencyId recordId(TransactionRef ref) {
+    return IdempotencyId.of(ref.owner().isEmpty() ? SCOPE : SCOPE + "/" + ref.owner(), ref.id());
+  }
+
+  /**
+   * Rolls back transactions whose lease has expired and returns how many. Also forgets those that
+   * ended long ago.
+   */
+  public int expireOverdue() {
+    int expired = 0;
+    for (OpenTransaction each : open.values()) {
+      if (each.transaction().expireIfOverdue()
+          || each.transaction().state() == TransactionState.EXPIRED) {
+        noteEnd(each);
+        expired++;
+      }
+    }
+    ended.forgetOld();
+    return expired;
+  }
+
+  public int openCount() {
+    return open.size();
+  }
+
+  public long openBytes() {
+    return openBytes.get();
+  }
+
+  /** Returns how many transactions are open and how much heap they take, with the limits. */
+  public List<TableUsage> usage() {
+    int maxActive = transactions.limits().maxActive();
+    return List.of(
+        new TableUsage("transactions", open.size(), maxActive, "varve.transaction.max-active"),
+        new TableUsage(
+            "transaction_bytes",
+            openBytes.get(),
+            settings.maxOpenBytes(),
+            "varve.transaction.max-open-bytes"));
+  }
+
+  public RegistrySettings settings() {
+    return settings;
+  }
+}

@@ -1,0 +1,170 @@
+package io.varve.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.backpressure.WriteAdmission;
+import io.varve.backpressure.WriteMonitorStats;
+import io.varve.backpressure.WriteRules;
+import io.varve.log.LogRetention;
+import io.varve.log.Write;
+import io.varve.model.Durability;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.StoreId;
+import io.varve.model.Value;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionStatus;
+import io.varve.mvcc.MvccListener;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreCommits;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.store.StoreManager;
+import io.varve.store.TestSessions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The monitor and the reclaimer give up history before the quota refuses a write. */
+final class HistoryUnderQuotaTest {
+  private static final long QUOTA_BYTES = 32 << 20;
+  private static final int VALUE_BYTES = 256 << 10;
+
+  @TempDir private Path directory;
+  private final Random random = new Random(1);
+  private final List<Runnable> compactions = new ArrayList<>();
+  private volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  private StoreManager stores;
+  private WriteMonitor monitor;
+  private SpaceReclaimer reclaimer;
+
+  @BeforeEach
+  void open() {
+    var rule = new RetentionPolicy.Rule(Key.of("config/"), 1, null);
+    MvccSettings settings =
+        MvccSettings.defaults(directory)
+            .with(Durability.FLUSH_ONLY)
+            .with(new RetentionPolicy(1, null, null, List.of(rule)));
+    var engine = RocksDbSettings.defaults(directory.resolve("db"));
+    stores =
+        TestSessions.open(
+            (listener, before) ->
+                MvccStore.open(
+                    RocksDbStorageService.open(engine),
+                    settings
+                        .with(new CommitLogOptions(settings.logs().directory(), 512 << 10))
+                        .with(new LogRetention(Duration.ZERO, 1)),
+                    () -> now,
+                    StoreId.of(1),
+                    listener,
+                    before),
+            MvccListener.NONE);
+    PruneJob prune = new PruneJob(stores::store, Duration.ofMinutes(1));
+    reclaimer =
+        new SpaceReclaimer(
+            Runnable::run,
+            compactions::add,
+            runner(new FlushJob(stores::store, 0)),
+            runner(prune),
+            prune,
+            runner(new CompactJob(stores::store)));
+    var rules = new WriteRules(0, QUOTA_BYTES, 1_000, 2_000, 1L << 34, 1L << 36);
+    monitor =
+        new WriteMonitor(
+            stores,
+            new WriteAdmission(),
+            rules,
+            List.of(directory),
+            reclaimer,
+            () -> now.getEpochSecond() * 1_000_000_000L);
+  }
+
+  @AfterEach
+  void close() {
+    stores.close();
+  }
+
+  private static <R> JobRunner<R> runner(Job<R> job) {
+    return new JobRunner<>(job, System::nanoTime, JobListener.NONE);
+  }
+
+  /** Writes and flushes a value, and lets a minute pass. */
+  private Revision write(String key) {
+    byte[] bytes = new byte[VALUE_BYTES];
+    random.nextBytes(bytes);
+    var _ = StoreCommits.commit(stores.store(), new Write(Key.of(key), Value.wrap(bytes, null)));
+    Revision written = stores.store().visible();
+    var _ = stores.store().flush();
+    now = now.plusSeconds(60);
+    return written;
+  }
+
+  private WriteMonitorStats check() {
+    var _ = stores.store().prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
+    WriteMonitorStats seen = monitor.runOnce();
+    assertThat(seen.verdict().alarm()).isEqualTo(WriteRules.Alarm.NONE);
+    return seen;
+  }
+
+  /** Leaves history below its own bound, and fills the store with keys that stay. */
+  private void fillUntilSpaceIsShort() {
+    for (int i = 0; i < 24; i++) {
+      write(i < 3 ? "config/flag" : "busy");
+    }
+    for (int i = 0; check().excessBytes() == 0; i++) {
+      assertThat(stores.store().retention().ranges()).noneMatch(RetentionStatus.Range::isShortened);
+      write("live/" + i);
+    }
+  }
+
+  @Test
+  void oldestHistoryOfTheDefaultRule_goesBeforeTheAlarm_andOnlyOnce() {
+    fillUntilSpaceIsShort();
+    RetentionStatus relieved = stores.store().retention();
+
+    assertThat(relieved.maxHistoryBytes()).isEqualTo(QUOTA_BYTES / 4);
+    assertThat(relieved.ranges())
+        .extracting(RetentionStatus.Range::isShortened)
+        .startsWith(true, false);
+    assertThat(relieved.ranges().get(1).historyBytes()).isGreaterThan(2L * VALUE_BYTES);
+    assertThat(relieved.ranges().getFirst().historyBytes())
+        .isBetween((long) VALUE_BYTES, 10L * VALUE_BYTES);
+
+    now = now.plusSeconds(60);
+    assertThat(check().excessBytes()).as("until the compaction has run").isPositive();
+    compactions.removeFirst().run();
+    assertThat(check().excessBytes()).isZero();
+    assertThat(stores.store().retention().historyBytes()).isEqualTo(relieved.historyBytes());
+  }
+
+  /** Returns the bytes of history after a shortage on a disk that has no room for a compaction. */
+  private long historyAfterShortage(long excessBytes) {
+    var reading = new WriteRules.Reading(0, QUOTA_BYTES, 0, QUOTA_BYTES, 0, 0, 0);
+    reclaimer.accept(new WriteMonitorStats(WriteRules.Verdict.OK, reading, 0, 0, excessBytes));
+    return stores.store().retention().historyBytes();
+  }
+
+  @Test
+  void shortageThatLastsUntilTheEngineCompacts_costsHistoryOnce() {
+    for (int i = 0; i < 24; i++) {
+      write("busy");
+    }
+    long before = historyAfterShortage(0);
+    long relieved = historyAfterShortage(1 << 20);
+
+    assertThat(before - relieved).isBetween(1L << 20, 2L << 20);
+    assertThat(historyAfterShortage(1 << 20)).isEqualTo(relieved);
+    assertThat(historyAfterShortage(0)).isEqualTo(relieved);
+    assertThat(historyAfterShortage(1 << 20)).as("another shortage").isLessThan(relieved);
+  }
+}

@@ -1,0 +1,142 @@
+package io.varve.etcd.store;
+
+import com.google.protobuf.ByteString;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.backend.Lease;
+import io.varve.etcd.backend.Transaction;
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.StoreException;
+import io.varve.model.Value;
+import io.varve.model.history.Attribution;
+import io.varve.store.StoreSession;
+import io.varve.txn.OwnedRangeTransaction;
+import io.varve.txn.options.TransactionLimits;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the rows that a transaction of the etcd API writes, in the order of its operations. */
+final class RowTransaction extends RowSnapshot implements Transaction {
+  private static final String LABEL = "etcd";
+  private static final Value ATTACHMENT = Value.EMPTY;
+
+  private final OwnedRangeTransaction transaction;
+  private final RowLayout layout;
+  private final TransactionLimits limits;
+  private final String storeId;
+  private final BooleanSupplier isDiskFull;
+  private final Map<Key, Write> writes = new LinkedHashMap<>();
+
+  RowTransaction(
+      OwnedRangeTransaction transaction,
+      StoreSession session,
+      RowLayout layout,
+      ScanPool pool,
+      BooleanSupplier isDiskFull) {
+    super(transaction.snapshot(), layout, pool);
+    this.transaction = transaction;
+    this.layout = layout;
+    this.isDiskFull = isDiskFull;
+    this.limits = session.transactions().limits();
+    this.storeId = session.store().storeId().text();
+  }
+
+  @Override
+  public void put(KeyValue entry, long previousLease) {
+    put(entry, RowLayout.encode(entry), previousLease);
+  }
+
+  @Override
+  public void putImported(KeyValue entry, long previousLease) {
+    put(entry, RowLayout.encodeImported(entry), previousLease);
+  }
+
+  private void put(KeyValue entry, Value row, long previousLease) {
+    ByteString key = entry.getKey();
+    if (key.size() > layout.maxKeyBytes() || entry.getValue().size() > limits.maxValueBytes()) {
+      throw EtcdError.REQUEST_TOO_LARGE.exception();
+    }
+    write(layout.rowOf(key), row);
+    if (entry.getLease() != previousLease) {
+      attach(previousLease, key, null);
+      attach(entry.getLease(), key, ATTACHMENT);
+    }
+  }
+
+  @Override
+  public void delete(ByteString key, long lease) {
+    write(layout.rowOf(key), null);
+    attach(lease, key, null);
+  }
+
+  private void attach(long lease, ByteString key, @Nullable Value attachment) {
+    if (lease != 0) {
+      write(layout.attachment(lease, key), attachment);
+    }
+  }
+
+  @Override
+  public void putLease(Lease lease) {
+    write(layout.leaseRow(lease.id()), RowLayout.encode(lease));
+  }
+
+  @Override
+  public void deleteLease(long id) {
+    write(layout.leaseRow(id), null);
+  }
+
+  @Override
+  public void compact(long revision) {
+    write(layout.state(), new StateRow(storeId, revision).encode());
+  }
+
+  @Override
+  public void continueAbove(long sourceRevision) {
+    long highest = Math.max(sourceRevision, RowLayout.sourceRevisionOf(row(layout.imported())));
+    write(layout.imported(), Value.of(Long.toString(highest)));
+    try {
+      transaction.skipRevisionsUpTo(new Revision(sourceRevision + 1));
+    } catch (StoreException e) {
+      throw EtcdErrors.translate(e);
+    }
+    compactAll();
+  }
+
+  @Override
+  public void writeState() {
+    StateRow state = state();
+    if (state != null && !state.storeId().equals(storeId)) {
+      compactAll();
+    } else if (state != null && isDiskFull.getAsBoolean()) {
+      write(layout.absentRow(), null);
+    } else {
+      compact(compactedRevision());
+    }
+  }
+
+  private void compactAll() {
+    write(layout.state(), new StateRow(storeId, null).encode());
+  }
+
+  private void write(Key row, @Nullable Value value) {
+    writes.remove(row); // its event has the place of the last operation
+    writes.put(row, new Write(row, value));
+  }
+
+  @Override
+  public LongSupplier commit(String author) {
+    WriteSet changes = WriteSet.of(List.copyOf(writes.values()));
+    Supplier<Revision> visible =
+        EtcdErrors.translating(
+            () -> transaction.commit(changes, LABEL, Attribution.of(author, null)));
+    return () -> EtcdErrors.translating(visible).value();
+  }
+}

@@ -1,0 +1,90 @@
+package io.varve.config;
+
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.DataDirectoryRestore;
+import io.varve.checkpoint.RestoreSource;
+import io.varve.cluster.ForceStandalone;
+import io.varve.log.LogReplication;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.storage.rocksdb.OfflineMetaReader;
+import io.varve.storage.rocksdb.RocksDbLock;
+import io.varve.store.DataDirectory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares the store before it opens: checks its format, finishes what a crash interrupted,
+ * restores a checkpoint or a backup, and removes a store that is started standalone from its former
+ * cluster.
+ *
+ * @param checkpointToRestore the checkpoint that replaces the store, or null
+ * @param backupToRestore the backup that replaces the store, or null
+ * @param replication the replication of a store in a cluster, or null
+ * @param raftDirectory the directory of the Raft log, if the store is or was in a cluster
+ * @param mayLeaveCluster whether the store may leave a cluster that has other members
+ * @param acceptDataLoss whether it may leave while it awaits a repair
+ */
+public record DirectoryPreparation(
+    Path dataDirectory,
+    CheckpointService checkpoints,
+    @Nullable String checkpointToRestore,
+    @Nullable RestoreSource backupToRestore,
+    @Nullable LogReplication replication,
+    Path raftDirectory,
+    boolean mayLeaveCluster,
+    boolean acceptDataLoss) {
+
+  /**
+   * Prepares the store, which {@code opener} opens if it has to leave its cluster, or was restored
+   * for a new one. Throws {@code STORE_LOCKED} if the store is open elsewhere, {@code
+   * UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if it may not leave its cluster.
+   */
+  public void run(Function<@Nullable LogReplication, MvccStore> opener) {
+    ForceStandalone forceStandalone =
+        replication == null && Files.exists(raftDirectory)
+            ? new ForceStandalone(raftDirectory, mayLeaveCluster)
+            : null;
+    boolean restores;
+    try (RocksDbLock _ = RocksDbLock.take(DataDirectory.database(dataDirectory))) {
+      restores = willRestore();
+      if (!restores) {
+        requireKnownFormat();
+      }
+      checkpoints.clearUnfinished();
+      if (replication != null) {
+        replication.prepare();
+      }
+      if (checkpointToRestore != null) {
+        checkpoints.restoreAtStart(checkpointToRestore);
+      } else if (backupToRestore != null) {
+        checkpoints.restoreAtStart(backupToRestore);
+      }
+    }
+    if (forceStandalone != null) {
+      forceStandalone.run(opener, acceptDataLoss);
+    } else if (restores && replication != null) {
+      opener.apply(null).close(); // only a standalone start records when the lost revisions ended
+    }
+  }
+
+  private boolean willRestore() {
+    return checkpointToRestore != null
+        ? checkpoints.willRestoreAtStart(checkpointToRestore)
+        : backupToRestore != null && checkpoints.willRestoreAtStart(backupToRestore);
+  }
+
+  /**
+   * Refuses a store of another format while its directory is still untouched. Opening it would
+   * refuse it too, but only after RocksDB has rewritten files.
+   */
+  private void requireKnownFormat() {
+    Path database = DataDirectoryRestore.nextDatabase(dataDirectory);
+    byte[] row = OfflineMetaReader.find(database, StoreFormat.key());
+    if (row != null) {
+      StoreFormat.require(row);
+    }
+  }
+}

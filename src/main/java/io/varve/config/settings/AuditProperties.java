@@ -1,0 +1,27 @@
+package io.varve.config.settings;
+
+import io.varve.config.settings.binding.ValueCheck;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Settings of the audit log.
+ *
+ * @param file file of the audit log; standard output by default
+ * @param maxFileSize size at which the audit log file is rotated and compressed
+ * @param maxTotalSize total size of rotated files, above which the oldest are deleted
+ */
+@ConfigurationProperties("varve.audit")
+public record AuditProperties(
+    @Nullable Path file,
+    @DefaultValue("64MB") DataSize maxFileSize,
+    @DefaultValue("1GB") DataSize maxTotalSize) {
+  public AuditProperties {
+    var check = new ValueCheck("varve.audit");
+    check.atLeast("max-file-size", maxFileSize, "1MB");
+    check.atLeast("max-total-size", maxTotalSize, "1MB");
+  }
+}

@@ -1,0 +1,87 @@
+package io.varve.config.settings;
+
+import io.varve.backup.BackupLocation;
+import io.varve.backup.BackupSettings;
+import io.varve.config.settings.binding.ValueCheck;
+import io.varve.log.BackupPin;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Settings of the continuous backup. Credentials come from the default chain of the AWS SDK.
+ *
+ * @param url where the backup goes: s3://bucket/path or file:/directory; no backup by default
+ * @param endpoint URL of an S3-compatible server, also for varve.restore; AWS by default
+ * @param region region of the bucket; by default AWS_REGION, or else us-east-1
+ * @param interval time between two checkpoints in the backup
+ * @param logInterval time between two uploads of the commit log; what a lost disk can cost
+ * @param keepAge how far back a restore can reach
+ * @param maxLogBytes size up to which the log is kept while the backup fails; by default 4GB, less
+ *     on small disks
+ */
+@ConfigurationProperties("varve.backup")
+public record BackupProperties(
+    @Nullable String url,
+    @Nullable String endpoint,
+    @Nullable String region,
+    @DefaultValue("6h") Duration interval,
+    @DefaultValue("10s") Duration logInterval,
+    @DefaultValue("7d") Duration keepAge,
+    @Nullable DataSize maxLogBytes) {
+
+  private static final long MAX_DEFAULT_LOG_BYTES = DataSize.ofGigabytes(4).toBytes();
+
+  public BackupProperties {
+    var check = new ValueCheck("varve.backup");
+    check.atLeast("interval", interval, "1s");
+    check.atLeast("log-interval", logInterval, "100ms");
+    check.atLeast("keep-age", keepAge, "0s");
+    check.atLeast("max-log-bytes", maxLogBytes, "1B");
+  }
+
+  public boolean isEnabled() {
+    return url != null && !url.isBlank();
+  }
+
+  /** Returns the settings of the backup, which must be enabled. */
+  public BackupSettings toSettings(Path uploadDirectory) {
+    BackupLocation location = location("varve.backup.url", Objects.requireNonNull(url));
+    if (location.namesStore()) {
+      throw new FailureAnalyzedException(
+          "varve.backup.url ends with a store id.",
+          "Remove it: each store gets a directory of its own below the URL.");
+    }
+    return new BackupSettings(location, interval, keepAge, uploadDirectory);
+  }
+
+  /** Parses the URL in a setting. The error does not quote it, since it may contain a secret. */
+  public BackupLocation location(String setting, String value) {
+    try {
+      return BackupLocation.of(value, endpoint, region);
+    } catch (IllegalArgumentException e) {
+      throw new FailureAnalyzedException(
+          setting + " or varve.backup.endpoint is invalid. " + e.getMessage(),
+          "Correct the setting. Credentials belong in AWS_ACCESS_KEY_ID and"
+              + " AWS_SECRET_ACCESS_KEY.");
+    }
+  }
+
+  /**
+   * Returns what keeps the log for the backup.
+   *
+   * @param diskBytes the size of the log's disk
+   * @param maxStoreBytes the size that the store may reach; 0 for no limit
+   */
+  public BackupPin toPin(long diskBytes, long maxStoreBytes) {
+    return new BackupPin(
+        maxLogBytes == null
+            ? LogProperties.affordable(MAX_DEFAULT_LOG_BYTES, diskBytes, maxStoreBytes)
+            : maxLogBytes.toBytes());
+  }
+}

@@ -1,0 +1,260 @@
+package io.varve.config.settings;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.DesiredMembersFile;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.NodeCertificates;
+import io.varve.config.settings.binding.ValueCheck;
+import io.varve.model.Durability;
+import io.varve.security.Truststores;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * Settings of a cluster, whose nodes replicate one store. Not bound for a standalone store without
+ * a members file.
+ *
+ * @param enabled whether this node is a member of a cluster
+ * @param name name of the cluster, the same on all members
+ * @param nodeId id of this node among the members
+ * @param members initial members, each as id=host:port; append /port if the others must use another
+ *     HTTP port than the node's own
+ * @param membersFile file of members that the leader applies continually; replaces enabled and
+ *     members
+ * @param port port on which this node listens for members; from members by default
+ * @param dir directory of the Raft log; "raft" in varve.data-dir by default
+ * @param electionTimeout how long a follower waits for its leader before starting an election
+ * @param maxLag lag behind the leader above which a node is not ready
+ * @param leaderLease whether the leader serves reads for 100 ms after a majority's confirmation
+ * @param compareInterval how often the leader compares the stores of all nodes; 0 for never
+ * @param stopTimeout how long a stopping node waits for a majority without it
+ * @param sslBundle SSL bundle with which nodes authenticate each other; required beyond loopback
+ * @param allowUnencrypted whether nodes may communicate beyond loopback without an SSL bundle
+ */
+@ConfigurationProperties("varve.cluster")
+public record ClusterProperties(
+    @DefaultValue("false") boolean enabled,
+    @DefaultValue("varve") String name,
+    String nodeId,
+    @DefaultValue List<String> members,
+    @Nullable Path membersFile,
+    @Nullable Integer port,
+    @Nullable Path dir,
+    @DefaultValue("1s") Duration electionTimeout,
+    @DefaultValue("10s") Duration maxLag,
+    @DefaultValue("true") boolean leaderLease,
+    @DefaultValue("6h") Duration compareInterval,
+    @DefaultValue("0s") Duration stopTimeout,
+    @Nullable String sslBundle,
+    @DefaultValue("false") boolean allowUnencrypted) {
+  public static final String ENABLED = "varve.cluster.enabled";
+  public static final String MEMBERS_FILE = "varve.cluster.members-file";
+
+  private static final Pattern MEMBER =
+      Pattern.compile("([A-Za-z0-9_.-]{1,64})=(.+):([0-9]{1,5})(?:/([0-9]{1,5}))?");
+
+  public ClusterProperties {
+    var check = new ValueCheck("varve.cluster");
+    check.matches("name", name, "[A-Za-z0-9_.-]{1,64}", "1 to 64 letters, digits, '_', '.' or '-'");
+    check.required("node-id", nodeId, "the id of this node among the members");
+    check.matches(
+        "node-id", nodeId, "[A-Za-z0-9_.-]{1,64}", "1 to 64 letters, digits, '_', '.' or '-'");
+    check.atLeast("election-timeout", electionTimeout, "50ms");
+    check.atLeast("max-lag", maxLag, "1ms");
+    check.atLeast("compare-interval", compareInterval, "0s");
+    check.atLeast("stop-timeout", stopTimeout, "0s");
+  }
+
+  /** Returns the settings of this node, with the members of the list or of the members file. */
+  public ClusterSettings toSettings(StoreProperties store, int httpPort, SslBundles bundles) {
+    return membersFile == null
+        ? toSettings(store, parse(members, httpPort), null, certificates(bundles))
+        : toSettings(store, readMembersFile(httpPort), certificates(bundles));
+  }
+
+  /** Returns the settings of this node, with the members of {@code file}. */
+  public ClusterSettings toSettings(
+      StoreProperties store, DesiredMembersFile file, @Nullable NodeCertificates certificates) {
+    return toSettings(store, file.members(), file, certificates);
+  }
+
+  private ClusterSettings toSettings(
+      StoreProperties store,
+      List<Member> all,
+      @Nullable DesiredMembersFile file,
+      @Nullable NodeCertificates certificates) {
+    if (store.wal().toDurability() != Durability.SYNC_ON_COMMIT) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.wal.sync",
+          store.wal().sync(),
+          "In a cluster every commit is synced: it must be \"commit\", and varve.wal.enabled"
+              + " true.");
+    }
+    try {
+      return new ClusterSettings(
+          name,
+          nodeId,
+          all,
+          file,
+          all.stream()
+              .filter(each -> each.id().equals(nodeId))
+              .findFirst()
+              .map(this::bindAddress)
+              .orElse(null),
+          port == null ? portOf(nodeId, all) : port,
+          directory(store),
+          electionTimeout,
+          maxLag,
+          leaderLease,
+          compareInterval,
+          certificates == null ? null : certificates.forClusterPort());
+    } catch (IllegalArgumentException e) {
+      throw invalidMembers(all, "The members are invalid: " + e.getMessage() + ".");
+    }
+  }
+
+  /** Returns null without an SSL bundle. */
+  public @Nullable NodeCertificates certificates(SslBundles bundles) {
+    if (sslBundle == null) {
+      return null;
+    }
+    Truststores.require(bundles.getBundle(sslBundle), "varve.cluster.ssl-bundle");
+    return certificates(bundles, sslBundle);
+  }
+
+  /** Reads a bundle, and again whenever it is updated. */
+  public static NodeCertificates certificates(SslBundles bundles, String name) {
+    NodeCertificates certificates = certificates(bundles.getBundle(name));
+    bundles.addBundleUpdateHandler(
+        name,
+        updated -> {
+          var next = updated.getManagers();
+          certificates.rotate(next.getKeyManagers()[0], next.getTrustManagers()[0]);
+        });
+    return certificates;
+  }
+
+  /** Returns the certificates of a bundle that does not change. */
+  public static NodeCertificates certificates(SslBundle bundle) {
+    var managers = bundle.getManagers();
+    return new NodeCertificates(
+        bundle.getProtocol(), managers.getKeyManagers()[0], managers.getTrustManagers()[0]);
+  }
+
+  /** Commas or line breaks separate the members in the file. */
+  public DesiredMembersFile readMembersFile(int httpPort) {
+    try {
+      return new DesiredMembersFile(
+          Objects.requireNonNull(membersFile),
+          text -> parse(List.of(text.strip().split("\\s*[,\\n][,\\s]*", -1)), httpPort));
+    } catch (IOException e) {
+      throw invalidMembers(membersFile, "The file cannot be read: " + e + ".");
+    }
+  }
+
+  private List<Member> parse(List<String> texts, int httpPort) {
+    if (texts.size() % 2 == 0) {
+      throw invalidMembers(
+          texts,
+          "The number of members must be odd: an even number tolerates no more failures than the"
+              + " odd one below it.");
+    }
+    List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
+    if (all.stream().map(Member::id).distinct().count() < all.size()) {
+      throw invalidMembers(texts, "Each member needs a unique id.");
+    }
+    if (sslBundle == null && !allowUnencrypted) {
+      all.forEach(ClusterProperties::requireLoopback);
+    }
+    return all;
+  }
+
+  private RuntimeException invalidMembers(@Nullable Object value, String reason) {
+    return new InvalidConfigurationPropertyValueException(
+        membersFile == null ? "varve.cluster.members" : MEMBERS_FILE, value, reason);
+  }
+
+  /** Returns the directory of the Raft log. */
+  public Path directory(StoreProperties store) {
+    return directory(store, dir == null ? "" : dir.toString());
+  }
+
+  /** The directory of the cluster's log; {@code dir} is empty if it is not set. */
+  public static Path directory(StoreProperties store, String dir) {
+    return dir.isEmpty() ? store.dataDir().resolve("raft") : Path.of(dir);
+  }
+
+  private static int portOf(String node, List<Member> members) {
+    return members.stream()
+        .filter(member -> member.id().equals(node))
+        .mapToInt(member -> member.address().getPort())
+        .findFirst()
+        .orElse(0);
+  }
+
+  /**
+   * Returns the address of this node, or null for all addresses. A name may resolve differently for
+   * the other nodes or at a later time, and an address that the machine lacks is that of a proxy.
+   */
+  private @Nullable InetAddress bindAddress(Member self) {
+    String host = self.address().getHostString();
+    if (sslBundle == null && !allowUnencrypted) {
+      return requireLoopback(self);
+    }
+    try {
+      InetAddress address =
+          host.equals("localhost") ? InetAddress.getLoopbackAddress() : InetAddress.ofLiteral(host);
+      boolean isLocal =
+          address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+      return isLocal ? address : null;
+    } catch (IllegalArgumentException | SocketException _) {
+      return null;
+    }
+  }
+
+  @CanIgnoreReturnValue
+  private static InetAddress requireLoopback(Member member) {
+    String host = member.address().getHostString();
+    InetAddress address = new InetSocketAddress(host, 0).getAddress();
+    if (address == null || !address.isLoopbackAddress()) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.cluster.ssl-bundle",
+          null,
+          ("Node %s is at %s, which is not loopback. Without TLS, any client that reaches the"
+                  + " cluster port can write to the store. Name an SSL bundle, or set"
+                  + " varve.cluster.allow-unencrypted=true in a closed network.")
+              .formatted(member.id(), host));
+    }
+    return address;
+  }
+
+  private Member member(String text, int httpPort) {
+    Matcher parts = MEMBER.matcher(text.trim());
+    if (!parts.matches()) {
+      throw invalidMembers(text, "A member is written as id=host:port.");
+    }
+    String host = parts.group(2);
+    int http = parts.group(4) == null ? httpPort : Integer.parseInt(parts.group(4));
+    return new Member(
+        parts.group(1),
+        InetSocketAddress.createUnresolved(host, Integer.parseInt(parts.group(3))),
+        host + ":" + http,
+        parts.group(4) != null);
+  }
+}

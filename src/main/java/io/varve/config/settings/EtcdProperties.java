@@ -1,0 +1,64 @@
+package io.varve.config.settings;
+
+import io.varve.config.settings.binding.ValueCheck;
+import java.net.URI;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * etcd's v3 API. Its port has the address, the TLS and the callers of the HTTP API.
+ *
+ * @param enabled serves the API; in a cluster, set it on all nodes
+ * @param port port for gRPC and the JSON gateway, which is also on server.port
+ * @param prefix prefix of the keys that hold its data, which only this API may write
+ * @param advertiseUrl URL of the port in the list of members; by default derived from the address
+ *     of this node
+ * @param maxTxnOps maximum compares of a transaction, and operations of each branch
+ * @param maxRequestBytes maximum size of a write
+ * @param progressNotifyInterval time between two progress notifications to an idle watch
+ */
+@ConfigurationProperties("varve.etcd")
+public record EtcdProperties(
+    @DefaultValue("false") boolean enabled,
+    @DefaultValue("2379") int port,
+    @DefaultValue("etcd/") String prefix,
+    @Nullable URI advertiseUrl,
+    @DefaultValue("128") int maxTxnOps,
+    @DefaultValue("1536KB") DataSize maxRequestBytes,
+    @DefaultValue("30s") Duration progressNotifyInterval) {
+  /** A request must fit a record of the Raft log, with room for its rows. */
+  private static final DataSize MAX_REQUEST_BYTES = DataSize.ofMegabytes(16);
+
+  public EtcdProperties {
+    var check = new ValueCheck("varve.etcd");
+    check.between("port", port, 0, 65_535);
+    check.matches(
+        "prefix",
+        prefix,
+        "[A-Za-z0-9._/-]{0,31}/",
+        "up to 32 letters, digits, '.', '_', '-' or '/', ending with '/'");
+    check.between("max-txn-ops", maxTxnOps, 1, 100_000);
+    check.atLeast("max-request-bytes", maxRequestBytes, "1KB");
+    check.atLeast("progress-notify-interval", progressNotifyInterval, "100ms");
+    if (maxRequestBytes.compareTo(MAX_REQUEST_BYTES) > 0) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.etcd.max-request-bytes", maxRequestBytes, "It must be at most 16MB.");
+    }
+    if (advertiseUrl != null && !PublicUrl.isValid(advertiseUrl.toString())) {
+      throw check.invalid(
+          "advertise-url",
+          "not a URL, or has a user, a password or a query",
+          "a URL such as https://varve-0.example.com:2379");
+    }
+    if (advertiseUrl != null && (advertiseUrl.getHost() == null || advertiseUrl.getPort() < 0)) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.etcd.advertise-url",
+          advertiseUrl,
+          "It must have a scheme, a host and a port, such as https://varve-0.example.com:2379.");
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.varve.config.settings;
+
+import io.varve.runtime.MemoryBudget;
+import io.varve.runtime.MemoryLimit;
+import io.varve.store.DataDirectory;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * Lowers defaults for a process with little memory, so that a container only needs a limit, and for
+ * a small disk.
+ *
+ * <p>Data in the heap gets a share of it. The engine's cache gets at most three quarters of what
+ * the heap and {@link MemoryBudget#slackBytes slack} leave of the limit. On disk, two flushes, the
+ * data that waits for one, and a compaction must fit into the reserve, which is an eighth of a
+ * small disk. A default that fits stays as it is. So does every explicit setting, since these
+ * values are the last property source.
+ */
+final class SmallMemoryDefaults implements EnvironmentPostProcessor {
+  private static final String SOURCE = "varve-small-memory";
+  private static final long MIB = 1 << 20;
+  private static final long FIXED_HEAP_BYTES = 176 * MIB;
+
+  /** Heap that the service itself and its smallest caches take. */
+  private static final long SERVICE_HEAP_BYTES = 64 * MIB;
+
+  /** Heap that a request in progress takes, nearly all of it buffers and a stack; measured. */
+  private static final long REQUEST_BYTES = 140 << 10;
+
+  /** Native memory that the block cache leaves for the write buffers, also that of a Raft log. */
+  private static final long BUFFER_BYTES = 48 * MIB;
+
+  /**
+   * A size that may be lowered.
+   *
+   * @param defaultBytes the default in its properties record, which is never exceeded
+   * @param minBytes the lower limit, below which the store does not work well
+   */
+  record Setting(String name, long defaultBytes, long minBytes) {
+    void put(Map<String, Object> values, long fittingBytes) {
+      long bytes = Math.max(minBytes, fittingBytes);
+      if (bytes < defaultBytes) {
+        values.put(name, bytes + "B");
+      }
+    }
+  }
+
+  private static final Setting MEMTABLE =
+      new Setting("varve.memtable.max-bytes", 256 * MIB, 8 * MIB);
+  private static final Setting FLUSH = new Setting("varve.flush.max-bytes", 64 * MIB, 5 * MIB);
+  private static final Setting CACHE = new Setting("varve.cache.max-bytes", 64 * MIB, MIB);
+  private static final Setting OPEN_TRANSACTIONS =
+      new Setting("varve.transaction.max-open-bytes", 128 * MIB, 8 * MIB);
+  private static final Setting BATCH = new Setting("varve.batch.max-bytes", 8 * MIB, MIB);
+  private static final Setting BLOCK_CACHE =
+      new Setting("varve.rocksdb.block-cache", 128 * MIB, 8 * MIB);
+  private static final Setting META_BUFFER =
+      new Setting("varve.rocksdb.meta-write-buffer", 4 * MIB, MIB);
+  private static final Setting SST_FILE =
+      new Setting("varve.rocksdb.sst-target-size", 64 * MIB, MIB);
+  private static final Setting MEMPOOL =
+      new Setting("varve.evm.mempool.max-bytes", 32 * MIB, 2 * MIB);
+  private static final Setting RPC_RESPONSE =
+      new Setting("varve.evm.rpc.max-response-bytes", 32 * MIB, 2 * MIB);
+  private static final Setting LOGS = new Setting("varve.evm.call.max-log-bytes", 8 * MIB, MIB / 2);
+
+  private static final Setting VALUE = new Setting("varve.limits.value-bytes", 8 * MIB, MIB);
+  private static final Setting TRANSACTION =
+      new Setting("varve.transaction.max-bytes", 16 * MIB, 4 * MIB);
+  private static final Setting RESULT = new Setting("varve.limits.result-bytes", 16 * MIB, 4 * MIB);
+  private static final Setting PAGE = new Setting("varve.limits.page-bytes", 4 * MIB, MIB);
+
+  /**
+   * A number that may be lowered.
+   *
+   * @param defaultCount the default, which is never exceeded
+   * @param heapBytesEach the heap that there must be for each one, of which it takes a share
+   */
+  record Count(String name, long defaultCount, long heapBytesEach) {
+    void put(Map<String, Object> values, long heapBytes) {
+      long count = Math.max(1, heapBytes / heapBytesEach);
+      if (count < defaultCount) {
+        values.put(name, count);
+      }
+    }
+  }
+
+  private static final Count WATCHERS =
+      new Count("varve.watch.max-watchers", 4096, 3 * REQUEST_BYTES);
+
+  /** All numbers that this class may change. */
+  static final List<Count> COUNTS =
+      List.of(
+          // One execution with its trace then fits the share of EvmMemoryBudget.
+          new Count("varve.evm.call.gas-cap", 50_000_000, 12),
+          new Count("varve.evm.block.gas-limit", 60_000_000, 12),
+          WATCHERS,
+          new Count("varve.limits.concurrency.writes", 1024, 4 * REQUEST_BYTES),
+          new Count("varve.limits.concurrency.waiting", 1024, 4 * REQUEST_BYTES),
+          new Count("varve.limits.concurrency.streams", 64, 3 * MIB),
+          new Count("varve.batch.max-chunk", 60_000, 8 << 10),
+          // Tomcat keeps the buffers of so many requests after they have ended.
+          new Count("server.tomcat.processor-cache", 200, 32 * REQUEST_BYTES),
+          new Count("server.tomcat.max-connections", 8192, 64 << 10));
+
+  /** Where callers do not trust each other, a caller may stall a request on every connection. */
+  private static final Count UNTRUSTED_CONNECTIONS =
+      new Count("server.tomcat.max-connections", 8192, 2 * REQUEST_BYTES);
+
+  /** All sizes that this class may change. */
+  static final List<Setting> SETTINGS =
+      List.of(
+          MEMTABLE,
+          FLUSH,
+          CACHE,
+          OPEN_TRANSACTIONS,
+          BATCH,
+          BLOCK_CACHE,
+          META_BUFFER,
+          SST_FILE,
+          MEMPOOL,
+          RPC_RESPONSE,
+          LOGS,
+          VALUE,
+          TRANSACTION,
+          RESULT,
+          PAGE);
+
+  @Override
+  public void postProcessEnvironment(
+      ConfigurableEnvironment environment, SpringApplication application) {
+    String directory =
+        Binder.get(environment).bind("varve.data-dir", String.class).orElse("./data");
+    Map<String, Object> values =
+        fitting(MemoryLimit.ofThisProcess(), DataDirectory.diskBytes(Path.of(directory)));
+    String mode = Binder.get(environment).bind("varve.security.mode", String.class).orElse("none");
+    if (!mode.strip().equalsIgnoreCase("none")) {
+      UNTRUSTED_CONNECTIONS.put(values, MemoryLimit.ofThisProcess().heapBytes());
+    }
+    environment.getPropertySources().addLast(new MapPropertySource(SOURCE, values));
+  }
+
+  /** Returns a smaller value, by name, for each setting whose default is too large. */
+  static Map<String, Object> fitting(MemoryLimit memory, long diskBytes) {
+    long heapBytes = memory.heapBytes();
+    Map<String, Object> values = new LinkedHashMap<>();
+    // Flushed memtables stay for open transactions, up to as much again. And a small heap needs
+    // space for the service itself, and for the copies of a large value that is read.
+    long memtableBytes =
+        Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 3, heapBytes / 10, heapBytes / 4);
+    MEMTABLE.put(values, Math.min(memtableBytes, Math.max(16 * MIB, diskBytes / 16)));
+    FLUSH.put(values, Math.min(heapBytes / 16, diskBytes / 128));
+    SST_FILE.put(values, diskBytes / 256);
+    CACHE.put(values, heapBytes / 16);
+    OPEN_TRANSACTIONS.put(values, heapBytes / 8);
+    BATCH.put(values, heapBytes / 64);
+    MEMPOOL.put(values, heapBytes / 32);
+    RPC_RESPONSE.put(values, heapBytes / 16);
+    LOGS.put(values, heapBytes / 128);
+    COUNTS.forEach(count -> count.put(values, heapBytes));
+    // Watchers that do not read hold their buffers, beside all that the service itself needs.
+    WATCHERS.put(
+        values, Math.clamp(2 * (heapBytes - SERVICE_HEAP_BYTES), heapBytes / 4, heapBytes));
+    // Its default is a quarter of the heap.
+    new Setting("varve.limits.bytes-in-flight", heapBytes / 4, 8 * MIB)
+        .put(values, (heapBytes - SERVICE_HEAP_BYTES) / 3);
+    // Clients plan with these limits, so they change in few steps.
+    long valueBytes = Long.highestOneBit(Math.max(0, heapBytes - SERVICE_HEAP_BYTES) / 14);
+    VALUE.put(values, valueBytes);
+    TRANSACTION.put(values, 2 * valueBytes);
+    RESULT.put(values, 2 * valueBytes);
+    PAGE.put(values, valueBytes / 2);
+    long engineBytes = MemoryBudget.engineBytes(memory);
+    // The rest is for pages of the commit log.
+    BLOCK_CACHE.put(values, Math.min(engineBytes * 3 / 4, engineBytes - BUFFER_BYTES));
+    META_BUFFER.put(values, engineBytes / 64);
+    return values;
+  }
+}

@@ -1,0 +1,462 @@
+package io.varve.config.settings;
+
+import io.varve.backpressure.WriteRules;
+import io.varve.config.settings.binding.ValueCheck;
+import io.varve.log.LogRetention;
+import io.varve.memtable.MemTableLimits;
+import io.varve.model.Durability;
+import io.varve.model.Key;
+import io.varve.model.history.HoldLimits;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.schema.IdempotencyLimits;
+import io.varve.security.access.KeyPrefixParser;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.store.DataDirectory;
+import io.varve.store.StoreManager.ReopenSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Settings of the store.
+ *
+ * @param dataDir directory of the store; created if it does not exist
+ * @param wal whether and how commits are logged
+ * @param rocksdb settings of the storage engine
+ * @param memtable limits on the memtables
+ * @param cache the read cache
+ * @param flush when memtables are written to SST files
+ * @param prune which superseded versions stay
+ * @param idempotency limits on idempotency records
+ * @param holds limits on holds
+ * @param page how long pages can be continued
+ * @param disk limits on the disk space of the store
+ * @param stall when writes are delayed or rejected because compaction is behind
+ * @param recovery what a start does after a crash
+ * @param testing values that only tests change
+ * @param restore checkpoint, backup file or URL of a backup that replaces the store once, at the
+ *     start
+ * @param restoreTo time or revision to which the URL in varve.restore is restored; the newest by
+ *     default
+ * @param restoreIfEmpty whether varve.restore only fills a new store or cluster, and is otherwise
+ *     ignored
+ */
+@ConfigurationProperties("varve")
+public record StoreProperties(
+    @DefaultValue("./data") Path dataDir,
+    @DefaultValue Wal wal,
+    @DefaultValue RocksDb rocksdb,
+    @DefaultValue MemTable memtable,
+    @DefaultValue Cache cache,
+    @DefaultValue Flush flush,
+    @DefaultValue Prune prune,
+    @DefaultValue Idempotency idempotency,
+    @DefaultValue Holds holds,
+    @DefaultValue Page page,
+    @DefaultValue Disk disk,
+    @DefaultValue Stall stall,
+    @DefaultValue Recovery recovery,
+    @DefaultValue Testing testing,
+    @Nullable String restore,
+    @Nullable String restoreTo,
+    @DefaultValue("false") boolean restoreIfEmpty) {
+
+  /** When the commit log is synced. */
+  public enum Sync {
+    /** Before a commit is acknowledged. */
+    COMMIT,
+    /** At an interval. */
+    INTERVAL
+  }
+
+  /**
+   * The durability of the commit log.
+   *
+   * @param enabled whether commits are logged; if not, a crash loses unflushed data
+   * @param sync whether the log is synced on each "commit" or at an "interval"
+   * @param syncInterval time between two syncs of the log with sync "interval"
+   */
+  public record Wal(
+      @DefaultValue("true") boolean enabled,
+      @DefaultValue("commit") Sync sync,
+      @DefaultValue("100ms") Duration syncInterval) {
+    public Wal {
+      var check = new ValueCheck("varve.wal");
+      check.atLeast("sync-interval", syncInterval, "1ms");
+    }
+
+    Durability toDurability() {
+      if (!enabled) {
+        return Durability.FLUSH_ONLY;
+      }
+      return switch (sync) {
+        case COMMIT -> Durability.SYNC_ON_COMMIT;
+        case INTERVAL -> Durability.SYNC_ON_INTERVAL;
+      };
+    }
+  }
+
+  /**
+   * Settings of the storage engine.
+   *
+   * @param blockCache native memory for the block cache of RocksDB
+   * @param metaWriteBuffer native memory of one RocksDB memtable for metadata
+   * @param maxBackgroundJobs concurrent compactions and flushes of RocksDB
+   * @param sstTargetSize target size of an SST file
+   */
+  public record RocksDb(
+      @DefaultValue("128MB") DataSize blockCache,
+      @DefaultValue("4MB") DataSize metaWriteBuffer,
+      @DefaultValue("2") int maxBackgroundJobs,
+      @DefaultValue("64MB") DataSize sstTargetSize) {
+    public RocksDb {
+      var check = new ValueCheck("varve.rocksdb");
+      check.atLeast("block-cache", blockCache, "0B");
+      check.atLeast("meta-write-buffer", metaWriteBuffer, "64KB");
+      check.between("max-background-jobs", maxBackgroundJobs, 1, 64);
+      check.atLeast("sst-target-size", sstTargetSize, "4KB");
+    }
+  }
+
+  /**
+   * Limits on the memtables, which hold unflushed data.
+   *
+   * @param maxBytes heap for unflushed data, at which writes stall; must exceed
+   *     varve.flush.max-bytes
+   */
+  public record MemTable(@DefaultValue("256MB") DataSize maxBytes) {
+    public MemTable {
+      var check = new ValueCheck("varve.memtable");
+      check.atLeast("max-bytes", maxBytes, "1B");
+    }
+  }
+
+  /**
+   * The read cache.
+   *
+   * @param maxBytes heap for the read cache of flushed versions
+   */
+  public record Cache(@DefaultValue("64MB") DataSize maxBytes) {
+    public Cache {
+      var check = new ValueCheck("varve.cache");
+      check.atLeast("max-bytes", maxBytes, "0B");
+    }
+  }
+
+  /**
+   * When memtables are written to SST files: at the first of these limits.
+   *
+   * @param interval time between two scheduled flushes
+   * @param maxBytes heap of unflushed data that triggers a flush
+   * @param maxCommits number of unflushed commits that triggers a flush
+   * @param minBytes size below which scheduled flushes of logged data wait up to two minutes
+   */
+  public record Flush(
+      @DefaultValue("60s") Duration interval,
+      @DefaultValue("64MB") DataSize maxBytes,
+      @DefaultValue("1000000") long maxCommits,
+      @DefaultValue("4MB") DataSize minBytes) {
+    public Flush {
+      var check = new ValueCheck("varve.flush");
+      check.atLeast("interval", interval, "10ms");
+      check.atLeast("max-bytes", maxBytes, "1B");
+      check.atLeast("max-commits", maxCommits, 1);
+      check.atLeast("min-bytes", minBytes, "0B");
+    }
+  }
+
+  /**
+   * Which superseded versions are retained, and when the others are removed. The store remembers
+   * its retention, so a setting that is left out keeps the value that it had.
+   *
+   * @param interval time between two scheduled prunes
+   * @param keepVersions newest versions of each key that are retained at any age; 10 if never set
+   * @param keepAge how long a version is retained after it was superseded; 7d if never set
+   * @param maxHistoryBytes bound on superseded versions; if never set, 10GB or a quarter of the
+   *     quota or the disk, and only for keys whose keep-age was never set
+   * @param rules list of prefix, keep-age and keep-versions, of which the longest matching prefix
+   *     decides; an empty list removes all rules
+   * @param budget maximum duration of one prune; the next one resumes its work
+   */
+  public record Prune(
+      @DefaultValue("60s") Duration interval,
+      @Nullable Integer keepVersions,
+      @Nullable Duration keepAge,
+      @Nullable DataSize maxHistoryBytes,
+      @Nullable List<Rule> rules,
+      @DefaultValue("5s") Duration budget) {
+    private static final String RULES = "varve.prune.rules";
+
+    public Prune {
+      var check = new ValueCheck("varve.prune");
+      check.atLeast("interval", interval, "10ms");
+      check.atLeast("keep-versions", keepVersions, 1);
+      check.atLeast("keep-age", keepAge, "0s");
+      check.atLeast("max-history-bytes", maxHistoryBytes, "1B");
+      check.atLeast("budget", budget, "1ms");
+      for (int i = 0; rules != null && i < rules.size(); i++) {
+        rules.get(i).check(RULES + "[" + i + "]");
+      }
+    }
+
+    RetentionPolicy toPolicy() {
+      Long maxBytes = maxHistoryBytes == null ? null : maxHistoryBytes.toBytes();
+      List<RetentionPolicy.Rule> parsed = rules == null ? null : parse(rules);
+      try {
+        return new RetentionPolicy(keepVersions, keepAge, maxBytes, parsed);
+      } catch (IllegalArgumentException e) {
+        throw new FailureAnalyzedException(
+            "The setting " + RULES + " is not valid.", String.valueOf(e.getMessage()), e);
+      }
+    }
+
+    private static List<RetentionPolicy.Rule> parse(List<Rule> rules) {
+      return IntStream.range(0, rules.size())
+          .mapToObj(i -> rules.get(i).toRule(RULES + "[" + i + "].prefix"))
+          .toList();
+    }
+  }
+
+  /**
+   * The retention of the keys with a prefix.
+   *
+   * @param prefix the prefix, as text or as "b64:" and base64url
+   * @param keepVersions replaces varve.prune.keep-versions for these keys
+   * @param keepAge replaces varve.prune.keep-age for these keys
+   */
+  public record Rule(
+      @Nullable String prefix, @Nullable Integer keepVersions, @Nullable Duration keepAge) {
+    private static final int MAX_PREFIX_BYTES = 1024;
+
+    /** Not in the constructor, because a rule does not know its index in the list. */
+    private void check(String setting) {
+      var check = new ValueCheck(setting);
+      check.atLeast("keep-versions", keepVersions, 1);
+      check.atLeast("keep-age", keepAge, "0s");
+    }
+
+    private RetentionPolicy.Rule toRule(String setting) {
+      try {
+        Key parsed = KeyPrefixParser.parse(Objects.requireNonNullElse(prefix, ""));
+        if (parsed.length() > MAX_PREFIX_BYTES) {
+          throw new IllegalArgumentException("is too long");
+        }
+        return new RetentionPolicy.Rule(parsed, keepVersions, keepAge);
+      } catch (IllegalArgumentException e) {
+        throw new FailureAnalyzedException(
+            "The setting %s %s.".formatted(setting, e.getMessage()),
+            ("Give each rule a prefix of 1 to %s bytes. For all other keys, set"
+                    + " varve.prune.keep-age and varve.prune.keep-versions.")
+                .formatted(MAX_PREFIX_BYTES),
+            e);
+      }
+    }
+  }
+
+  /**
+   * Limits on idempotency records, which let clients retry requests and commits safely. At the
+   * limit, new requests with an idempotency key and new transactions get 503 until records expire.
+   *
+   * @param keepRequests how long the response to a request with an Idempotency-Key is stored
+   * @param keepTransactions how long the outcome of an interactive transaction is stored
+   * @param maxCount maximum number of stored responses and transaction outcomes
+   * @param maxBytes maximum size of responses and outcomes, and of client slots; by default 1GB, at
+   *     most a 16th of the quota or the disk
+   */
+  public record Idempotency(
+      @DefaultValue("24h") Duration keepRequests,
+      @DefaultValue("1h") Duration keepTransactions,
+      @DefaultValue("5000000") long maxCount,
+      @Nullable DataSize maxBytes) {
+    public Idempotency {
+      var check = new ValueCheck("varve.idempotency");
+      check.atLeast("keep-requests", keepRequests, "1s");
+      check.atLeast("keep-transactions", keepTransactions, "1s");
+      check.atLeast("max-count", maxCount, 1);
+      check.atLeast("max-bytes", maxBytes, "1B");
+    }
+
+    /** Returns the limits on a disk of this size; {@code maxStoreBytes} is 0 without a quota. */
+    public IdempotencyLimits toLimits(long diskBytes, long maxStoreBytes) {
+      return new IdempotencyLimits(
+          maxCount,
+          maxBytes == null
+              ? IdempotencyLimits.defaultMaxBytes(diskBytes, maxStoreBytes)
+              : maxBytes.toBytes());
+    }
+  }
+
+  /**
+   * Limits on holds, which protect revisions from pruning. While a revision is held, its data stays
+   * on disk. So does the log, from the first commit that changed any of that data.
+   *
+   * @param max maximum number of holds
+   * @param maxTtl maximum lifetime of a hold without renewal
+   */
+  public record Holds(@DefaultValue("100") int max, @DefaultValue("7d") Duration maxTtl) {
+    public Holds {
+      var check = new ValueCheck("varve.holds");
+      check.atLeast("max", max, 1);
+      check.between("max-ttl", maxTtl, "1ms", "3650d");
+    }
+  }
+
+  /**
+   * Settings of paged reads.
+   *
+   * @param lease how long a scan's revision stays readable for its next page
+   */
+  public record Page(@DefaultValue("60s") Duration lease) {
+    public Page {
+      var check = new ValueCheck("varve.page");
+      check.atLeast("lease", lease, "1ms");
+    }
+  }
+
+  /**
+   * Limits on the disk space of the store.
+   *
+   * @param reserve free space below which writes get 507; at most an eighth of the disk
+   * @param maxStoreBytes store size at which writes get 507; 0 for no limit
+   */
+  public record Disk(
+      @DefaultValue("1GB") DataSize reserve, @DefaultValue("0B") DataSize maxStoreBytes) {
+    public Disk {
+      var check = new ValueCheck("varve.disk");
+      check.atLeast("reserve", reserve, "0B");
+      check.atLeast("max-store-bytes", maxStoreBytes, "0B");
+    }
+  }
+
+  /**
+   * When writes are delayed, and then rejected with WRITE_STALL, because compaction is behind.
+   *
+   * @param level0Slow SST files at level 0 at which writes are delayed
+   * @param level0Stop SST files at level 0 at which writes are rejected
+   * @param compactionSlow pending compaction bytes at which writes are delayed
+   * @param compactionStop pending compaction bytes at which writes are rejected
+   */
+  public record Stall(
+      @DefaultValue("64") long level0Slow,
+      @DefaultValue("256") long level0Stop,
+      @DefaultValue("16GB") DataSize compactionSlow,
+      @DefaultValue("64GB") DataSize compactionStop) {
+    public Stall {
+      var check = new ValueCheck("varve.stall");
+      check.atLeast("level0-slow", level0Slow, 1);
+      check.atLeast("level0-stop", level0Stop, 2);
+      check.atLeast("compaction-slow", compactionSlow, "1B");
+      check.atLeast("compaction-stop", compactionStop, "1B");
+    }
+  }
+
+  /**
+   * Values that are constants in production. Tests of a whole server lower them, to reach in
+   * seconds what otherwise takes hours. They are unsupported, and left out of the configuration
+   * metadata.
+   *
+   * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
+   * @param monitorInterval how often the disk and the engine are checked
+   * @param expiryInterval how often expired keys, holds and transactions are removed
+   * @param reopenDelay delay before the first attempt to reopen a failed store
+   */
+  public record Testing(
+      @DefaultValue("1048576") long revisionBlock,
+      @DefaultValue("500ms") Duration monitorInterval,
+      @DefaultValue("1s") Duration expiryInterval,
+      @DefaultValue("1s") Duration reopenDelay) {
+    public Testing {
+      var check = new ValueCheck("varve.testing");
+      check.between("revision-block", revisionBlock, 1, 1L << 32);
+      check.atLeast("monitor-interval", monitorInterval, "10ms");
+      check.atLeast("expiry-interval", expiryInterval, "10ms");
+      check.between("reopen-delay", reopenDelay, "1ms", "1m");
+    }
+  }
+
+  /** Returns the backoff between attempts to reopen a failed store. */
+  public ReopenSettings toReopenSettings() {
+    return new ReopenSettings(testing.reopenDelay(), ReopenSettings.DEFAULTS.longestPause());
+  }
+
+  /**
+   * The start after a crash.
+   *
+   * @param acceptDataLoss whether to accept writes although durable commits are lost or await
+   *     repair
+   * @param leaveCluster whether a store started standalone may leave a cluster with other members
+   */
+  public record Recovery(
+      @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveCluster) {}
+
+  /** The checkpoint to restore before the store opens, or null. */
+  public @Nullable String checkpointToRestore() {
+    return restore == null || restore.isBlank() ? null : restore.strip();
+  }
+
+  Path engineDirectory() {
+    return DataDirectory.database(dataDir);
+  }
+
+  /** Returns the settings of RocksDB. */
+  public RocksDbSettings toEngineSettings() {
+    return RocksDbSettings.defaults(engineDirectory())
+        .withBlockCacheBytes(rocksdb.blockCache().toBytes())
+        .withMetaWriteBufferBytes(rocksdb.metaWriteBuffer().toBytes())
+        .withMaxBackgroundJobs(rocksdb.maxBackgroundJobs())
+        .withSstTargetBytes(rocksdb.sstTargetSize().toBytes());
+  }
+
+  /** Returns the thresholds at which writes are delayed or rejected. */
+  public WriteRules toRules() {
+    if (stall.level0Slow() >= stall.level0Stop()) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.stall.level0-stop",
+          stall.level0Stop(),
+          "It must be above varve.stall.level0-slow.");
+    }
+    if (stall.compactionSlow().compareTo(stall.compactionStop()) >= 0) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.stall.compaction-stop",
+          stall.compactionStop(),
+          "It must be above varve.stall.compaction-slow.");
+    }
+    return new WriteRules(
+        disk.reserve().toBytes(),
+        disk.maxStoreBytes().toBytes(),
+        stall.level0Slow(),
+        stall.level0Stop(),
+        stall.compactionSlow().toBytes(),
+        stall.compactionStop().toBytes());
+  }
+
+  /** Returns the settings of the store; throws if the memtable limits are in the wrong order. */
+  public MvccSettings toSettings(LogRetention log) {
+    if (memtable.maxBytes().compareTo(flush.maxBytes()) <= 0) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.memtable.max-bytes",
+          memtable.maxBytes(),
+          "It must be above varve.flush.max-bytes, which is " + flush.maxBytes() + ".");
+    }
+    return new MvccSettings(
+            dataDir,
+            wal.toDurability(),
+            new MemTableLimits(
+                flush.maxBytes().toBytes(), flush.maxCommits(), memtable.maxBytes().toBytes()),
+            cache.maxBytes().toBytes(),
+            prune.toPolicy(),
+            log,
+            recovery.acceptDataLoss(),
+            testing.revisionBlock())
+        .with(new HoldLimits(holds.max(), holds.maxTtl()));
+  }
+}

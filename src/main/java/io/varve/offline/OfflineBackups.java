@@ -1,0 +1,83 @@
+package io.varve.offline;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.varve.backup.BackupCatalog;
+import io.varve.backup.BackupLocation;
+import io.varve.backup.archive.ArchiveFile;
+import io.varve.cli.BackupCheck;
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Reads backups for the command line, and changes nothing. Thread-safe. */
+public final class OfflineBackups implements BackupCheck {
+
+  private record Listing(
+      String url, @JsonInclude(JsonInclude.Include.NON_EMPTY) String error, List<Store> stores) {}
+
+  private record Store(
+      String storeId, List<Checkpoint> checkpoints, List<BackupCatalog.Range> ranges) {
+    static Store of(BackupCatalog catalog) {
+      return new Store(
+          catalog.storeId().text(),
+          catalog.checkpoints().stream()
+              .map(one -> new Checkpoint(one.id(), one.revision(), one.createdAt(), one.bytes()))
+              .toList(),
+          catalog.ranges());
+    }
+  }
+
+  private record Checkpoint(String id, long revision, Instant createdAt, long bytes) {}
+
+  @Override
+  public JsonNode list(Location location) {
+    return read(location, BackupLocation::inspect);
+  }
+
+  @Override
+  public JsonNode verify(Location location, LongConsumer bytesRead) {
+    return read(
+        location, backup -> new BackupLocation.Listing(backup.verify(bytesRead), List.of()));
+  }
+
+  private static JsonNode read(
+      Location location, Function<BackupLocation, BackupLocation.Listing> reading) {
+    BackupLocation backup =
+        BackupLocation.of(location.url(), location.endpoint(), location.region());
+    try {
+      BackupLocation.Listing found = reading.apply(backup);
+      List<Store> stores = found.stores().stream().map(Store::of).toList();
+      return JsonMapper.shared()
+          .valueToTree(new Listing(backup.toString(), String.join(" ", found.problems()), stores));
+    } catch (StoreException e) {
+      throw failed(e);
+    }
+  }
+
+  @Override
+  public JsonNode verifyArchive(InputStream archive) throws IOException {
+    try {
+      return JsonMapper.shared().valueToTree(ArchiveFile.verify(archive));
+    } catch (StoreException e) {
+      throw failed(e);
+    }
+  }
+
+  private static CommandException failed(StoreException e) {
+    ExitCode code =
+        switch (e.code()) {
+          case BACKUP_NOT_FOUND -> ExitCode.NOT_FOUND;
+          case BACKUP_DAMAGED, UNKNOWN_FORMAT -> ExitCode.CONFLICT;
+          default -> ExitCode.UNAVAILABLE;
+        };
+    return new CommandException(code, e.detail());
+  }
+}

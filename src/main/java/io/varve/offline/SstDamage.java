@@ -1,0 +1,56 @@
+package io.varve.offline;
+
+import io.varve.model.Key;
+import io.varve.mvcc.schema.VersionRowKeys;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageFile;
+import io.varve.storage.rocksdb.RocksDbStorageService;
+import java.nio.charset.StandardCharsets;
+import java.util.LongSummaryStatistics;
+import java.util.function.Consumer;
+
+/** Describes which keys and revisions the damage of an SST file affects. */
+final class SstDamage {
+
+  private SstDamage() {}
+
+  /** Reads {@code file} of {@code storage} from both ends, and describes what lies between. */
+  static String describe(RocksDbStorageService storage, StorageFile file) {
+    StorageFile.Rows all = file.rows();
+    if (all == null) {
+      return "No key: an upgrade has left this file, and nothing reads it.";
+    }
+    if (all.family() == ColumnFamily.META) {
+      StorageFile.Rows lost = storage.locateDamage(file.name(), all, _ -> {});
+      return ("No key, but the rows from \"%s\" to \"%s\" of the metadata, which has expiries,"
+              + " holds, commit times and idempotency records.")
+          .formatted(table(lost.first()), table(lost.last()));
+    }
+    LongSummaryStatistics revisions = new LongSummaryStatistics();
+    Consumer<byte[]> note =
+        row -> {
+          if (VersionRowKeys.key(row) != null) {
+            revisions.accept(VersionRowKeys.revision(row));
+          }
+        };
+    StorageFile.Rows lost = storage.locateDamage(file.name(), all, note);
+    Key last = VersionRowKeys.key(lost.last());
+    Key first = VersionRowKeys.key(lost.first());
+    String keys =
+        last == null
+            ? "No key, but the flushed and the pruned revision."
+            : first == null
+                ? "The keys up to \"%s\".".formatted(last)
+                : "The keys from \"%s\" to \"%s\".".formatted(first, last);
+    return revisions.getCount() == 0
+        ? keys + " No version in this file can be read, so their revisions are not known."
+        : keys
+            + " The readable versions in this file have revisions %s to %s."
+                .formatted(revisions.getMin(), revisions.getMax());
+  }
+
+  /** The readable beginning of a row of the metadata. */
+  private static String table(byte[] row) {
+    return new String(row, StandardCharsets.ISO_8859_1).replaceFirst("(?s)[^a-z-].*", "");
+  }
+}

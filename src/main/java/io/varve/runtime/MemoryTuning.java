@@ -1,0 +1,48 @@
+package io.varve.runtime;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+
+/**
+ * Makes the JVM give back memory that it does not need. These are the options that a running JVM
+ * accepts, so they also hold for {@code java -jar}. The others are in {@code packaging/memory.sh}.
+ */
+public final class MemoryTuning {
+  /** Each thread would keep a native copy of the largest buffer that it has read or written. */
+  private static final String CACHED_BUFFER = "jdk.nio.maxCachedBufferSize";
+
+  private static final int CACHED_BUFFER_BYTES = 256 << 10;
+
+  /** G1 shrinks the heap only after it has marked it, which an idle server would never do. */
+  private static final Duration IDLE_COLLECTION_INTERVAL = Duration.ofMinutes(5);
+
+  /** After a marking, at most this percentage of the heap stays free. Java's default is 70. */
+  private static final int MAX_FREE_PERCENT = 50;
+
+  private static final int MIN_FREE_PERCENT = 25;
+
+  private MemoryTuning() {}
+
+  /** Sets the options that the operator has not set. Call before the first channel is used. */
+  public static void setUp() {
+    System.getProperties().putIfAbsent(CACHED_BUFFER, Integer.toString(CACHED_BUFFER_BYTES));
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    if (isDefault(jvm, "MinHeapFreeRatio") && isDefault(jvm, "MaxHeapFreeRatio")) {
+      jvm.setVMOption("MinHeapFreeRatio", Integer.toString(MIN_FREE_PERCENT));
+      jvm.setVMOption("MaxHeapFreeRatio", Integer.toString(MAX_FREE_PERCENT));
+    }
+    if (isDefault(jvm, "G1PeriodicGCInterval")) {
+      jvm.setVMOption("G1PeriodicGCInterval", Long.toString(IDLE_COLLECTION_INTERVAL.toMillis()));
+    }
+  }
+
+  private static boolean isDefault(HotSpotDiagnosticMXBean jvm, String option) {
+    try {
+      return jvm.getVMOption(option).getOrigin() == VMOption.Origin.DEFAULT;
+    } catch (IllegalArgumentException _) {
+      return false; // this JVM has no such option
+    }
+  }
+}

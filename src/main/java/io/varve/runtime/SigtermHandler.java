@@ -1,0 +1,122 @@
+package io.varve.runtime;
+
+import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.ExitCodeGenerator;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Makes the process exit with status 0 after a clean stop. By default the JVM exits with 143 after
+ * SIGTERM, whatever the shutdown hooks did, so a clean stop would look like any other.
+ */
+public final class SigtermHandler {
+  private static final Logger log = LoggerFactory.getLogger(SigtermHandler.class);
+
+  private SigtermHandler() {}
+
+  /**
+   * Handles SIGTERM from the time when all parts of the server exist. That is before it responds to
+   * the first request, so a client that gets a response can stop it cleanly.
+   *
+   * @param exit ends the process with a status
+   */
+  public static void install(ConfigurableApplicationContext context, IntConsumer exit) {
+    context.getBeanFactory().registerSingleton("termination", new Lifecycle(context, exit));
+  }
+
+  /** Stops the server as SIGTERM does, and returns at once. Does nothing in another's process. */
+  public static void requestShutdown(ConfigurableApplicationContext context) {
+    context
+        .getBeanProvider(Lifecycle.class)
+        .ifAvailable(
+            handling ->
+                Thread.ofPlatform()
+                    .name("varve-termination")
+                    .daemon(false)
+                    .start(handling::terminate));
+  }
+
+  private static final class Lifecycle implements SmartLifecycle {
+    private final ConfigurableApplicationContext context;
+    private final IntConsumer exit;
+    private final AtomicBoolean isAsked = new AtomicBoolean();
+    private volatile boolean isRunning;
+
+    Lifecycle(ConfigurableApplicationContext context, IntConsumer exit) {
+      this.context = context;
+      this.exit = exit;
+    }
+
+    /** Starts first. */
+    @Override
+    public int getPhase() {
+      return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public void start() {
+      isRunning = true;
+      onSigterm(this::terminate);
+    }
+
+    void terminate() {
+      if (isAsked.compareAndSet(false, true)) {
+        exit.accept(SigtermHandler.stop(context));
+      }
+    }
+
+    @Override
+    public void stop() {
+      isRunning = false;
+    }
+
+    @Override
+    public boolean isRunning() {
+      return isRunning;
+    }
+  }
+
+  /**
+   * Runs {@code stop} on SIGTERM, in place of the JVM's handler.
+   *
+   * <p>Uses reflection, since javac's warning about sun.misc.Signal cannot be suppressed. The
+   * module jdk.unsupported exports it until there is a replacement.
+   */
+  private static void onSigterm(Runnable stop) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      Object onSignal =
+          Proxy.newProxyInstance(
+              SigtermHandler.class.getClassLoader(),
+              new Class<?>[] {handler},
+              (_, method, _) -> {
+                if (method.getName().equals("handle")) {
+                  stop.run();
+                }
+                return null;
+              });
+      Object term = signal.getConstructor(String.class).newInstance("TERM");
+      signal.getMethod("handle", signal, handler).invoke(null, term, onSignal);
+    } catch (ReflectiveOperationException e) {
+      log.warn(
+          "Cannot install a handler for SIGTERM in this JVM: a clean stop will exit with status"
+              + " 143.",
+          e);
+    }
+  }
+
+  /** Stops the server and returns the exit status: the highest that any part of it reports. */
+  private static int stop(ConfigurableApplicationContext context) {
+    Collection<ExitCodeGenerator> parts =
+        List.copyOf(context.getBeansOfType(ExitCodeGenerator.class).values());
+    context.close();
+    return parts.stream().mapToInt(ExitCodeGenerator::getExitCode).max().orElse(0);
+  }
+}

@@ -1,0 +1,71 @@
+package io.varve.schedules;
+
+import io.varve.backpressure.WriteMonitorStats;
+import io.varve.jobs.JobRunner;
+import io.varve.jobs.PruneThenCompactTask;
+import io.varve.mvcc.FlushResult;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** Runs the jobs at their intervals. Each has its own scheduler, so that none waits for another. */
+public final class JobSchedules {
+  public static final String FLUSH_SCHEDULER = "flushScheduler";
+  public static final String PRUNE_SCHEDULER = "pruneScheduler";
+  public static final String EXPIRE_SCHEDULER = "expireScheduler";
+  public static final String MONITOR_SCHEDULER = "monitorScheduler";
+
+  /** The scheduler of the checkpoint job, whose timer can be off. */
+  public static final String CHECKPOINT_SCHEDULER = "checkpointScheduler";
+
+  private static final String FLUSH_INTERVAL = "#{@jobIntervals.flush().toString()}";
+  private static final String PRUNE_INTERVAL = "#{@jobIntervals.prune().toString()}";
+  private static final String EXPIRE_INTERVAL = "#{@jobIntervals.expire().toString()}";
+  private static final String MONITOR_INTERVAL = "#{@jobIntervals.monitor().toString()}";
+
+  private final JobRunner<FlushResult> flush;
+  private final PruneThenCompactTask prune;
+  private final JobRunner<Integer> expire;
+  private final JobRunner<WriteMonitorStats> monitor;
+
+  public JobSchedules(
+      JobRunner<FlushResult> flush,
+      PruneThenCompactTask prune,
+      JobRunner<Integer> expire,
+      JobRunner<WriteMonitorStats> monitor) {
+    this.flush = flush;
+    this.prune = prune;
+    this.expire = expire;
+    this.monitor = monitor;
+  }
+
+  @Scheduled(
+      initialDelayString = FLUSH_INTERVAL,
+      fixedDelayString = FLUSH_INTERVAL,
+      scheduler = FLUSH_SCHEDULER)
+  void flush() {
+    flush.runIfDue();
+  }
+
+  @Scheduled(
+      initialDelayString = PRUNE_INTERVAL,
+      fixedDelayString = PRUNE_INTERVAL,
+      scheduler = PRUNE_SCHEDULER)
+  void prune() {
+    prune.run();
+  }
+
+  @Scheduled(
+      initialDelayString = EXPIRE_INTERVAL,
+      fixedDelayString = EXPIRE_INTERVAL,
+      scheduler = EXPIRE_SCHEDULER)
+  void expire() {
+    expire.runIfDue();
+  }
+
+  @Scheduled(
+      initialDelayString = MONITOR_INTERVAL,
+      fixedDelayString = MONITOR_INTERVAL,
+      scheduler = MONITOR_SCHEDULER)
+  void monitor() {
+    monitor.runIfDue();
+  }
+}

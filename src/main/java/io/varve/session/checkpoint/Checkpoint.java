@@ -1,6 +1,0 @@
-package io.varve.session.checkpoint;
-
-import org.jspecify.annotations.Nullable;
-
-/** An existing checkpoint. It is corrupt if its manifest cannot be read, which is null then. */
-public record Checkpoint(String id, @Nullable CheckpointManifest manifest) {}

@@ -1,8 +1,0 @@
-/**
- * Checkpoints: copies of the store in separate directories. They are created while the store runs,
- * verified without changes, and replace the store in a restore.
- */
-@NullMarked
-package io.varve.session.checkpoint;
-
-import org.jspecify.annotations.NullMarked;

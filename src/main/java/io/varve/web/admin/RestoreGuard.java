@@ -1,0 +1,134 @@
+package io.varve.web.admin;
+
+import io.varve.backup.ContinuousBackup;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.RestoredCheckpoint;
+import io.varve.checkpoint.StoreRestarter;
+import io.varve.jobs.WriteMonitor;
+import io.varve.model.ErrorCode;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.store.StoreManager;
+import io.varve.web.forward.LeaderRoutingFilter;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.request.ApiRequest;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.stereotype.Component;
+
+/**
+ * What every restore over HTTP has in common: of a checkpoint, an archive or a continuous backup.
+ * Unless it is forced, a restore destroys no commit that exists nowhere else.
+ */
+@Component
+final class RestoreGuard {
+  /** With less free space the store gives up history, even if the restore is then refused. */
+  private static final int RESERVES_KEPT_FREE = 2;
+
+  private static final String REPLACING =
+      "The store is being replaced by a restore. Try again later.";
+
+  private final StoreManager stores;
+  private final CheckpointService checkpoints;
+  private final WorkPools pools;
+  private final WriteMonitor monitor;
+  private final @Nullable ContinuousBackup backup;
+  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
+
+  RestoreGuard(
+      StoreManager stores,
+      CheckpointService checkpoints,
+      WorkPools pools,
+      WriteMonitor monitor,
+      @Nullable ContinuousBackup backup,
+      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
+    this.stores = stores;
+    this.checkpoints = checkpoints;
+    this.pools = pools;
+    this.monitor = monitor;
+    this.backup = backup;
+    this.clusterRouting = clusterRouting;
+  }
+
+  /** Throws FORBIDDEN on a node of a cluster. */
+  void requireStandalone() {
+    if (clusterRouting.getIfAvailable() != null) {
+      throw StoreErrors.of(
+          ErrorCode.FORBIDDEN,
+          "A node of a cluster cannot restore a checkpoint or a backup, since the other nodes would"
+              + " keep the old store. Restore it on a standalone node, and start a new cluster"
+              + " there: see docs/operate/cluster.md.");
+    }
+  }
+
+  /** The disk space that a copy must leave to the running store. */
+  long keepFreeBytes() {
+    return RESERVES_KEPT_FREE * monitor.stats().reserveBytes();
+  }
+
+  /**
+   * Runs a restore on a pool.
+   *
+   * @param restore receives what it must run before it begins, and what swaps the stores
+   */
+  CheckpointJson.Restored run(
+      ApiRequest request,
+      RestorePrecondition replaced,
+      BiFunction<Runnable, StoreRestarter, RestoredCheckpoint> restore) {
+    boolean isForced = request.query().flag("force");
+    AtomicReference<@Nullable String> kept = new AtomicReference<>();
+    Runnable precondition =
+        () -> {
+          replaced.check(stores.storeId());
+          if (backup != null && !isForced) {
+            var _ = backup.catchUp(); // to refuse before a long download
+          }
+        };
+    StoreRestarter swap =
+        work -> {
+          boolean isBackupIntact = backup != null && !isForced && backup.isIntact();
+          return stores
+              .latest()
+              .transactions()
+              .withoutCommits(
+                  REPLACING,
+                  () -> {
+                    kept.set(preserve(isForced, isBackupIntact));
+                    return stores.whileClosed(work);
+                  });
+        };
+    RestoredCheckpoint restored = pools.job(() -> restore.apply(precondition, swap));
+    return CheckpointJson.Restored.of(restored, kept.get());
+  }
+
+  /**
+   * Saves the open store in its backup, or else in a checkpoint. Returns the id of that checkpoint,
+   * or null.
+   */
+  private @Nullable String preserve(boolean isForced, boolean isBackupIntact) {
+    if (isForced) {
+      if (backup != null) {
+        backup.uploadLog();
+      }
+      return null;
+    }
+    if (backup != null && backup.catchUp() && isBackupIntact) {
+      return null;
+    }
+    try {
+      return stores.store().lastAssigned().equals(Revision.ZERO)
+          ? null
+          : checkpoints.create(CheckpointOrigin.MANUAL).id();
+    } catch (StoreException e) {
+      throw StoreErrors.of(
+          ErrorCode.PRECONDITION_FAILED,
+          ("No checkpoint of the open store can be created, so this restore could not be undone."
+                  + " Nothing was changed. %s To give up the open store, add --force (force=true).")
+              .formatted(e.detail()));
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.varve.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.checkpoint.CheckpointManifest;
+import io.varve.checkpoint.CheckpointOrigin;
+import io.varve.log.Write;
+import io.varve.model.Entry;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.model.history.Retention;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreCommits;
+import io.varve.mvcc.gc.PruneRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The files of a store at the end of some history, and what that store has promised. */
+@NullMarked
+final class StoreImage implements InstantSource {
+  /** How the files came about. */
+  enum History {
+    /** Killed without a commit. */
+    EMPTY,
+    /** Killed in its first run, before any flush: the metadata is only in the write-ahead log. */
+    UNFLUSHED,
+    /** Killed in its first run, with flushed and unflushed commits. */
+    KILLED,
+    /** Restarted, flushed its metadata, pruned and trimmed its log, and was killed. */
+    PRUNED,
+    /** Synced at an interval, and was killed right after a flush. */
+    QUIET,
+    /** Ran with the log off, was restarted and stopped cleanly. */
+    STOPPED,
+    /** Restored by a start whose setting is still in place, and killed. */
+    RESTORED
+  }
+
+  private static final int KEYS = 30;
+  private static final Duration LONG = Duration.ofDays(7);
+
+  final History history;
+  final List<String> settings = new ArrayList<>();
+  final NavigableMap<Long, NavigableMap<Key, Entry>> states = new TreeMap<>();
+  final NavigableMap<Long, IdempotencyId> idempotencyIds = new TreeMap<>();
+  final List<CheckpointManifest> checkpoints = new ArrayList<>();
+  final SortedMap<String, byte[]> files;
+  final long newest;
+  final long flushed;
+  final long prunedTo;
+  final int holds;
+
+  private final Random random = new Random(42);
+  private volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
+
+  StoreImage(History history, Path directory) {
+    this.history = history;
+    states.put(0L, new TreeMap<>());
+    if (history == History.QUIET) {
+      settings.add("varve.wal.sync=interval");
+    } else if (history == History.STOPPED) {
+      settings.add("varve.wal.enabled=false");
+    }
+    try (StoreFixture swept = new StoreFixture(directory, this, settings)) {
+      swept.start();
+      checkpoints.add(swept.checkpoints().create(CheckpointOrigin.MANUAL));
+      live(swept);
+      MvccStore store = swept.store();
+      store.recordSyncedRevision();
+      newest = store.visible().value();
+      flushed = store.status().revisions().flushed().value();
+      prunedTo = store.status().revisions().prunedTo().value();
+      holds = store.holds().list().size();
+      if (history == History.STOPPED) {
+        swept.stop();
+      }
+      swept.kill();
+      files = swept.read();
+    }
+  }
+
+  private void live(StoreFixture swept) {
+    if (history == History.EMPTY) {
+      return;
+    }
+    commit(swept.store(), 20, 100);
+    if (history == History.UNFLUSHED) {
+      return;
+    }
+    checkpoints.add(swept.checkpoints().create(CheckpointOrigin.MANUAL));
+    if (history == History.RESTORED) {
+      settings.add("varve.restore=" + checkpoint().id());
+      swept.start(settings.getLast());
+    } else if (history == History.PRUNED || history == History.STOPPED) {
+      swept.start();
+    }
+    MvccStore store = swept.store();
+    for (int round = 0; round < 2; round++) {
+      commit(store, 20, history == History.PRUNED ? 20_000 : 100);
+      store.flush();
+    }
+    if (history == History.PRUNED) {
+      now = now.plus(Duration.ofHours(2));
+      PruneRequest all = new PruneRequest(new Retention(1, Duration.ZERO), false, LONG);
+      assertThat(store.prune(all).logRecordsUpTo().value()).isPositive();
+    }
+    store.holds().add("00000000000000aa", null, Duration.ofHours(12), null);
+    commit(store, 10, 100);
+    store.flush();
+    if (history != History.QUIET && history != History.STOPPED) {
+      commit(store, 25, 100);
+    }
+  }
+
+  private void commit(MvccStore store, int count, int outcomeBytes) {
+    for (int i = 0; i < count; i++) {
+      now = now.plusMillis(300);
+      if (i % 5 == 2) {
+        IdempotencyId id = new IdempotencyId(1, idempotencyIds.size());
+        idempotencyIds.put(
+            StoreCommits.keep(store, IdempotencyRecord.of(id, LONG, bytes(outcomeBytes))), id);
+      }
+      Key key = Key.of("key-" + random.nextInt(KEYS));
+      Value value = Value.wrap(bytes(200 + random.nextInt(600)), null);
+      Value written =
+          switch (random.nextInt(6)) {
+            case 0 -> null;
+            case 1 -> value.expiringAt(now.plus(LONG).toEpochMilli());
+            default -> value;
+          };
+      long revision = StoreCommits.commit(store, new Write(key, written));
+      NavigableMap<Key, Entry> state = new TreeMap<>(states.lastEntry().getValue());
+      state.compute(
+          key, (_, _) -> written == null ? null : new Entry(key, written, new Revision(revision)));
+      states.put(revision, state);
+    }
+  }
+
+  private byte[] bytes(int count) {
+    byte[] bytes = new byte[count];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  /** The newest checkpoint. */
+  CheckpointManifest checkpoint() {
+    return checkpoints.getLast();
+  }
+
+  List<Entry> entriesAt(long revision) {
+    return List.copyOf(states.floorEntry(revision).getValue().values());
+  }
+
+  @Override
+  public Instant instant() {
+    return now;
+  }
+}
