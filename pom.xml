@@ -56,6 +56,7 @@
     <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>
+    <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <!-- Springdoc is built on Jackson 2 and needs a newer one than Spring Boot names; Varve itself uses Jackson 3. -->
@@ -287,11 +288,12 @@
       <id>smoke</id>
       <modules>
         <module>modules/benchmarks</module>
+        <module>modules/fault-tests</module>
         <module>modules/system-tests</module>
       </modules>
       <properties>
         <varve.tags>${varve.tags.smoke}</varve.tags>
-        <!-- No smoke test runs benchmarks.jar or the generator of clients. -->
+        <!-- No smoke test runs benchmarks.jar, fault-tests.jar or the generator of clients. -->
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <mdep.skip>true</mdep.skip>
       </properties>
@@ -301,6 +303,7 @@
       <id>system</id>
       <modules>
         <module>modules/benchmarks</module>
+        <module>modules/fault-tests</module>
         <module>modules/system-tests</module>
       </modules>
       <properties>
@@ -313,6 +316,7 @@
       <id>lab</id>
       <modules>
         <module>modules/benchmarks</module>
+        <module>modules/fault-tests</module>
         <module>modules/system-tests</module>
       </modules>
       <properties>
@@ -322,11 +326,12 @@
         <varve.tier.processes>1</varve.tier.processes>
       </properties>
     </profile>
-    <!-- ./mvnw -Pbench -DskipTests package && java -jar target/benchmarks.jar -->
+    <!-- ./mvnw -Pbench -DskipTests package builds target/benchmarks.jar and target/fault-tests.jar. -->
     <profile>
       <id>bench</id>
       <modules>
         <module>modules/benchmarks</module>
+        <module>modules/fault-tests</module>
       </modules>
     </profile>
 

@@ -12,7 +12,7 @@
 
   <artifactId>varve-benchmarks</artifactId>
   <name>Varve benchmarks</name>
-  <description>Benchmarks, the soak test and the checker of histories, in target/benchmarks.jar</description>
+  <description>The benchmarks, in target/benchmarks.jar</description>
 
   <properties>
     <jmh.version>1.37</jmh.version>
@@ -21,7 +21,7 @@
     <varve.tags.smoke>smoke</varve.tags.smoke>
     <maven.install.skip>true</maven.install.skip>
     <!-- Error Prone reads the programs that judge correctness, not those that only measure. -->
-    <error-prone.module>-XepExcludedPaths:.*/(?:jmh_generated|bench|measure|stores|worker|compare|mixed|tuning|evm|http|servers|watch|log|codec|segment|mvcc|memtable|txn)/[^/]+|.*/SoakCommand.java</error-prone.module>
+    <error-prone.module>-XepExcludedPaths:.*/(?:jmh_generated|bench|measure|stores|worker|compare|mixed|tuning|evm|http|servers|watch|log|codec|segment|mvcc|memtable|txn)/[^/]+</error-prone.module>
   </properties>
 
   <dependencies>
@@ -30,12 +30,18 @@
       <artifactId>varve</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- For three small classes, which src/assembly/benchmarks.xml names. -->
+    <!-- For Token and DevWallet, which the assembly names. -->
     <dependency>
       <groupId>io.varve</groupId>
-      <artifactId>varve</artifactId>
+      <artifactId>varve-evm</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+    </dependency>
+    <!-- For FreePorts, which the assembly names. -->
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-support</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
@@ -62,50 +68,6 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>2.2.2</version>
-    </dependency>
-
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <!-- Tests use real objects and hand-written fakes. -->
-        <exclusion><groupId>org.mockito</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <!-- These two check docs/openapi.json, and every response against it. -->
-    <dependency>
-      <groupId>io.swagger.parser.v3</groupId>
-      <artifactId>swagger-parser</artifactId>
-      <version>${swagger-parser.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- Documents of Swagger 2 and all that they bring along. -->
-        <exclusion><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v2-converter</artifactId></exclusion>
-        <!-- The same classes as springdoc's jars of a similar name hold. -->
-        <exclusion><groupId>io.swagger.core.v3</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.atlassian.oai</groupId>
-      <artifactId>openapi-request-validator-core</artifactId>
-      <version>${openapi-request-validator.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion><groupId>io.swagger.parser.v3</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <version>${archunit.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.varve</groupId>
-      <artifactId>varve-test-support</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -22,7 +22,8 @@
         <include>io.varve:varve:jar</include>
         <include>io.varve:varve-benchmarks</include>
         <include>io.varve:varve-client</include>
-        <include>io.varve:varve-evm</include>
+        <include>io.varve:varve-core</include>
+        <include>io.varve:varve-evm:jar</include>
         <include>io.varve:varve-etcd</include>
         <include>io.grpc:*</include>
         <include>io.netty:*</include>
@@ -71,11 +72,23 @@
       <useProjectArtifact>false</useProjectArtifact>
       <outputDirectory>/</outputDirectory>
       <includes>
-        <include>io.varve:varve:test-jar</include>
+        <include>io.varve:varve-test-support</include>
       </includes>
       <unpackOptions>
         <includes>
-          <include>io/varve/FreePorts.class</include>
+          <include>io/varve/testing/FreePorts.class</include>
+        </includes>
+      </unpackOptions>
+    </dependencySet>
+    <dependencySet>
+      <unpack>true</unpack>
+      <useProjectArtifact>false</useProjectArtifact>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>io.varve:varve-evm:test-jar</include>
+      </includes>
+      <unpackOptions>
+        <includes>
           <include>io/varve/evm/Token.class</include>
           <include>io/varve/evm/clients/DevWallet.class</include>
         </includes>

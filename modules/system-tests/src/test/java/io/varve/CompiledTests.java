@@ -25,7 +25,8 @@ final class CompiledTests {
   private static JavaClasses importAll() {
     List<Path> directories = new ArrayList<>();
     directories.add(Path.of("target/test-classes"));
-    // The soak test and the checker of histories are tests, too.
+    // The rules for tests also hold for the benchmarks and the fault tools.
+    directories.add(Path.of("modules/fault-tests/target/classes"));
     directories.add(Path.of("modules/benchmarks/target/classes"));
     try (Stream<Path> modules = Files.list(Path.of("modules"))) {
       modules.forEach(module -> directories.add(module.resolve("target/test-classes")));

@@ -49,7 +49,8 @@ final class ShardsTest {
               .flatMap(CompiledTests::tags)
               .collect(toSet());
       String file = type.getSource().orElseThrow().getUri().toString();
-      boolean systemModule = file.matches(".*/modules/(system-tests|benchmarks)/target/.*");
+      boolean systemModule =
+          file.matches(".*/modules/(system-tests|benchmarks|fault-tests)/target/.*");
       return new TestMethod(
           outwards.getLast().getSimpleName(), method.getName(), tags, systemModule);
     }

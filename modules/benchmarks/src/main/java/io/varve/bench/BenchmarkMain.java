@@ -9,7 +9,6 @@ import io.varve.bench.mixed.MixedCommand;
 import io.varve.bench.retention.RetentionCommand;
 import io.varve.bench.servers.ClientsCommand;
 import io.varve.bench.servers.ServersCommand;
-import io.varve.bench.soak.SoakCommand;
 import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.tuning.ScaleCommand;
 import io.varve.bench.tuning.TuningCommand;
@@ -29,23 +28,19 @@ import picocli.CommandLine;
       AuthorsCommand.class,
       BackupCommand.class,
       ClientsCommand.class,
-      ClusterFaultsCommand.class,
       CompareCommand.class,
       DeletesCommand.class,
       EtcdCommand.class,
       EvmCommand.class,
       GrowthCommand.class,
-      HistoriesCommand.class,
       HistoryCommand.class,
       MixedCommand.class,
       OpenCommand.class,
-      PowerCutsCommand.class,
       RangesCommand.class,
       RetentionCommand.class,
       ScaleCommand.class,
       ServersCommand.class,
       SustainedCommand.class,
-      SoakCommand.class,
       TuningCommand.class,
       WatchLoad.class,
       WorkerCommand.class

@@ -1,5 +1,0 @@
-/** Simulated power cuts under real file systems, and the check of what survives them. */
-@NullMarked
-package io.varve.bench.faults.powercut;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Records and checks what the clients of etcd's API see: calls, watches and leases. */
-@NullMarked
-package io.varve.bench.histories.etcd;
-
-import org.jspecify.annotations.NullMarked;

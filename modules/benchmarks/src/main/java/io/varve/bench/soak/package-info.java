@@ -1,8 +1,0 @@
-/**
- * The soak test: it runs in parts, each of them a row of equal laps on the store of the part
- * before. See docs/internals/soak.md.
- */
-@NullMarked
-package io.varve.bench.soak;
-
-import org.jspecify.annotations.NullMarked;

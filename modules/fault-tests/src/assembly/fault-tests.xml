@@ -1,0 +1,62 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The jar of the fault tools holds only clients: the servers that it tests run from their own jar. -->
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>fault-tests</id>
+  <formats>
+    <format>jar</format>
+  </formats>
+  <includeBaseDirectory>false</includeBaseDirectory>
+  <!-- Several jars of gRPC have providers of the same services. -->
+  <containerDescriptorHandlers>
+    <containerDescriptorHandler>
+      <handlerName>metaInf-services</handlerName>
+    </containerDescriptorHandler>
+  </containerDescriptorHandlers>
+  <dependencySets>
+    <dependencySet>
+      <unpack>true</unpack>
+      <useProjectArtifact>true</useProjectArtifact>
+      <outputDirectory>/</outputDirectory>
+      <!-- Whatever a tool needs is named here. -->
+      <includes>
+        <include>io.varve:varve-fault-tests</include>
+        <include>io.varve:varve-client</include>
+        <include>io.varve:varve-etcd</include>
+        <include>io.grpc:*</include>
+        <include>io.netty:*</include>
+        <include>io.perfmark:perfmark-api</include>
+        <include>com.google.protobuf:protobuf-java</include>
+        <include>com.google.guava:guava</include>
+        <include>com.google.guava:failureaccess</include>
+        <include>info.picocli:picocli</include>
+        <include>tools.jackson.core:jackson-core</include>
+        <include>tools.jackson.core:jackson-databind</include>
+        <include>com.fasterxml.jackson.core:jackson-annotations</include>
+        <include>org.apache.httpcomponents.core5:httpcore5</include>
+        <include>org.jspecify:jspecify</include>
+      </includes>
+      <unpackOptions>
+        <excludes>
+          <exclude>**/module-info.class</exclude>
+          <exclude>META-INF/MANIFEST.MF</exclude>
+          <exclude>META-INF/*.SF</exclude>
+          <exclude>META-INF/*.DSA</exclude>
+          <exclude>META-INF/*.RSA</exclude>
+        </excludes>
+      </unpackOptions>
+    </dependencySet>
+    <dependencySet>
+      <unpack>true</unpack>
+      <useProjectArtifact>false</useProjectArtifact>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>io.varve:varve-test-support</include>
+      </includes>
+      <unpackOptions>
+        <includes>
+          <include>io/varve/testing/FreePorts.class</include>
+        </includes>
+      </unpackOptions>
+    </dependencySet>
+  </dependencySets>
+</assembly>

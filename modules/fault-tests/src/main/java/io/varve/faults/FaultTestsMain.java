@@ -1,0 +1,22 @@
+package io.varve.faults;
+
+import io.varve.faults.soak.SoakCommand;
+import picocli.CommandLine;
+
+/** The main class of {@code fault-tests.jar}. */
+@CommandLine.Command(
+    name = "fault-tests.jar",
+    subcommands = {
+      ClusterFaultsCommand.class,
+      HistoriesCommand.class,
+      PowerCutsCommand.class,
+      SoakCommand.class
+    })
+final class FaultTestsMain {
+  private FaultTestsMain() {}
+
+  public static void main(String[] args) {
+    CommandLine commands = new CommandLine(new FaultTestsMain());
+    System.exit(commands.setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+  }
+}

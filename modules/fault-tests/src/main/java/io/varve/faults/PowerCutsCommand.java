@@ -1,0 +1,122 @@
+package io.varve.faults;
+
+import io.varve.faults.cluster.Sandbox;
+import io.varve.faults.powercut.PowerCutPlan;
+import io.varve.faults.powercut.PowerCutPlan.Control;
+import io.varve.faults.powercut.PowerCutPlan.FileSystem;
+import io.varve.faults.powercut.PowerCutPlan.Level;
+import io.varve.faults.powercut.PowerCutReport;
+import io.varve.faults.powercut.PowerCutRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** Cuts the power of a server or a cluster, and checks what survives. */
+@CommandLine.Command(
+    name = "power-cuts",
+    sortOptions = false,
+    showDefaultValues = true,
+    mixinStandardHelpOptions = true,
+    description = {
+      "Cuts the power of a server on a real file system, starts it again, and checks that it has"
+          + " what it promised. See docs/internals/power-cuts.md.",
+      "",
+      "Needs root on Linux, and runs in namespaces of its own. The disks exist only in memory."
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {"0:PASS: nothing promised was lost", "1:FAIL", "2:wrong arguments"})
+final class PowerCutsCommand implements Callable<Integer> {
+  @CommandLine.Spec private CommandSpec spec;
+
+  @Option(
+      names = "--jar",
+      required = true,
+      paramLabel = "FILE",
+      description = "The jar of the service.")
+  private Path jar;
+
+  @Option(names = "--file-system", paramLabel = "NAME", description = "${COMPLETION-CANDIDATES}.")
+  private FileSystem fileSystem = FileSystem.EXT4;
+
+  @Option(names = "--durability", paramLabel = "LEVEL", description = "${COMPLETION-CANDIDATES}.")
+  private Level durability = Level.COMMIT;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "1, or 3 for a cluster whose nodes lose power together.")
+  private int nodes = 1;
+
+  @Option(names = "--cuts", paramLabel = "N", description = "The run ends after so many.")
+  private int cuts = 20;
+
+  @Option(names = "--minutes", paramLabel = "N", description = "Or after this time.")
+  private int minutes = 600;
+
+  @Option(
+      names = "--control",
+      paramLabel = "NAME",
+      description = "A defect with which the run must fail: ${COMPLETION-CANDIDATES}.")
+  private Control control;
+
+  @Option(names = "--seed", paramLabel = "N", description = "Of the random choices.")
+  private long seed = 1;
+
+  @Option(
+      names = "--java-options",
+      split = " ",
+      paramLabel = "TEXT",
+      defaultValue = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
+      description = "For the nodes.")
+  private List<String> javaOptions;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Receives a new directory with the report and the logs of the nodes.")
+  private Path out = Path.of("target", "power-cuts");
+
+  @Override
+  public Integer call() throws IOException {
+    PowerCutPlan plan = plan();
+    if (!Sandbox.isInside()) {
+      require(Sandbox.canEnter(), "Power cuts need root on Linux.");
+      return ClusterFaultsCommand.runInSandbox(spec);
+    }
+    Path directory = Files.createTempDirectory(Files.createDirectories(out), "run-");
+    ClusterFaultsCommand.print("The report and the logs of the nodes go to " + directory + ".");
+    PowerCutReport report = PowerCutRun.run(plan, directory, ClusterFaultsCommand::print);
+    System.out.print("\n" + report.toText());
+    return report.isPass() ? 0 : 1;
+  }
+
+  private PowerCutPlan plan() {
+    require(Files.isRegularFile(jar), "There is no file " + jar + ".");
+    require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3.");
+    require(cuts > 0 && minutes > 0, "--cuts and --minutes must be at least 1.");
+    require(
+        nodes == 1 || (durability == Level.COMMIT && control != Control.LATE_SYNC),
+        "A cluster syncs every commit; use another durability with --nodes 1.");
+    return new PowerCutPlan(
+        ClusterFaultsCommand.server(jar, javaOptions),
+        nodes,
+        fileSystem,
+        durability,
+        control,
+        cuts,
+        Duration.ofMinutes(minutes),
+        seed);
+  }
+
+  private void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new CommandLine.ParameterException(spec.commandLine(), otherwise);
+    }
+  }
+}

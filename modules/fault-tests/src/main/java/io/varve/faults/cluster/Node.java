@@ -1,0 +1,199 @@
+package io.varve.faults.cluster;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server process that can be killed, paused and started again. One thread at a time may change
+ * it; any thread may ask for its state.
+ */
+public final class Node implements AutoCloseable {
+  private static final int CONNECT_TIMEOUT_MS = 1000;
+
+  private final String id;
+  private final URI uri;
+  private final int peerPort;
+  private final Path directory;
+  private volatile @Nullable Process process;
+  private volatile boolean isPaused;
+
+  /**
+   * Creates a node that is not started yet.
+   *
+   * @param uri of its HTTP API
+   * @param peerPort where it listens for other nodes
+   * @param directory receives its log, and its data unless that is on a {@link Disk}
+   */
+  public Node(String id, URI uri, int peerPort, Path directory) {
+    this.id = id;
+    this.uri = uri;
+    this.peerPort = peerPort;
+    this.directory = directory;
+  }
+
+  public String id() {
+    return id;
+  }
+
+  URI uri(String path) {
+    return uri.resolve(path);
+  }
+
+  int httpPort() {
+    return uri.getPort();
+  }
+
+  int peerPort() {
+    return peerPort;
+  }
+
+  /** Returns {@code host:port} for connections from other nodes. */
+  String peerAddress() {
+    return uri.getHost() + ":" + peerPort;
+  }
+
+  /** Returns the directory at which a {@link Disk} may be mounted. */
+  public Path volume() {
+    return directory.resolve("disk");
+  }
+
+  Path dataDirectory() {
+    return volume().resolve("data");
+  }
+
+  /** Returns a directory that is emptied before each start: a killed JVM leaves large files. */
+  Path temporaryDirectory() {
+    return directory.resolve("tmp");
+  }
+
+  public void start(List<String> command) throws IOException {
+    deleteRecursively(temporaryDirectory());
+    Files.createDirectories(temporaryDirectory());
+    isPaused = false;
+    process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
+            .start();
+  }
+
+  /** Waits until the HTTP port accepts connections; throws if the process ends instead. */
+  void awaitListening() {
+    Waits.await("the HTTP port of node " + id, () -> !isAlive() || isListening());
+    requireAlive();
+  }
+
+  /** Throws {@link IllegalStateException} if the process has ended. */
+  void requireAlive() {
+    if (!isAlive()) {
+      throw new IllegalStateException(
+          "Node " + id + " has ended by itself; see " + directory.resolve("log") + ".");
+    }
+  }
+
+  /** Returns the end of its log, without stack traces and slow transactions. */
+  List<String> lastLogLines(int count) {
+    try (Stream<String> lines =
+        Files.lines(directory.resolve("log"), StandardCharsets.ISO_8859_1)) {
+      List<String> kept =
+          lines
+              .filter(line -> !line.isBlank() && !line.startsWith("\t"))
+              .filter(line -> !line.contains("Slow transaction"))
+              .toList();
+      return kept.subList(Math.max(0, kept.size() - count), kept.size());
+    } catch (IOException e) {
+      return List.of("Its log cannot be read: " + e);
+    }
+  }
+
+  public boolean isListening() {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MS);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private Process process() {
+    return Objects.requireNonNull(process, "the node was never started");
+  }
+
+  public boolean isAlive() {
+    Process started = process;
+    return started != null && started.isAlive();
+  }
+
+  /** Returns whether the process is alive and not paused. */
+  boolean isRunning() {
+    return isAlive() && !isPaused;
+  }
+
+  /** Sends {@code SIGKILL}, and waits for the end of the process. */
+  public void kill() {
+    process().destroyForcibly().onExit().join();
+  }
+
+  /** Sends {@code SIGKILL}, and returns at once: the process may be waiting for its disk. */
+  public void killWithoutWaiting() {
+    var _ = process().toHandle().destroyForcibly();
+  }
+
+  /** Sends {@code SIGTERM}, and waits for the end of the process. */
+  void stop() {
+    process().destroy();
+    Waits.await("the end of node " + id, () -> !isAlive());
+  }
+
+  /** Sends {@code SIGSTOP}. */
+  void pause() throws IOException {
+    isPaused = true;
+    Subprocesses.run("kill", "-STOP", process().pid());
+  }
+
+  /** Continues the process if it is paused. */
+  void resume() throws IOException {
+    if (isPaused) {
+      Subprocesses.run("kill", "-CONT", process().pid());
+      isPaused = false;
+    }
+  }
+
+  /** Makes each write beyond an offset in any file fail; null removes the limit. */
+  void limitFiles(@Nullable Long maxBytes) throws IOException {
+    String limit = maxBytes == null ? "unlimited" : maxBytes.toString();
+    Subprocesses.run("prlimit", "--pid=" + process().pid(), "--fsize=" + limit + ":");
+  }
+
+  void deleteData() throws IOException {
+    deleteRecursively(dataDirectory());
+  }
+
+  private static void deleteRecursively(Path root) throws IOException {
+    if (Files.exists(root)) {
+      try (Stream<Path> paths = Files.walk(root)) {
+        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (process != null) {
+      kill();
+    }
+    deleteRecursively(temporaryDirectory());
+  }
+}

@@ -1,0 +1,46 @@
+package io.varve.faults.cluster;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/** Waits for times and conditions. An interrupt becomes an {@link IllegalStateException}. */
+public final class Waits {
+  /** Longer than a slow machine takes to start a node. */
+  public static final Duration PATIENCE = Duration.ofMinutes(4);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private Waits() {}
+
+  /** Polls a condition; throws {@link IllegalStateException} after {@link #PATIENCE}. */
+  public static void await(String what, BooleanSupplier condition) {
+    if (!holdsWithin(PATIENCE, condition)) {
+      throw new IllegalStateException("Waited " + PATIENCE.toSeconds() + " s for " + what + ".");
+    }
+  }
+
+  /** Polls a condition, and returns whether it came true in time. */
+  public static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
+    long beganNanos = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (since(beganNanos).compareTo(limit) > 0) {
+        return false;
+      }
+      sleep(POLL_INTERVAL);
+    }
+    return true;
+  }
+
+  public static Duration since(long nanoTime) {
+    return Duration.ofNanos(System.nanoTime() - nanoTime);
+  }
+
+  public static void sleep(Duration time) {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("The run was interrupted.", e);
+    }
+  }
+}

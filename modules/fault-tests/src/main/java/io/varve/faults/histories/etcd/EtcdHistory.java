@@ -1,0 +1,96 @@
+package io.varve.faults.histories.etcd;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import io.varve.etcd.api.Event;
+import io.varve.etcd.api.TxnRequest;
+import io.varve.etcd.api.TxnResponse;
+import io.varve.etcd.api.WatchResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The observations of all clients in a range of keys that was empty at first. Times are those of
+ * {@link System#nanoTime}. Any thread may add to it.
+ */
+public final class EtcdHistory {
+  /**
+   * A call of the service KV, in the form of a transaction.
+   *
+   * @param request if it writes, it puts a value that no other call puts
+   * @param response null if the outcome is unknown
+   */
+  public record Call(
+      TxnRequest request, long sentNanos, long endedNanos, @Nullable TxnResponse response) {}
+
+  /** A response with events, or one that reports progress. */
+  public record Delivery(WatchResponse response, long receivedNanos) {}
+
+  /** A watch with {@code prev_kv} from the beginning of the history, over all its connections. */
+  public record Watch(String name, String prefix, List<Delivery> deliveries) {}
+
+  /** A grant or a keep-alive that was acknowledged. */
+  public record Renewal(long lease, long sentNanos, Duration ttl) {}
+
+  /** A response that says that a lease does not exist. */
+  public record LeaseEnd(long lease, long receivedNanos) {}
+
+  final Queue<Call> calls = new ConcurrentLinkedQueue<>();
+  final Queue<Watch> watches = new ConcurrentLinkedQueue<>();
+  final Queue<Renewal> renewals = new ConcurrentLinkedQueue<>();
+  final Queue<LeaseEnd> leaseEnds = new ConcurrentLinkedQueue<>();
+
+  public void add(Call call) {
+    calls.add(call);
+  }
+
+  public void add(Watch watch) {
+    watches.add(watch);
+  }
+
+  public void add(Renewal renewal) {
+    renewals.add(renewal);
+  }
+
+  public void add(LeaseEnd end) {
+    leaseEnds.add(end);
+  }
+
+  /**
+   * Returns the violations, each of which begins with its kind. Call it when all clients have
+   * ended, and a watch of the whole range has passed the revision of every response.
+   */
+  public List<String> check() {
+    NavigableMap<Long, List<Event>> commits = commits();
+    List<String> violations = new ArrayList<>(CallCheck.check(this, commits));
+    watches.forEach(watch -> WatchCheck.check(watch, commits).ifPresent(violations::add));
+    violations.addAll(LeaseCheck.check(this));
+    return violations;
+  }
+
+  /**
+   * Returns the events of each revision that any watch got. {@link CallCheck} derives the same
+   * events from the calls, so an error that all watches share is found too.
+   */
+  private NavigableMap<Long, List<Event>> commits() {
+    NavigableMap<Long, List<Event>> commits = new TreeMap<>();
+    for (Delivery delivery : deliveries()) {
+      delivery.response.getEventsList().stream()
+          .collect(groupingBy(event -> event.getKv().getModRevision()))
+          .forEach(
+              (revision, events) ->
+                  commits.merge(revision, events, (a, b) -> a.size() < b.size() ? b : a));
+    }
+    return commits;
+  }
+
+  List<Delivery> deliveries() {
+    return watches.stream().flatMap(watch -> watch.deliveries.stream()).toList();
+  }
+}

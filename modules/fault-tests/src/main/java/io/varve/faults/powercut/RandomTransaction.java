@@ -1,0 +1,82 @@
+package io.varve.faults.powercut;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.StringJoiner;
+import java.util.random.RandomGenerator;
+
+/**
+ * A transaction of a few random puts and deletes. It also puts a marker, a key that no other
+ * transaction writes. So the markers in a store tell what all other keys must be.
+ */
+record RandomTransaction(String marker, List<Change> changes) {
+  static final String MARKER_PREFIX = "marker/";
+
+  private static final int KEYS_PER_WRITER = 100;
+
+  /** A change of the keys of one writer. */
+  sealed interface Change {}
+
+  /** Puts a value that follows from a seed. */
+  record Put(String key, int valueBytes, long seed) implements Change {
+    String value() {
+      byte[] bytes = new byte[valueBytes / 2];
+      new SplittableRandom(seed).nextBytes(bytes);
+      return HexFormat.of().formatHex(bytes);
+    }
+  }
+
+  record Delete(String key) implements Change {}
+
+  record DeleteRange(String prefix) implements Change {}
+
+  /** Returns a transaction on the keys of a writer, which conflicts with no other writer. */
+  static RandomTransaction of(long number, int writer, RandomGenerator random) {
+    String prefix = "data/" + writer + "/";
+    List<Change> changes = new ArrayList<>();
+    if (random.nextInt(30) == 0) {
+      changes.add(new DeleteRange(prefix + random.nextInt(10)));
+    }
+    int keys = random.nextInt(2, 6);
+    for (int slot : random.ints(0, KEYS_PER_WRITER).distinct().limit(keys).toArray()) {
+      String key = prefix + slot;
+      changes.add(
+          random.nextInt(7) == 0
+              ? new Delete(key)
+              : new Put(key, valueBytes(random), random.nextLong()));
+    }
+    return new RandomTransaction(MARKER_PREFIX + number, List.copyOf(changes));
+  }
+
+  /** Most values are small; some span many pages, and a few are larger than a log segment. */
+  private static int valueBytes(RandomGenerator random) {
+    int rank = random.nextInt(1000);
+    if (rank < 900) {
+      return rank < 550 ? 40 : 900;
+    }
+    if (rank < 999) {
+      return rank < 988 ? 9_000 : 90_000;
+    }
+    return 1_200_000;
+  }
+
+  /** Returns the body of a request to {@code /v1/txn}. */
+  String toJson() {
+    StringJoiner operations = new StringJoiner(",", "{\"success\":[", "]}");
+    for (Change change : changes) {
+      operations.add(
+          switch (change) {
+            case Put put -> putJson(put.key(), put.value());
+            case Delete(String key) -> "{\"delete\":{\"key\":\"" + key + "\"}}";
+            case DeleteRange(String prefix) -> "{\"deleteRange\":{\"prefix\":\"" + prefix + "\"}}";
+          });
+    }
+    return operations.add(putJson(marker, "1")).toString();
+  }
+
+  private static String putJson(String key, String value) {
+    return "{\"put\":{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}}";
+  }
+}
