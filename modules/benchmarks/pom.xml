@@ -15,19 +15,33 @@
   <description>The benchmarks, in target/benchmarks.jar</description>
 
   <properties>
-    <jmh.version>1.37</jmh.version>
     <!-- Every test of this module is a system test, unless it is tagged for the lab. -->
     <varve.tags.system>!lab</varve.tags.system>
     <varve.tags.smoke>smoke</varve.tags.smoke>
     <maven.install.skip>true</maven.install.skip>
     <!-- Error Prone reads the programs that judge correctness, not those that only measure. -->
-    <error-prone.module>-XepExcludedPaths:.*/(?:jmh_generated|bench|measure|stores|worker|compare|mixed|tuning|evm|http|servers|watch|log|codec|segment|mvcc|memtable|txn)/[^/]+</error-prone.module>
+    <error-prone.module>-XepExcludedPaths:.*/(?:bench|measure|stores|worker|compare|tuning|evm|http|servers)/[^/]+</error-prone.module>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.varve</groupId>
-      <artifactId>varve</artifactId>
+      <artifactId>varve-core</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-etcd</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-evm</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- For Token and DevWallet, which the assembly names. -->
@@ -44,15 +58,9 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <version>${jmh.version}</version>
-    </dependency>
-    <!-- A store to compare with. -->
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2-mvstore</artifactId>
-      <version>${h2.version}</version>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <version>${picocli.version}</version>
     </dependency>
     <!-- The libraries that the command `clients` compares VarveClient with. -->
     <dependency>
@@ -73,18 +81,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>

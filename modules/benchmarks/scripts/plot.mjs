@@ -15,10 +15,7 @@ const TEXT = "#7a7a7a";
 const GRID = "#7a7a7a40";
 const COLOURS = {
   varve: "#e8590c",
-  rocksdb: "#2f86d6",
-  transactiondb: "#2a9d5c",
-  optimistic: "#a561d6",
-  mvstore: "#a98600",
+  optimistic: "#2f86d6",
 };
 
 const CONFIG = {
@@ -115,7 +112,7 @@ function serverPanels(title, field, { low, high = field, hasLabels }) {
   const x = (name) => ({ field: name, type: "quantitative", title: null, axis: { format: "~s", tickCount: 4 } });
   const colour = {
     field: "kind",
-    scale: { domain: ["varve", "floor", "postgresql", "valkey", "etcd"], range: [COLOURS.varve, "#a5a5a5", ...Array(3).fill(COLOURS.rocksdb)] },
+    scale: { domain: ["varve", "postgresql", "valkey", "etcd"], range: [COLOURS.varve, ...Array(3).fill(COLOURS.optimistic)] },
     legend: null,
   };
   return {
@@ -156,7 +153,6 @@ function serverSpecification(csv) {
       text: `Puts and gets of ${first.value_bytes} bytes, ${Number(first.keys).toLocaleString("en-US")} keys`,
       subtitle: [
         `Median of ${first.rounds} rounds of ${Number(first.seconds)} s; lines from least to most`,
-        ...(rows.some((row) => row.kind === "floor") ? ["Gray: a map behind one servlet, which writes nothing to disk"] : []),
         `${first.processor}, ${first.cores} cores shared with the load generator; ${first.time.slice(0, 10)}`,
       ],
       anchor: "start",

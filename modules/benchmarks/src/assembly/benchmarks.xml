@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The jar of the benchmarks holds the store, its libraries and JMH, but no Spring. -->
+<!-- The jar of the benchmarks holds the engine and the clients, with their libraries, but neither Spring nor Ratis. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
   <id>benchmarks</id>
   <formats>
@@ -19,7 +19,6 @@
       <outputDirectory>/</outputDirectory>
       <!-- Whatever a benchmark needs is named here. -->
       <includes>
-        <include>io.varve:varve:jar</include>
         <include>io.varve:varve-benchmarks</include>
         <include>io.varve:varve-client</include>
         <include>io.varve:varve-core</include>
@@ -31,14 +30,10 @@
         <include>com.google.protobuf:protobuf-java</include>
         <include>com.google.guava:guava</include>
         <include>com.google.guava:failureaccess</include>
-        <include>org.openjdk.jmh:jmh-core</include>
-        <include>net.sf.jopt-simple:jopt-simple</include>
-        <include>org.apache.commons:commons-math3</include>
         <include>org.rocksdb:rocksdbjni</include>
         <include>org.bouncycastle:bcprov-jdk18on</include>
         <include>tech.pegasys:jblst</include>
         <include>fr.acinq.secp256k1:*</include>
-        <include>com.h2database:h2-mvstore</include>
         <include>org.postgresql:postgresql</include>
         <include>io.lettuce:lettuce-core</include>
         <include>io.projectreactor:reactor-core</include>
@@ -52,8 +47,6 @@
         <include>org.apache.httpcomponents.core5:httpcore5</include>
         <include>org.jspecify:jspecify</include>
         <include>org.slf4j:slf4j-api</include>
-        <include>io.micrometer:*</include>
-        <include>io.prometheus:*</include>
       </includes>
       <unpackOptions>
         <excludes>

@@ -9,19 +9,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** Runs workloads on Varve and what one would use instead, and prints medians and ratios. */
+/** Runs workloads on Varve and on RocksDB, and prints medians and ratios. */
 @CommandLine.Command(
     name = "compare",
     sortOptions = false,
     description = {
-      "Runs workloads on Varve and on what one would use instead.",
+      "Runs workloads on Varve and on RocksDB, in process.",
       "",
       "Each system is in a JVM of its own. They take turns, round by round, and stand still while"
           + " it is not their turn. A first round warms up and does not count. With the default of"
@@ -56,10 +55,8 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--systems",
       split = ",",
       paramLabel = "a,b",
-      description =
-          "varve, rocksdb, transactiondb, optimistic, mvstore; varve-metered for what metrics cost."
-              + " Default: all but the last; for load varve and rocksdb.")
-  private List<ContenderKind> systems = List.of();
+      description = "varve, optimistic (RocksDB). Default: both.")
+  private List<ContenderKind> systems = List.of(ContenderKind.values());
 
   @CommandLine.Option(
       names = "--earlier",
@@ -138,7 +135,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   private void run(Workload workload, RunDirectory directory)
       throws IOException, InterruptedException {
-    List<ContenderBuild> competitors = competitors(workload);
+    List<ContenderBuild> competitors = competitors();
     if (workload == Workload.DURABILITY) {
       checkDurability(competitors, directory);
       return;
@@ -151,10 +148,9 @@ public final class CompareCommand implements Callable<Integer> {
     new CompareTable(System.out).print(comparison);
   }
 
-  private List<ContenderBuild> competitors(Workload workload) {
-    Collection<ContenderKind> kinds = systems.isEmpty() ? workload.defaultSystems() : systems;
+  private List<ContenderBuild> competitors() {
     return Stream.concat(
-            kinds.stream().map(ContenderBuild::ofThisBuild),
+            systems.stream().map(ContenderBuild::ofThisBuild),
             Stream.ofNullable(earlier).map(ContenderBuild::earlier))
         .toList();
   }

@@ -1,4 +1,4 @@
-/** The command {@code compare}: the same workloads on Varve and on other embedded stores. */
+/** The command {@code compare}: the same workloads on Varve and on RocksDB. */
 @NullMarked
 package io.varve.bench.compare;
 

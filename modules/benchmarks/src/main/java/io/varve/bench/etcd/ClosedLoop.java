@@ -16,7 +16,6 @@ final class ClosedLoop {
   private final LongPredicate mayStart;
   private final AtomicLong started = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
-  private final AtomicLong longestNanos = new AtomicLong();
   private final AtomicInteger running = new AtomicInteger();
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
@@ -33,7 +32,7 @@ final class ClosedLoop {
   }
 
   /** What a run has done. */
-  record Result(long calls, long nanos, long longestNanos) {}
+  record Result(long calls, long nanos) {}
 
   private ClosedLoop(Calls calls, LongPredicate mayStart) {
     this.calls = calls;
@@ -47,8 +46,7 @@ final class ClosedLoop {
     loop.running.set(inFlight);
     IntStream.range(0, inFlight).forEach(loop::next);
     loop.end.join();
-    return new Result(
-        loop.completed.get(), System.nanoTime() - startedNanos, loop.longestNanos.get());
+    return new Result(loop.completed.get(), System.nanoTime() - startedNanos);
   }
 
   static Result runFor(int inFlight, Duration duration, Calls calls) {
@@ -64,7 +62,6 @@ final class ClosedLoop {
       }
       return;
     }
-    long startedNanos = System.nanoTime();
     calls.start(
         slot,
         number,
@@ -73,7 +70,6 @@ final class ClosedLoop {
             end.completeExceptionally(failure);
           }
           completed.incrementAndGet();
-          longestNanos.accumulateAndGet(System.nanoTime() - startedNanos, Math::max);
           next(slot);
         });
   }

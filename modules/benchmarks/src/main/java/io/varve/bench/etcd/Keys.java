@@ -9,15 +9,11 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
 /** A set of numbered keys below a prefix, with values that cannot be compressed. */
-record Keys(String prefix, long count, int valueBytes, boolean isInOrder) {
+record Keys(String prefix, long count, int valueBytes) {
   private static final ByteString RANDOM = random(32 << 20);
 
   /** A prime, so that multiples of it visit all keys in a scattered order. */
   private static final long STRIDE = 15_485_863;
-
-  Keys(String prefix, long count, int valueBytes) {
-    this(prefix, count, valueBytes, false);
-  }
 
   private static ByteString random(int bytes) {
     byte[] all = new byte[bytes];
@@ -27,8 +23,7 @@ record Keys(String prefix, long count, int valueBytes, boolean isInOrder) {
 
   /** Returns the key of call {@code number}; {@link #count} calls in a row have different keys. */
   ByteString key(long number) {
-    return ByteString.copyFromUtf8(
-        prefix + "/" + (1_000_000_000L + number * (isInOrder ? 1 : STRIDE) % count));
+    return ByteString.copyFromUtf8(prefix + "/" + (1_000_000_000L + number * STRIDE % count));
   }
 
   ByteString start() {

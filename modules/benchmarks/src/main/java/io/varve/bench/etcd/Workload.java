@@ -92,7 +92,7 @@ enum Workload {
         watchers.awaitEvents((puts - step) * WATCHERS);
       }
       watchers.awaitEvents(puts * WATCHERS);
-      return new ClosedLoop.Result(puts * WATCHERS, System.nanoTime() - startedNanos, 0);
+      return new ClosedLoop.Result(puts * WATCHERS, System.nanoTime() - startedNanos);
     }
   }
 }

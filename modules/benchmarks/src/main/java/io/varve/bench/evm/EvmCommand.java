@@ -7,11 +7,5 @@ import picocli.CommandLine.Command;
     name = "evm",
     mixinStandardHelpOptions = true,
     description = "Measures the EVM. Run it in the root of the repository.",
-    subcommands = {
-      LoopCommand.class,
-      ProcessorTimeCommand.class,
-      TransfersCommand.class,
-      ParallelCommand.class,
-      LayoutCommand.class
-    })
+    subcommands = {ProcessorTimeCommand.class, TransfersCommand.class})
 public final class EvmCommand {}

@@ -4,8 +4,10 @@ import io.varve.evm.Token;
 import io.varve.evm.clients.DevWallet;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.SignedTransaction;
+import io.varve.evm.model.Word;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,9 @@ final class ProcessorTimeCommand implements Callable<Integer> {
           + "1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed"
           + "090689d0585ff075ec9e99ad690c3395bc4b313370b38ef355acdadcd122975b"
           + "12c85ea5db8c6deb4aab71808dcb408fe3d1e7690c43d37b4ce6cc0166fa7daa";
+
+  /** Enough for millions of gas in a call, beside which HTTP takes little time. */
+  private static final int LOOP_TURNS = 30_000;
 
   private static final int TRANSFERS = 10_000;
 
@@ -71,11 +76,7 @@ final class ProcessorTimeCommand implements Callable<Integer> {
     for (Workload workload : workloads) {
       switch (workload) {
         case ARITHMETIC ->
-            measure(
-                "Arithmetic",
-                chains,
-                LoopCommand.compile(),
-                "%064x%064x".formatted(0, LoopCommand.TURNS));
+            measure("Arithmetic", chains, compileLoop(), "%064x%064x".formatted(0, LOOP_TURNS));
         case PAIRINGS -> {
           measure("10 BN254 pairings of 2 pairs", chains, repeat(8), pairs(varve, 2));
           measure("10 BN254 pairings of 4 pairs", chains, repeat(8), pairs(varve, 4));
@@ -93,6 +94,20 @@ final class ProcessorTimeCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  /** Returns the bytecode of {@code Loop.sol}. */
+  private static String compileLoop() throws IOException {
+    Process compiler =
+        new ProcessBuilder("node", ChainServer.RIVALS.resolve("compile.js").toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    return new String(compiler.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+  }
+
+  /** Returns the address with this number, which looks as random as a real address. */
+  private static Address holder(int number) {
+    return Address.of(Word.keccak(Word.of(number).toBytes()));
   }
 
   /** Returns code that passes its input to a precompile ten times, and returns the output. */
@@ -162,8 +177,7 @@ final class ProcessorTimeCommand implements Callable<Integer> {
     List<SignedTransaction> transactions =
         new ArrayList<>(List.of(owner.sign(null, Token.creation(), Token.DEPLOY_GAS)));
     for (int i = 0; i < TRANSFERS; i++) {
-      transactions.add(
-          owner.sign(token, Token.transfer(Transfers.address(i), 1), Token.TRANSFER_GAS));
+      transactions.add(owner.sign(token, Token.transfer(holder(i), 1), Token.TRANSFER_GAS));
     }
     for (int i = 0; i < jitChains; i++) {
       var _ = transfer(chains.getFirst(), transactions);

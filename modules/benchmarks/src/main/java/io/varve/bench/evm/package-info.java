@@ -1,3 +1,3 @@
-/** Measures the EVM, alone and beside other development chains. */
+/** Measures the EVM beside other development chains. */
 @org.jspecify.annotations.NullMarked
 package io.varve.bench.evm;

@@ -20,11 +20,6 @@ interface Codec {
   /** Returns what is wrong with the response to a request for {@code key}, or null. */
   @Nullable String failure(byte[] key);
 
-  /** Whether the response reports a conflict with another transaction. */
-  default boolean isConflict() {
-    return false;
-  }
-
   /** Whether the server takes no more requests on this connection. */
   default boolean closes() {
     return false;

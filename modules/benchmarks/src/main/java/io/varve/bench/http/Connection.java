@@ -53,14 +53,14 @@ final class Connection implements AutoCloseable {
     codec.handshake(opening.socket());
   }
 
-  /** Sends a request with keys at random; false if a part of it has yet to be sent. */
+  /** Sends a request for a random key; false if a part of it has yet to be sent. */
   boolean send() throws IOException {
     return send(request.next());
   }
 
-  /** Sends a request with {@code firstKey} and those that follow it. */
-  boolean sendStartingAt(int firstKey) throws IOException {
-    return send(request.startingAt(firstKey));
+  /** Sends the request for the key with this number. */
+  boolean sendForKey(int number) throws IOException {
+    return send(request.forKey(number));
   }
 
   private boolean send(ByteBuffer bytes) throws IOException {
@@ -85,7 +85,6 @@ final class Connection implements AutoCloseable {
     long receivedNanos = System.nanoTime();
     judge(receivedNanos);
     if (codec.closes()) {
-      tally.closed(receivedNanos);
       close();
     }
     return true;
@@ -93,9 +92,7 @@ final class Connection implements AutoCloseable {
 
   private void judge(long receivedNanos) {
     String failure = codec.failure(request.lastKey());
-    if (codec.isConflict()) {
-      tally.conflict(sentNanos);
-    } else if (failure != null) {
+    if (failure != null) {
       tally.failed(failure);
     } else {
       tally.good(sentNanos, receivedNanos);

@@ -18,8 +18,6 @@ final class ConnectionStatistics {
   private final Map<String, Long> failures = new TreeMap<>();
 
   private long goodInTime;
-  private long conflicts;
-  private long closedByServer;
 
   ConnectionStatistics(MeasurementWindow window) {
     this.window = window;
@@ -42,26 +40,9 @@ final class ConnectionStatistics {
     }
   }
 
-  void conflict(long sentNanos) {
-    if (window.hasBegun(sentNanos)) {
-      conflicts++;
-    }
-  }
-
   /** Counts whatever went wrong, also while warming up: a broken run must not look whole. */
   void failed(String how) {
     failures.merge(how, 1L, Long::sum);
-  }
-
-  /** The server ended the connection after a response, so the next request needs a new one. */
-  void closed(long nowNanos) {
-    if (window.hasBegun(nowNanos)) {
-      closedByServer++;
-    }
-  }
-
-  String describeFailures() {
-    return conflicts > 0 ? conflicts + " conflicts " + failures : failures.toString();
   }
 
   Histogram serviceTimes() {
@@ -74,13 +55,5 @@ final class ConnectionStatistics {
 
   long goodInTime() {
     return goodInTime;
-  }
-
-  long conflicts() {
-    return conflicts;
-  }
-
-  long closedByServer() {
-    return closedByServer;
   }
 }

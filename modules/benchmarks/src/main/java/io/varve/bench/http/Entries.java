@@ -3,12 +3,11 @@ package io.varve.bench.http;
 import java.util.SplittableRandom;
 
 /**
- * The keys and values that every server gets: the same bytes for each, all of them printable, so
- * that they go into JSON as they are.
+ * The keys and values that every server gets. Each value begins with its key, so that a response
+ * with the value of another key is noticed.
  */
 final class Entries {
   static final int KEY_BYTES = 12;
-  static final int MAX_KEYS = 1_000_000_000;
 
   private static final int POOL_BYTES = 1 << 16;
   private static final String ALPHABET =
@@ -16,22 +15,11 @@ final class Entries {
 
   private final int keys;
   private final int valueBytes;
-  private final boolean hasKeyInValue;
 
   /** Values are pieces of this, so that they differ and making one costs no more than a copy. */
   private final byte[] pool;
 
   Entries(int keys, int valueBytes) {
-    this(keys, valueBytes, false);
-  }
-
-  /** Entries whose values begin with their keys, so that the value of another key is noticed. */
-  static Entries withKeyInValue(int keys, int valueBytes) {
-    return new Entries(keys, valueBytes, true);
-  }
-
-  private Entries(int keys, int valueBytes, boolean hasKeyInValue) {
-    this.hasKeyInValue = hasKeyInValue;
     this.keys = keys;
     this.valueBytes = valueBytes;
     this.pool = new byte[POOL_BYTES + valueBytes];
@@ -63,15 +51,11 @@ final class Entries {
 
   void copyRandomValue(SplittableRandom random, byte[] key, byte[] target) {
     System.arraycopy(pool, random.nextInt(POOL_BYTES), target, 0, valueBytes);
-    if (hasKeyInValue) {
-      System.arraycopy(key, 0, target, 0, KEY_BYTES);
-    }
+    System.arraycopy(key, 0, target, 0, KEY_BYTES);
   }
 
   /** What a value that is read back looks like. */
   ExpectedResponse expectedValue() {
-    return hasKeyInValue
-        ? ExpectedResponse.ofLengthWithKey(valueBytes)
-        : ExpectedResponse.ofLength(valueBytes);
+    return ExpectedResponse.ofLengthWithKey(valueBytes);
   }
 }

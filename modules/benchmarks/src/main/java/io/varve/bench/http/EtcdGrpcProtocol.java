@@ -27,15 +27,15 @@ record EtcdGrpcProtocol(String authority, Entries entries) implements Protocol {
 
   @Override
   public RequestTemplate template(LoadWorkload workload) {
-    String message = fieldHead(REQUEST_KEY, Entries.KEY_BYTES) + RequestText.KEY;
-    if (!MessageCodec.isGet(workload)) {
-      message += fieldHead(REQUEST_VALUE, entries.valueBytes()) + RequestText.VALUE;
+    String message = fieldHead(REQUEST_KEY, Entries.KEY_BYTES) + RequestTemplate.KEY;
+    if (workload == LoadWorkload.PUT) {
+      message += fieldHead(REQUEST_VALUE, entries.valueBytes()) + RequestTemplate.VALUE;
     }
     return expand("\0" + bigEndian(expand(message).copyBytes().length, 4) + message);
   }
 
   private RequestTemplate expand(String text) {
-    return RequestTemplate.of(text, FieldEncoding.PLAIN, entries.valueBytes());
+    return new RequestTemplate(text, entries.valueBytes());
   }
 
   private static String fieldHead(int number, int length) {
@@ -76,7 +76,7 @@ record EtcdGrpcProtocol(String authority, Entries entries) implements Protocol {
 
   @Override
   public Codec newCodec(LoadWorkload workload) {
-    String method = MessageCodec.isGet(workload) ? "Range" : "Put";
+    String method = workload == LoadWorkload.GET ? "Range" : "Put";
     return new GrpcCodec(workload, entries, authority, "/etcdserverpb.KV/" + method);
   }
 

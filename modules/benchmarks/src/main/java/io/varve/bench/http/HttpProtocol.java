@@ -6,26 +6,31 @@ import java.nio.channels.ReadableByteChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HTTP/1.1 with persistent connections.
+ * Varve's API over HTTP/1.1, with persistent connections.
  *
  * @param authority host and port as they stand in requests
- * @param token that requests show, or null
- * @param batchEntries entries of a bulk request
  */
-record HttpProtocol(
-    LoadTarget target, String authority, @Nullable String token, Entries entries, int batchEntries)
-    implements Protocol {
-  private static final int CONFLICT = 409;
-
+record HttpProtocol(String authority, Entries entries) implements Protocol {
   @Override
   public RequestTemplate template(LoadWorkload workload) {
-    RequestText request = target.request(workload, batchEntries);
-    return RequestTemplate.of(request, authority, token, target.encoding(), entries.valueBytes());
+    String head = " /v1/kv/" + RequestTemplate.KEY + " HTTP/1.1\r\nHost: " + authority + "\r\n";
+    String content = "Content-Type: text/plain\r\nContent-Length: " + entries.valueBytes() + "\r\n";
+    String text =
+        switch (workload) {
+          case GET -> "GET" + head + "\r\n";
+          case PUT -> "PUT" + head + content + "\r\n" + RequestTemplate.VALUE;
+        };
+    return new RequestTemplate(text, entries.valueBytes());
   }
 
   @Override
   public Codec newCodec(LoadWorkload workload) {
-    return new HttpCodec(new ResponseReader(), target.expectedResponse(workload, entries));
+    ExpectedResponse expected =
+        switch (workload) {
+          case GET -> entries.expectedValue();
+          case PUT -> ExpectedResponse.containing("{\"revision\":");
+        };
+    return new HttpCodec(new ResponseReader(), expected);
   }
 
   private record HttpCodec(ResponseReader response, ExpectedResponse expected) implements Codec {
@@ -49,11 +54,6 @@ record HttpProtocol(
       return response.matches(expected, key)
           ? null
           : "status " + status + " with an unexpected body";
-    }
-
-    @Override
-    public boolean isConflict() {
-      return response.status() == CONFLICT;
     }
 
     @Override

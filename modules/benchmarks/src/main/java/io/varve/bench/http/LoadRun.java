@@ -32,12 +32,12 @@ public final class LoadRun {
   private final InetSocketAddress address;
   private final Protocol protocol;
   private final Entries entries;
-  private final @Nullable Long serverPid;
+  private final long serverPid;
 
   private record Usage(CpuTimes cpu, @Nullable Long serverResidentBytes) {}
 
-  /** Requests to {@code address}. The usage of process {@code serverPid} is measured, if given. */
-  LoadRun(InetSocketAddress address, Protocol protocol, Entries entries, @Nullable Long serverPid) {
+  /** Requests to {@code address}. The usage of process {@code serverPid} is measured. */
+  private LoadRun(InetSocketAddress address, Protocol protocol, Entries entries, long serverPid) {
     this.address = address;
     this.protocol = protocol;
     this.entries = entries;
@@ -46,21 +46,16 @@ public final class LoadRun {
 
   /** Puts and gets on loopback. Each value begins with its key, which a get must find there. */
   public static LoadRun onLoopback(Api api, int port, long serverPid, int keys, int valueBytes) {
-    Entries entries = Entries.withKeyInValue(keys, valueBytes);
+    Entries entries = new Entries(keys, valueBytes);
     String authority = "127.0.0.1:" + port;
     Protocol protocol =
         switch (api) {
-          case VARVE -> new HttpProtocol(LoadTarget.VARVE, authority, null, entries, 1);
+          case VARVE -> new HttpProtocol(authority, entries);
           case POSTGRESQL -> new PostgresProtocol(entries);
           case RESP -> new RespProtocol(entries);
           case ETCD_GRPC -> new EtcdGrpcProtocol(authority, entries);
         };
     return new LoadRun(new InetSocketAddress("127.0.0.1", port), protocol, entries, serverPid);
-  }
-
-  /** Writes all keys over one connection. */
-  void preloadInBatches(int batchEntries) throws IOException {
-    preload(LoadWorkload.BULK, 0, entries.keys(), batchEntries);
   }
 
   /** Writes keys 0 to {@code keys - 1}, with a put for each. */
@@ -73,7 +68,7 @@ public final class LoadRun {
         parts.add(
             threads.submit(
                 () -> {
-                  preload(LoadWorkload.PUT, start, end, 1);
+                  preloadPart(start, end);
                   return null;
                 }));
       }
@@ -85,12 +80,15 @@ public final class LoadRun {
     }
   }
 
-  private void preload(LoadWorkload workload, int start, int end, int batchEntries)
-      throws IOException {
+  private void preloadPart(int start, int end) throws IOException {
     ConnectionStatistics tally = new ConnectionStatistics(MeasurementWindow.of(0, PRELOAD_SECONDS));
     Connection connection =
-        connection(workload, protocol.template(workload), new SplittableRandom(start), tally);
-    new Preload(connection, tally).run(start, end, batchEntries);
+        connection(
+            LoadWorkload.PUT,
+            protocol.template(LoadWorkload.PUT),
+            new SplittableRandom(start),
+            tally);
+    new Preload(connection, tally).run(start, end);
   }
 
   /** Keeps {@code count} connections busy. */
@@ -112,8 +110,7 @@ public final class LoadRun {
     EventLoop.run(connections, window, () -> usage.exceptionally(_ -> null).join());
     try {
       Usage used = usage.get();
-      return LoadResult.of(
-          round, window, template.entries(), tallies, used.cpu(), used.serverResidentBytes());
+      return LoadResult.of(window, tallies, used.cpu(), used.serverResidentBytes());
     } catch (ExecutionException e) {
       throw new IOException("CPU times could not be read: " + e.getCause().getMessage(), e);
     }
@@ -140,7 +137,7 @@ public final class LoadRun {
                 CpuTimes start = CpuTimes.now(serverPid);
                 sleepUntil(window.endNanos());
                 CpuTimes cpu = CpuTimes.now(serverPid).minus(start);
-                Long bytes = serverPid == null ? null : new ProcessTree(serverPid).residentBytes();
+                Long bytes = new ProcessTree(serverPid).residentBytes();
                 usage.complete(new Usage(cpu, bytes));
               } catch (InterruptedException | RuntimeException e) {
                 usage.completeExceptionally(e);

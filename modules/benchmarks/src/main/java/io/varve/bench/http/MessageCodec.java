@@ -27,18 +27,9 @@ abstract class MessageCodec implements Codec {
   private @Nullable String error;
 
   MessageCodec(LoadWorkload workload, Entries entries) {
-    this.isGet = isGet(workload);
+    this.isGet = workload == LoadWorkload.GET;
     this.expectedValue = entries.expectedValue();
     this.value = new byte[entries.valueBytes()];
-  }
-
-  /** Tells a get from a put, and throws for other workloads. */
-  static boolean isGet(LoadWorkload workload) {
-    return switch (workload) {
-      case GET -> true;
-      case PUT -> false;
-      case GET_PUT, BULK -> throw new IllegalArgumentException(workload + " needs HTTP.");
-    };
   }
 
   /** Returns the low {@code bytes} bytes of a number, big-endian, with a character for each. */

@@ -29,10 +29,10 @@ record PostgresProtocol(Entries entries) implements Protocol {
 
   @Override
   public RequestTemplate template(LoadWorkload workload) {
-    String key = bigEndian(Entries.KEY_BYTES, 4) + RequestText.KEY;
-    String value = bigEndian(entries.valueBytes(), 4) + RequestText.VALUE;
+    String key = bigEndian(Entries.KEY_BYTES, 4) + RequestTemplate.KEY;
+    String value = bigEndian(entries.valueBytes(), 4) + RequestTemplate.VALUE;
     String parameters =
-        MessageCodec.isGet(workload) ? bigEndian(1, 2) + key : bigEndian(2, 2) + key + value;
+        workload == LoadWorkload.GET ? bigEndian(1, 2) + key : bigEndian(2, 2) + key + value;
     String bind = UNNAMED_PORTAL + STATEMENT + ALL_BINARY + parameters + ALL_BINARY;
     int bindBytes = expand(bind).copyBytes().length;
     String execute = message("E", UNNAMED_PORTAL + bigEndian(0, 4));
@@ -40,7 +40,7 @@ record PostgresProtocol(Entries entries) implements Protocol {
   }
 
   private RequestTemplate expand(String text) {
-    return RequestTemplate.of(text, FieldEncoding.PLAIN, entries.valueBytes());
+    return new RequestTemplate(text, entries.valueBytes());
   }
 
   private static String message(String type, String body) {
@@ -61,7 +61,7 @@ record PostgresProtocol(Entries entries) implements Protocol {
 
     PostgresCodec(LoadWorkload workload, Entries entries) {
       super(workload, entries);
-      this.statement = isGet(workload) ? GET : PUT;
+      this.statement = workload == LoadWorkload.GET ? GET : PUT;
     }
 
     @Override

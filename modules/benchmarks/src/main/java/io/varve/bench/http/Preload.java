@@ -6,7 +6,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;
 
-/** Writes all keys in batches, one after the other, before anything is measured. */
+/** Writes keys, one after the other, before anything is measured. */
 final class Preload {
   private static final long RESPONSE_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(60);
 
@@ -19,21 +19,20 @@ final class Preload {
     this.tally = tally;
   }
 
-  /** Writes keys {@code start} to {@code end - 1}; throws if a single batch is not confirmed. */
-  void run(int start, int end, int batchEntries) throws IOException {
+  /** Writes keys {@code start} to {@code end - 1}; throws if a put is not confirmed. */
+  void run(int start, int end) throws IOException {
     try (Selector selector = Selector.open()) {
-      for (int first = start; first < end; first += batchEntries) {
+      for (int key = start; key < end; key++) {
         if (!connection.isOpen()) {
           connection.connect(selector);
         }
-        boolean sent = connection.sendStartingAt(first);
+        boolean sent = connection.sendForKey(key);
         while (!sent || !connection.receive()) {
           await(selector, sent ? SelectionKey.OP_READ : SelectionKey.OP_WRITE);
           sent = sent || connection.sendRest();
         }
-        if (!tally.failures().isEmpty() || tally.conflicts() > 0) {
-          throw new IOException(
-              "keys from " + first + " on were not written: " + tally.describeFailures());
+        if (!tally.failures().isEmpty()) {
+          throw new IOException("key " + key + " was not written: " + tally.failures());
         }
       }
     } finally {

@@ -1,7 +1,6 @@
 package io.varve.bench.http;
 
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.SplittableRandom;
 
 /** The request of one connection, filled anew each time in the same bytes. Used by one thread. */
@@ -13,8 +12,6 @@ final class Request {
   private final ByteBuffer buffer;
   private final byte[] key = new byte[Entries.KEY_BYTES];
   private final byte[] value;
-  private final byte[] encodedKey;
-  private final byte[] encodedValue;
 
   Request(RequestTemplate template, Entries entries, SplittableRandom random) {
     this.template = template;
@@ -23,40 +20,26 @@ final class Request {
     this.bytes = template.copyBytes();
     this.buffer = ByteBuffer.wrap(bytes);
     this.value = new byte[entries.valueBytes()];
-    this.encodedKey = new byte[template.encoding().width(key.length)];
-    this.encodedValue = new byte[template.encoding().width(value.length)];
   }
 
-  /** With a key at random; further ones lie evenly over the key space, so that all differ. */
+  /** Returns the request for a random key. */
   ByteBuffer next() {
-    return fill(random.nextInt(entries.keys()), entries.keys() / template.entries());
+    return forKey(random.nextInt(entries.keys()));
   }
 
-  /** With {@code first} and the keys that follow it. */
-  ByteBuffer startingAt(int first) {
-    return fill(first, 1);
-  }
-
-  private ByteBuffer fill(int first, int distance) {
-    List<RequestTemplate.Hole> holes = template.holes();
-    for (int i = 0; i < holes.size(); i++) {
-      RequestTemplate.Hole hole = holes.get(i);
-      if (hole.isKey()) {
-        long number = first + (long) hole.entry() * distance;
-        entries.copyKey((int) (number % entries.keys()), key);
-        template.encoding().encode(key, encodedKey);
-        System.arraycopy(encodedKey, 0, bytes, hole.offset(), encodedKey.length);
-      } else {
-        entries.copyRandomValue(random, key, value);
-        template.encoding().encode(value, encodedValue);
-        System.arraycopy(encodedValue, 0, bytes, hole.offset(), encodedValue.length);
-      }
+  /** Returns the request for the key with this number. */
+  ByteBuffer forKey(int number) {
+    entries.copyKey(number, key);
+    System.arraycopy(key, 0, bytes, template.keyOffset(), key.length);
+    if (template.valueOffset() >= 0) {
+      entries.copyRandomValue(random, key, value);
+      System.arraycopy(value, 0, bytes, template.valueOffset(), value.length);
     }
     return buffer.clear();
   }
 
-  /** The key that was filled in last, as it stands in the request. */
+  /** Returns the key of the last request. */
   byte[] lastKey() {
-    return encodedKey;
+    return key;
   }
 }

@@ -8,13 +8,13 @@ import java.nio.ByteBuffer;
 record RespProtocol(Entries entries) implements Protocol {
   @Override
   public RequestTemplate template(LoadWorkload workload) {
-    String key = "$" + Entries.KEY_BYTES + "\r\n" + RequestText.KEY + "\r\n";
-    String value = "$" + entries.valueBytes() + "\r\n" + RequestText.VALUE + "\r\n";
+    String key = "$" + Entries.KEY_BYTES + "\r\n" + RequestTemplate.KEY + "\r\n";
+    String value = "$" + entries.valueBytes() + "\r\n" + RequestTemplate.VALUE + "\r\n";
     String text =
-        MessageCodec.isGet(workload)
+        workload == LoadWorkload.GET
             ? "*2\r\n$3\r\nGET\r\n" + key
             : "*3\r\n$3\r\nSET\r\n" + key + value;
-    return RequestTemplate.of(text, FieldEncoding.PLAIN, entries.valueBytes());
+    return new RequestTemplate(text, entries.valueBytes());
   }
 
   @Override

@@ -276,9 +276,4 @@ final class ResponseReader {
   boolean matches(ExpectedResponse expected, byte[] key) {
     return expected.matches(bytes, bodyStart, bodyEnd, key);
   }
-
-  /** The body as text, at most so many characters of it. */
-  String bodyText(int maxLength) {
-    return text(bodyStart, Math.min(bodyEnd, bodyStart + maxLength));
-  }
 }

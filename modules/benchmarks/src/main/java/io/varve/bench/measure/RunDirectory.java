@@ -1,7 +1,6 @@
 package io.varve.bench.measure;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -78,40 +77,6 @@ public final class RunDirectory {
       delete(directory);
     } catch (IOException e) {
       System.err.println("Could not remove " + directory + ": " + e);
-    }
-  }
-
-  /** Bytes of all files below a directory whose store may be at work. */
-  public static long bytes(Path directory) throws IOException {
-    long[] bytes = new long[1];
-    Files.walkFileTree(
-        directory,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            bytes[0] += attributes.size();
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
-            return skipIfGone(e);
-          }
-        });
-    return bytes[0];
-  }
-
-  /** Copies a store that nobody has open. */
-  public static void copy(Path from, Path to) throws IOException {
-    try (var files = Files.walk(from)) {
-      files.forEach(
-          file -> {
-            try {
-              Files.copy(file, to.resolve(from.relativize(file)));
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
     }
   }
 

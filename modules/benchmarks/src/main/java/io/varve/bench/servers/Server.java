@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * A running server or cluster with new data. It stops when it is closed, or when this process ends.
  */
 final class Server implements AutoCloseable {
-  /** The first start of a launcher may train its AOT cache. */
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -125,10 +124,8 @@ final class Server implements AutoCloseable {
       LoadWorkload workload, int connections, int round, double warmupSeconds, double seconds)
       throws IOException, InterruptedException {
     LoadResult result = load().run(workload, connections, round, warmupSeconds, seconds);
-    if (!result.failures().isEmpty() || result.conflicts() > 0) {
-      throw failure(
-          "failed at %s: %s, %s conflicts"
-              .formatted(workload, result.failures(), result.conflicts()));
+    if (!result.failures().isEmpty()) {
+      throw failure("failed at %s: %s".formatted(workload, result.failures()));
     }
     // The former leader would forward the requests, and the new leader's code is not warm.
     if (cluster != null && cluster.leaderPort() != port) {

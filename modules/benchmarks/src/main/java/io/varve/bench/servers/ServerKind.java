@@ -13,7 +13,6 @@ enum ServerKind {
       """
       exec %s --server.address=127.0.0.1 --server.port=$PORT --varve.data-dir="$DATA"
       """),
-  FLOOR(Api.VARVE, "exec %s --server.address=127.0.0.1 --server.port=$PORT"),
   /** It refuses to run as root. By default, it syncs every commit. */
   POSTGRESQL(
       Api.POSTGRESQL,

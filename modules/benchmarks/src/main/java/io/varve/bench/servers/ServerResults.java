@@ -47,8 +47,8 @@ final class ServerResults {
       return mebibytes(load.serverResidentBytes());
     }
 
-    private @Nullable Double micros(@Nullable Double seconds) {
-      return seconds == null || rate() == 0 ? null : seconds * 1e6 / (rate() * load.seconds());
+    private @Nullable Double micros(double seconds) {
+      return rate() == 0 ? null : seconds * 1e6 / (rate() * load.seconds());
     }
   }
 
@@ -148,7 +148,7 @@ final class ServerResults {
     cells.put("requests_per_second", rate.median());
     cells.put("min_per_second", rate.min());
     cells.put("max_per_second", rate.max());
-    cells.put("p99_ms", median(all, round -> round.load().service().p99()));
+    cells.put("p99_ms", median(all, round -> round.load().p99Millis()));
     cells.put("server_cpu_us", median(all, Round::serverMicros));
     cells.put("client_cpu_us", median(all, Round::clientMicros));
     cells.put("resident_mib", median(all, Round::residentMib));

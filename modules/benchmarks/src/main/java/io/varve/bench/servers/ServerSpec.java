@@ -3,7 +3,6 @@ package io.varve.bench.servers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,19 +15,12 @@ import picocli.CommandLine.TypeConversionException;
  */
 record ServerSpec(String name, ServerKind kind, String command) {
   private static final Pattern VARVE = Pattern.compile("([\\w.-]+)=(.+)");
-  private static final Pattern FLOOR = Pattern.compile("(tomcat|nio2|jetty)-(virtual|platform)");
   private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
-  private static final Path FLOOR_JAR = Path.of("modules/benchmarks/floor/target/floor.jar");
 
   static ServerSpec parse(String argument) {
     Matcher varve = VARVE.matcher(argument);
     if (varve.matches()) {
       return new ServerSpec(varve.group(1), ServerKind.VARVE, varve.group(2));
-    }
-    Matcher floor = FLOOR.matcher(argument);
-    if (floor.matches()) {
-      String command = floorCommand(floor.group(1), floor.group(2).equals("virtual"));
-      return new ServerSpec(argument, ServerKind.FLOOR, command);
     }
     return switch (argument) {
       case "postgresql" -> new ServerSpec(argument, ServerKind.POSTGRESQL, "postgres");
@@ -36,15 +28,6 @@ record ServerSpec(String name, ServerKind kind, String command) {
       case "etcd" -> new ServerSpec(argument, ServerKind.ETCD, "etcd");
       default -> throw new TypeConversionException("There is no server '" + argument + "'.");
     };
-  }
-
-  private static String floorCommand(String container, boolean hasVirtualThreads) {
-    if (!Files.exists(FLOOR_JAR)) {
-      throw new TypeConversionException(
-          FLOOR_JAR + " is missing. Run ./mvnw -f modules/benchmarks/floor package.");
-    }
-    return "'%s/bin/java' -jar %s --spring.profiles.active=%s --spring.threads.virtual.enabled=%s"
-        .formatted(System.getProperty("java.home"), FLOOR_JAR, container, hasVirtualThreads);
   }
 
   /** Returns this peer with its program in {@code directory}. Other servers are unchanged. */

@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
       "A bad response or a change of leader ends the run."
     })
 public final class ServersCommand implements Callable<Integer> {
-  private static final List<LoadWorkload> WORKLOADS = List.of(LoadWorkload.PUT, LoadWorkload.GET);
 
   /** A value holds its key, and fits into one frame of HTTP/2. */
   private static final int MIN_VALUE_BYTES = 12;
@@ -48,8 +47,7 @@ public final class ServersCommand implements Callable<Integer> {
       showDefaultValue = Visibility.NEVER,
       description = {
         "NAME=COMMAND: a Varve, such as 'old=java -jar varve.jar'.",
-        "postgresql, valkey, etcd: their programs on the PATH.",
-        "tomcat-, nio2- or jetty-, then virtual or platform: a map behind one servlet."
+        "postgresql, valkey, etcd: their programs on the PATH."
       })
   private List<ServerSpec> specs = List.of();
 
@@ -155,7 +153,6 @@ public final class ServersCommand implements Callable<Integer> {
     require(
         nodes == 1 || specs.stream().allMatch(spec -> spec.kind().canFormCluster()),
         "Only Varve and etcd can have several --nodes.");
-    require(WORKLOADS.containsAll(workloads), "--workloads must be put, get or both.");
     require(
         starts == 0 || workloads.contains(LoadWorkload.PUT),
         "Timed starts are compared with warm puts. Add put to --workloads, or set --starts 0.");
@@ -229,7 +226,7 @@ public final class ServersCommand implements Callable<Integer> {
         .sum();
   }
 
-  /** Comes last, when the generator is warm and a launcher has made its caches. */
+  /** Comes last, when the generator is warm. */
   private void measureStarts(RunDirectory directory) throws IOException, InterruptedException {
     List<ServerSpec> varves = specs.stream().filter(s -> s.kind() == ServerKind.VARVE).toList();
     for (int round = 1; round <= starts && !varves.isEmpty(); round++) {

@@ -14,7 +14,7 @@ interface StoreClient extends AutoCloseable {
       case VARVE -> new VarveStoreClient(server.port());
       case POSTGRESQL -> new JdbcStoreClient(server.port(), threads);
       case VALKEY -> new LettuceStoreClient(server.port(), threads);
-      case FLOOR, ETCD ->
+      case ETCD ->
           throw new IllegalArgumentException("There is no client for " + server.spec().name());
     };
   }

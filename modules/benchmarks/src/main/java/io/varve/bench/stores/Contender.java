@@ -10,7 +10,7 @@ public interface Contender extends AutoCloseable {
 
   /**
    * What each contender may keep in memory of what is on disk. RocksDB has it as block cache, and
-   * the others divide it as they need it.
+   * Varve divides it between its two caches.
    */
   long CACHE_BYTES = 512L << 20;
 
@@ -35,25 +35,6 @@ public interface Contender extends AutoCloseable {
   /** What it is and how it is set, for the report. */
   Map<String, String> settings();
 
-  /** Bytes that it may take outside the heap. */
-  long nativeBudgetBytes();
-
-  /** All maintenance so far, or {@link Maintenance#NONE} where it does not tell. */
-  default Maintenance maintenance() throws Exception {
-    return Maintenance.NONE;
-  }
-
   @Override
   void close();
-
-  /**
-   * What a store did beside the work it was asked for.
-   *
-   * @param flushes that wrote something; 0 where a store does not tell
-   * @param flushSeconds that they took together
-   * @param compactionSeconds that RocksDB spent in its compactions and in flushes of its memtables
-   */
-  record Maintenance(long flushes, double flushSeconds, double compactionSeconds) {
-    static final Maintenance NONE = new Maintenance(0, 0, 0);
-  }
 }

@@ -9,16 +9,8 @@ import java.util.stream.Collectors;
 public enum ContenderKind {
   /** Varve, without its HTTP layer. */
   VARVE("varve", VarveContender::open),
-  /** RocksDB's get and put, made correct by locks in Java: what one would write by hand. */
-  ROCKSDB("rocksdb", StripedLockContender::open),
-  /** RocksDB's pessimistic transactions. */
-  TRANSACTION_DB("transactiondb", PessimisticContender::open),
   /** RocksDB's optimistic transactions. */
-  OPTIMISTIC("optimistic", OptimisticContender::open),
-  /** H2's storage engine with its transactions. */
-  MVSTORE("mvstore", MvStoreContender::open),
-  /** Varve with the meters of the service, to see what they cost; compared only when named. */
-  VARVE_METERED("varve-metered", VarveContender::openMetered);
+  OPTIMISTIC("optimistic", RocksDbContender::new);
 
   public final String label;
   private final Opener opener;
@@ -31,10 +23,6 @@ public enum ContenderKind {
   /** Opens a store in {@code directory}, and makes one where there is none. */
   public Contender open(Path directory, Durability durability) throws Exception {
     return opener.open(directory, durability);
-  }
-
-  public boolean isVarve() {
-    return this == VARVE || this == VARVE_METERED;
   }
 
   public static ContenderKind of(String label) {

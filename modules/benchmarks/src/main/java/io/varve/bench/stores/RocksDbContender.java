@@ -1,41 +1,56 @@
 package io.varve.bench.stores;
 
+import io.varve.model.Durability;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.IntFunction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.OptimisticTransactionDB;
+import org.rocksdb.OptimisticTransactionOptions;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
+import org.rocksdb.Transaction;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A store on RocksDB itself. What differs is how a value is read and written back. */
-abstract sealed class RocksDbContender implements Contender
-    permits StripedLockContender, PessimisticContender, OptimisticContender {
+/**
+ * RocksDB's {@code OptimisticTransactionDB}. Each transaction has a snapshot, and starts over if
+ * its commit finds that the key has changed. A load is a plain loop of {@code WriteBatch}.
+ */
+final class RocksDbContender implements Contender {
   private static final long POLL_MS = 20;
 
   private final RocksDbContenderOptions options;
-  private final ReadOptions read = new ReadOptions();
-  private final RocksDB db;
+  private final ReadOptions read;
+  private final OptimisticTransactionOptions transaction;
+  private final OptimisticTransactionDB db;
 
-  /** Takes {@code options} over, and closes them with the store. */
-  RocksDbContender(RocksDbContenderOptions options, RocksDB db) {
-    this.options = options;
-    this.db = db;
+  RocksDbContender(Path directory, Durability durability) throws RocksDBException {
+    this.options = new RocksDbContenderOptions(durability);
+    this.read = new ReadOptions();
+    this.transaction = new OptimisticTransactionOptions().setSetSnapshot(true);
+    this.db = OptimisticTransactionDB.open(options.database(), directory.toString());
   }
 
-  final WriteOptions write() {
-    return options.write();
-  }
-
-  final ReadOptions read() {
-    return read;
+  @Override
+  public int increment(int number) throws RocksDBException {
+    byte[] key = Dataset.key(number);
+    for (int attempt = 0; ; attempt++) {
+      try (Transaction txn = db.beginTransaction(options.write(), transaction)) {
+        byte[] value = txn.getForUpdate(read, key, true);
+        txn.put(key, Dataset.incremented(value));
+        txn.commit();
+        return attempt;
+      } catch (RocksDBException e) {
+        requireConflict(e);
+      }
+    }
   }
 
   /** Throws {@code e} on unless it says that another transaction was faster. */
-  static void requireConflict(RocksDBException e) throws RocksDBException {
+  private static void requireConflict(RocksDBException e) throws RocksDBException {
     Status status = e.getStatus();
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
     switch (code) {
@@ -45,7 +60,7 @@ abstract sealed class RocksDbContender implements Contender
   }
 
   @Override
-  public final void load(int from, int to) throws RocksDBException {
+  public void load(int from, int to) throws RocksDBException {
     try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
       write(unlogged, from, to, Dataset::key, Dataset::counter);
     }
@@ -54,7 +69,7 @@ abstract sealed class RocksDbContender implements Contender
   }
 
   @Override
-  public final void bulk(int entries, IntFunction<byte[]> keys) throws RocksDBException {
+  public void bulk(int entries, IntFunction<byte[]> keys) throws RocksDBException {
     write(options.write(), 0, entries, keys, Dataset::bulkValue);
   }
 
@@ -75,7 +90,7 @@ abstract sealed class RocksDbContender implements Contender
   }
 
   @Override
-  public final long sum(int keys) throws RocksDBException {
+  public long sum(int keys) throws RocksDBException {
     long sum = 0;
     try (RocksIterator cursor = db.newIterator(read)) {
       for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
@@ -87,14 +102,14 @@ abstract sealed class RocksDbContender implements Contender
   }
 
   @Override
-  public final void flush() throws RocksDBException {
+  public void flush() throws RocksDBException {
     try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
       db.flush(wait);
     }
   }
 
   @Override
-  public final void settle() throws RocksDBException, InterruptedException {
+  public void settle() throws RocksDBException, InterruptedException {
     while (isSet("rocksdb.mem-table-flush-pending")
         || isSet("rocksdb.num-running-flushes")
         || isSet("rocksdb.compaction-pending")
@@ -108,25 +123,16 @@ abstract sealed class RocksDbContender implements Contender
   }
 
   @Override
-  public final Maintenance maintenance() throws RocksDBException {
-    Map<String, String> figures = db.getMapProperty("rocksdb.cfstats");
-    return new Maintenance(
-        0, 0, Double.parseDouble(figures.getOrDefault("compaction.Sum.CompSec", "0")));
-  }
-
-  @Override
   public Map<String, String> settings() {
-    return options.describe();
-  }
-
-  @Override
-  public final long nativeBudgetBytes() {
-    return options.nativeBudgetBytes();
+    Map<String, String> settings = options.describe();
+    settings.put("transactions", "OptimisticTransactionDB, getForUpdate with a snapshot");
+    return settings;
   }
 
   @Override
   public void close() {
     db.close();
+    transaction.close();
     read.close();
     options.close();
   }

@@ -77,10 +77,6 @@ final class RocksDbContenderOptions implements AutoCloseable {
     return write;
   }
 
-  long nativeBudgetBytes() {
-    return Contender.CACHE_BYTES + WRITE_BUFFERS * WRITE_BUFFER_BYTES;
-  }
-
   Map<String, String> describe() {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("version", "RocksDB " + RocksDB.rocksdbVersion());

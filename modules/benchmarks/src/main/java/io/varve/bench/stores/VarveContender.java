@@ -1,6 +1,5 @@
 package io.varve.bench.stores;
 
-import io.varve.backpressure.WriteAdmission;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
@@ -12,7 +11,7 @@ import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
-import io.varve.mvcc.FlushResult;
+import io.varve.model.status.StorageStats;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -24,6 +23,7 @@ import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
@@ -41,8 +41,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Varve without its HTTP layer. Flushes run when the store asks for them and prune runs every five
- * seconds, both beside the work that is measured. One version of a key is kept, as the others do.
+ * Varve without its HTTP layer, and the only class of the benchmarks that opens a store. Flushes
+ * run when the store asks for them and prune runs every five seconds, both beside the work that is
+ * measured. One version of a key is kept, as the others do.
  *
  * <p>The defaults of the service, but for the cache: three quarters of what all contenders have are
  * the read cache, in the heap, and one quarter is the block cache.
@@ -50,9 +51,6 @@ import org.jspecify.annotations.Nullable;
 public final class VarveContender implements Contender {
   private static final long BLOCK_CACHE_BYTES = CACHE_BYTES / 4;
   private static final long READ_CACHE_BYTES = CACHE_BYTES - BLOCK_CACHE_BYTES;
-
-  /** How many write buffers of the metadata RocksDB may hold at a time. */
-  private static final int META_WRITE_BUFFERS = 2;
 
   private static final int PRUNE_SECONDS = 5;
   private static final Duration PRUNE_BUDGET = Duration.ofSeconds(1);
@@ -69,12 +67,10 @@ public final class VarveContender implements Contender {
   private final MvccStore store;
   private final StoreTransactionManager manager;
   private final Durability durability;
-  private final Instrumentation meters;
 
-  /** Written by one flush at a time. */
-  private volatile Maintenance flushes = Maintenance.NONE;
-
-  public VarveContender(RocksDbSettings engine, MvccSettings settings, Instrumentation meters) {
+  /** Opens a store with these settings, and starts its maintenance. */
+  public VarveContender(
+      RocksDbSettings engine, MvccSettings settings, AdaptiveBatchSettings batch) {
     this.durability = settings.durability();
     this.storage = RocksDbStorageService.open(engine);
     MvccListener flushWhenAsked =
@@ -84,45 +80,32 @@ public final class VarveContender implements Contender {
             flusher.execute(() -> runMaintenance(VarveContender.this::flush));
           }
         };
-    this.meters = meters;
     this.store =
-        MvccStore.open(
-            storage,
-            settings,
-            InstantSource.system(),
-            StoreId.of(1),
-            meters.listening(flushWhenAsked));
-    this.manager =
-        StoreTransactionManager.start(
-            store, patient(), System::nanoTime, new WriteAdmission(), meters.transactions());
+        MvccStore.open(storage, settings, InstantSource.system(), StoreId.of(1), flushWhenAsked);
+    this.manager = StoreTransactionManager.start(store, patient(batch), System::nanoTime);
     var _ =
         pruner.scheduleWithFixedDelay(
             () -> runMaintenance(this::prune), PRUNE_SECONDS, PRUNE_SECONDS, TimeUnit.SECONDS);
   }
 
-  public static VarveContender open(Path directory, Durability durability) {
+  static VarveContender open(Path directory, Durability durability) {
     return new VarveContender(
-        engineSettings(directory), settings(directory, durability), Instrumentation.none());
+        engineSettings(directory), settings(directory, durability), AdaptiveBatchSettings.DEFAULTS);
   }
 
-  static VarveContender openMetered(Path directory, Durability durability) {
-    return new VarveContender(
-        engineSettings(directory), settings(directory, durability), Instrumentation.ofService());
-  }
-
-  public MvccStore store() {
-    return store;
+  public StorageStats engineStats() {
+    return store.status().engine();
   }
 
   public StoreTransactionManager manager() {
     return manager;
   }
 
-  public static RocksDbSettings engineSettings(Path directory) {
+  private static RocksDbSettings engineSettings(Path directory) {
     return RocksDbSettings.defaults(directory.resolve("db")).withBlockCacheBytes(BLOCK_CACHE_BYTES);
   }
 
-  public static MvccSettings settings(Path directory, Durability durability) {
+  private static MvccSettings settings(Path directory, Durability durability) {
     MvccSettings defaults = MvccSettings.defaults(directory);
     return new MvccSettings(
         directory,
@@ -136,7 +119,7 @@ public final class VarveContender implements Contender {
   }
 
   /** A bulk load waits for a flush as long as it takes: nobody is there who would try again. */
-  private static TransactionSettings patient() {
+  private static TransactionSettings patient(AdaptiveBatchSettings batch) {
     TransactionSettings defaults = TransactionSettings.DEFAULTS;
     return new TransactionSettings(
         defaults.limits(),
@@ -144,7 +127,7 @@ public final class VarveContender implements Contender {
         defaults.syncInterval(),
         Duration.ofMinutes(2),
         defaults.commitTimeout(),
-        defaults.batch());
+        batch);
   }
 
   /** The executor would swallow it, and what is measured would be a store without maintenance. */
@@ -232,15 +215,7 @@ public final class VarveContender implements Contender {
 
   @Override
   public void flush() {
-    FlushResult result = store.flush();
-    if (result.commits() > 0) {
-      count(result);
-    }
-  }
-
-  private synchronized void count(FlushResult result) {
-    double seconds = result.took().toNanos() / 1e9;
-    flushes = new Maintenance(flushes.flushes() + 1, flushes.flushSeconds() + seconds, 0);
+    store.flush();
   }
 
   @Override
@@ -250,13 +225,6 @@ public final class VarveContender implements Contender {
       Thread.sleep(POLL_MS);
     }
     requireMaintenance();
-  }
-
-  @Override
-  public Maintenance maintenance() {
-    Maintenance total = flushes;
-    double compactionSeconds = storage.stats().compactionMs() / 1e3;
-    return new Maintenance(total.flushes(), total.flushSeconds(), compactionSeconds);
   }
 
   @Override
@@ -282,16 +250,9 @@ public final class VarveContender implements Contender {
   }
 
   @Override
-  public long nativeBudgetBytes() {
-    RocksDbSettings engine = RocksDbSettings.defaults(Path.of(""));
-    return BLOCK_CACHE_BYTES + META_WRITE_BUFFERS * engine.metaWriteBufferBytes();
-  }
-
-  @Override
   public void close() {
     flusher.shutdownNow();
     pruner.shutdownNow();
-    meters.close();
     manager.close();
   }
 }

@@ -1,4 +1,4 @@
-/** Varve and the embedded stores that it is compared with, behind one interface, and their data. */
+/** Varve and RocksDB behind one interface, and the data that both get. */
 @NullMarked
 package io.varve.bench.stores;
 

@@ -3,14 +3,13 @@ package io.varve.bench.tuning;
 import io.varve.bench.measure.RoundResult;
 import io.varve.bench.measure.RoundStatistics;
 import io.varve.bench.stores.Dataset;
-import io.varve.bench.stores.Instrumentation;
 import io.varve.bench.stores.VarveContender;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.model.status.StorageStats;
-import io.varve.mvcc.MvccStore;
 import io.varve.txn.ReadPoint;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.options.TransactionOptions;
 import java.time.Duration;
@@ -45,7 +44,8 @@ final class Trial implements AutoCloseable {
 
   /** Opens the store. It has {@code keys} keys once they are loaded. */
   Trial(TrialSettings settings, int keys, int valueBytes) {
-    this.varve = new VarveContender(settings.engine(), settings.store(), Instrumentation.none());
+    this.varve =
+        new VarveContender(settings.engine(), settings.store(), AdaptiveBatchSettings.DEFAULTS);
     this.keys = keys;
     this.valueBytes = valueBytes;
   }
@@ -71,18 +71,14 @@ final class Trial implements AutoCloseable {
       double compactedBytes,
       long sortedFileBytes) {}
 
-  MvccStore store() {
-    return varve.store();
+  private StorageStats engine() {
+    return varve.engineStats();
   }
 
-  StorageStats engine() {
-    return store().status().engine();
-  }
-
-  /** Loads the keys of these numbers in rising order, and waits for their maintenance. */
-  void load(int from, int to) throws InterruptedException {
-    AdaptiveBatchWriter writer = varve.manager().bulkWriter(to - from, null, null, _ -> {});
-    for (int i = from; i < to; i++) {
+  /** Loads the keys in rising order, and waits for their maintenance. */
+  void load() throws InterruptedException {
+    AdaptiveBatchWriter writer = varve.manager().bulkWriter(keys, null, null, _ -> {});
+    for (int i = 0; i < keys; i++) {
       writer.put(key(i), Value.wrap(Dataset.halfRandom(i, valueBytes), null));
     }
     writer.finish();
@@ -155,11 +151,11 @@ final class Trial implements AutoCloseable {
     varve.settle();
   }
 
-  long compactedBytes() {
+  private long compactedBytes() {
     return engine().tickers().compactionWriteBytes();
   }
 
-  static long cpuNanos() {
+  private static long cpuNanos() {
     return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
   }
 
@@ -195,7 +191,7 @@ final class Trial implements AutoCloseable {
       throws InterruptedException, ExecutionException {
     List<List<Result>> results = new ArrayList<>();
     trials.forEach(_ -> results.add(new ArrayList<>()));
-    long seed = System.nanoTime(); // a store that is kept must not get the same keys again
+    long seed = System.nanoTime();
     for (int round = 0; round <= rounds; round++) {
       for (int i = 0; i < trials.size(); i++) {
         results.get(i).add(trials.get(i).run(operation, count, threads, seed + round));

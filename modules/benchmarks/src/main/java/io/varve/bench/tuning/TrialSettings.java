@@ -37,7 +37,8 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
                 (int) changes.take("rocksdb.max-background-jobs", engine.maxBackgroundJobs()));
     MvccSettings defaults = MvccSettings.defaults(directory);
     MemTableLimits memTableLimits = defaults.memTableLimits();
-    long versions = changes.take("prune.keep-versions", defaults.retention().keepVersions());
+    long versions =
+        changes.take("prune.keep-versions", RetentionPolicy.DEFAULT_RETENTION.keepVersions());
     MvccSettings store =
         new MvccSettings(
             directory,

@@ -63,7 +63,7 @@ public final class TuningCommand implements Callable<Integer> {
     try {
       for (TrialSettings settings : all) {
         trials.add(new Trial(settings, keys, valueBytes));
-        trials.getLast().load(0, keys);
+        trials.getLast().load();
       }
       System.out.println(Trial.TABLE_HEAD);
       List<String> names = variants.stream().map(each -> "`" + each + "`").toList();

@@ -1,4 +1,4 @@
-/** The commands {@code tuning} and {@code scale}: fixed work on stores with different settings. */
+/** The commands {@code tuning} and {@code adaptive-batch}: fixed work under different settings. */
 @NullMarked
 package io.varve.bench.tuning;
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * thread begins the next one when the last is acknowledged, so a store that stalls is offered less
  * while it does.
  */
-public final class IncrementWorkload {
+final class IncrementWorkload {
   private static final int SIGNIFICANT_DIGITS = 3;
 
   private final Contender contender;
@@ -33,15 +33,14 @@ public final class IncrementWorkload {
    *
    * @param committed increments that were acknowledged
    */
-  public record Result(RoundResult round, long committed) {}
+  record Result(RoundResult round, long committed) {}
 
   /**
    * Runs one round.
    *
    * @param seed of the choice of keys; the same for each contender
    */
-  public static Result run(
-      Contender contender, KeyDistribution keys, int threads, int seconds, long seed)
+  static Result run(Contender contender, KeyDistribution keys, int threads, int seconds, long seed)
       throws InterruptedException {
     long started = System.nanoTime();
     IncrementWorkload round =

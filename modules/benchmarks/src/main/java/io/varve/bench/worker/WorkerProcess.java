@@ -11,7 +11,6 @@ import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +39,6 @@ public final class WorkerProcess implements AutoCloseable {
     this.suspender = suspender;
     this.commands = process.outputWriter(StandardCharsets.UTF_8);
     this.responses = process.inputReader(StandardCharsets.UTF_8);
-  }
-
-  /** Starts a JVM with these options on the class path of this one. */
-  public static WorkerProcess start(List<String> jvmOptions, ProcessSuspender suspender)
-      throws IOException {
-    return start(System.getProperty("java.class.path"), jvmOptions, suspender);
   }
 
   /** Starts a JVM with these options on the class path of any build. */
@@ -118,16 +111,6 @@ public final class WorkerProcess implements AutoCloseable {
             round.commits() * entryBytes,
             (cpuNanos.applyAsLong(after) - cpuNanos.applyAsLong(before)) / 1e9,
             disk.syncedBytes() - writtenBefore));
-  }
-
-  /** Bytes of memory that the process has now. */
-  public long residentBytes() throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
-      if (line.startsWith("VmRSS:")) {
-        return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
-      }
-    }
-    throw new IOException("the system does not tell the memory of process " + process.pid());
   }
 
   /** Ends the process as a power button would: nothing in it gets to run any more. */

@@ -18,10 +18,7 @@ import java.nio.file.Path;
       name = "increment-until-killed"),
   @JsonSubTypes.Type(value = WorkerRequest.Bulk.class, name = "bulk"),
   @JsonSubTypes.Type(value = WorkerRequest.Sum.class, name = "sum"),
-  @JsonSubTypes.Type(value = WorkerRequest.Figures.class, name = "figures"),
-  @JsonSubTypes.Type(value = WorkerRequest.Close.class, name = "close"),
-  @JsonSubTypes.Type(value = WorkerRequest.FillLog.class, name = "fill-log"),
-  @JsonSubTypes.Type(value = WorkerRequest.TimeOpening.class, name = "time-opening")
+  @JsonSubTypes.Type(value = WorkerRequest.Close.class, name = "close")
 })
 public sealed interface WorkerRequest {
   /**
@@ -64,19 +61,6 @@ public sealed interface WorkerRequest {
   /** Counts what the store holds. The response is {@link WorkerResponse.Total}. */
   record Sum(int keys) implements WorkerRequest {}
 
-  /** The response is {@link WorkerResponse.Figures}. */
-  record Figures() implements WorkerRequest {}
-
   /** Closes the store. The response is {@link WorkerResponse.Done}. */
   record Close() implements WorkerRequest {}
-
-  /**
-   * Fills the log of a new Varve store, which stays open.
-   *
-   * @param flush whether all of it is flushed at the end; if not, nothing ever is
-   */
-  record FillLog(Path directory, int records, boolean flush) implements WorkerRequest {}
-
-  /** Opens a Varve store and leaves it open. The response is {@link OpeningTime}. */
-  record TimeOpening(Path directory) implements WorkerRequest {}
 }

@@ -8,7 +8,6 @@ import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.stores.Dataset;
 import io.varve.model.Durability;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -37,17 +36,11 @@ final class WorkerRequestHandler {
       }
       case WorkerRequest.Bulk bulk -> bulk(bulk);
       case WorkerRequest.Sum sum -> new WorkerResponse.Total(open().sum(sum.keys()));
-      case WorkerRequest.Figures _ -> figures();
       case WorkerRequest.Close _ -> {
         open().close();
         contender = null;
         yield new WorkerResponse.Done();
       }
-      case WorkerRequest.FillLog fill -> {
-        OpeningTime.fill(fill);
-        yield new WorkerResponse.Done();
-      }
-      case WorkerRequest.TimeOpening opening -> OpeningTime.measure(opening.directory());
     };
   }
 
@@ -59,8 +52,7 @@ final class WorkerRequestHandler {
     Contender opened = open(command.kind(), command.directory(), command.durability());
     contender = opened;
     acknowledged = 0;
-    long heap = Runtime.getRuntime().maxMemory();
-    return new WorkerResponse.Opened(opened.settings(), heap + opened.nativeBudgetBytes());
+    return new WorkerResponse.Opened(opened.settings());
   }
 
   private static Contender open(ContenderKind kind, Path directory, Durability durability)
@@ -128,11 +120,5 @@ final class WorkerRequestHandler {
       }
       return new BulkLoadTime(1, acknowledged - started, System.nanoTime() - started);
     }
-  }
-
-  private WorkerResponse.Figures figures() throws Exception {
-    System.gc();
-    long used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-    return new WorkerResponse.Figures(used, open().maintenance());
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.bench.worker;
 
-import io.varve.bench.stores.Contender;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -15,20 +14,9 @@ public record WorkerResponse(@Nullable JsonNode result, @Nullable String error) 
   /** It is done. */
   public record Done() {}
 
-  /**
-   * A store is open.
-   *
-   * @param budgetBytes what it may take: the largest heap, and what it may take outside
-   */
-  public record Opened(Map<String, String> settings, long budgetBytes) {}
+  /** A store is open. */
+  public record Opened(Map<String, String> settings) {}
 
   /** The sum of all counters. */
   public record Total(long sum) {}
-
-  /**
-   * Numbers of a worker and its store.
-   *
-   * @param heapUsedBytes after a collection
-   */
-  public record Figures(long heapUsedBytes, Contender.Maintenance maintenance) {}
 }

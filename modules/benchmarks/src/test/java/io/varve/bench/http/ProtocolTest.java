@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 final class ProtocolTest {
   private static final String KEY = "key000000007";
   private static final String VALUE = KEY + "abcd";
-  private static final Entries ENTRIES = Entries.withKeyInValue(10, VALUE.length());
+  private static final Entries ENTRIES = new Entries(10, VALUE.length());
 
   @Test
   void http_rejectsBadResponses() throws IOException {
-    Protocol protocol = new HttpProtocol(LoadTarget.VARVE, "host", null, ENTRIES, 1);
+    Protocol protocol = new HttpProtocol("host", ENTRIES);
     checkGets(protocol, value -> http(200, value), http(404, VALUE));
     checkPuts(protocol, http(200, "{\"revision\":1}"), http(503, "{\"revision\":1}"));
   }

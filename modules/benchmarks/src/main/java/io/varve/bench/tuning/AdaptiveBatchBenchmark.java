@@ -1,17 +1,13 @@
-package io.varve.bench;
+package io.varve.bench.tuning;
 
 import io.varve.bench.measure.CsvFile;
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.stores.VarveContender;
 import io.varve.model.Durability;
 import io.varve.model.Key;
-import io.varve.model.StoreId;
 import io.varve.model.Value;
-import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.RocksDbSettings;
-import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.StoreTransactionManager;
-import io.varve.txn.TransactionSettings;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
@@ -21,17 +17,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -47,7 +40,7 @@ import picocli.CommandLine.Spec;
  * below the threshold of a flush.
  */
 @Command(
-    name = "java -jar benchmarks.jar adaptive-batch",
+    name = "adaptive-batch",
     sortOptions = false,
     showDefaultValues = true,
     description = "Writes entries in chunks whose size follows the throughput.",
@@ -57,7 +50,7 @@ import picocli.CommandLine.Spec;
       "_MAX_CHUNK, _MAX_BYTES, _TARGET_RSD, _ADJUST_UP, _ADJUST_DOWN, _WINDOW, as the service",
       "takes them; INITIAL_CHUNK is short for the two bounds of the first chunk."
     })
-final class AdaptiveBatchBenchmark implements Callable<Integer> {
+public final class AdaptiveBatchBenchmark implements Callable<Integer> {
   private static final int[] AMOUNTS = {10_000, 50_000, 100_000};
   private static final List<Durability> DURABILITIES =
       List.of(Durability.SYNC_ON_INTERVAL, Durability.FLUSH_ONLY);
@@ -82,13 +75,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  private final PrintStream out;
-  private final Map<String, String> environment;
-
-  private AdaptiveBatchBenchmark(PrintStream out, Map<String, String> environment) {
-    this.out = out;
-    this.environment = environment;
-  }
+  private final PrintStream out = System.out;
 
   /** One bulk write. */
   private record Run(
@@ -100,18 +87,6 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
     double rate() {
       return entries * NANOS_PER_SECOND / elapsedNanos;
     }
-  }
-
-  /** Runs the command and returns its exit code. */
-  static int run(PrintStream out, Map<String, String> environment, String... args) {
-    return new CommandLine(new AdaptiveBatchBenchmark(out, environment))
-        .setParameterExceptionHandler(
-            (e, _) -> {
-              e.getCommandLine().getErr().println(e.getMessage());
-              e.getCommandLine().getErr().println("Option --help shows all that there is.");
-              return CommandLine.ExitCode.USAGE;
-            })
-        .execute(args);
   }
 
   @Override
@@ -139,7 +114,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
 
   private AdaptiveBatchSettings settings() {
     try {
-      return BatchEnvironmentSettings.settings(environment);
+      return BatchEnvironmentSettings.settings(System.getenv());
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
@@ -151,10 +126,14 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
     List<Value> values = new ArrayList<>(entries);
     fill(keys, values, entries);
     Path directory = Files.createTempDirectory("varve-bench");
-    try (StoreTransactionManager manager = open(directory, durability, settings)) {
+    try (VarveContender varve =
+        new VarveContender(
+            RocksDbSettings.defaults(directory.resolve("db")),
+            MvccSettings.defaults(directory).with(durability),
+            settings)) {
       Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS);
       long started = System.nanoTime();
-      AdaptiveBatchWriter writer = manager.bulkWriter(entries, null, null, _ -> {});
+      AdaptiveBatchWriter writer = varve.manager().bulkWriter(entries, null, null, _ -> {});
       for (int i = 0; i < entries; i++) {
         writer.put(keys.get(i), values.get(i));
       }
@@ -162,7 +141,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
       long elapsed = System.nanoTime() - started;
       return new Run(time, entries, durability.usesLog(), elapsed, report);
     } finally {
-      delete(directory);
+      RunDirectory.delete(directory);
     }
   }
 
@@ -173,35 +152,6 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
       byte[] value = new byte[VALUE_BYTES];
       random.nextBytes(value);
       values.add(Value.wrap(value, null));
-    }
-  }
-
-  private static StoreTransactionManager open(
-      Path directory, Durability durability, AdaptiveBatchSettings batch) {
-    MvccStore store =
-        MvccStore.open(
-            RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),
-            MvccSettings.defaults(directory).with(durability),
-            InstantSource.system(),
-            StoreId.of(1),
-            MvccListener.NONE);
-    TransactionSettings defaults = TransactionSettings.DEFAULTS;
-    TransactionSettings settings =
-        new TransactionSettings(
-            defaults.limits(),
-            defaults.maxAttempts(),
-            defaults.syncInterval(),
-            defaults.stallTimeout(),
-            defaults.commitTimeout(),
-            batch);
-    return StoreTransactionManager.start(store, settings, System::nanoTime);
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 

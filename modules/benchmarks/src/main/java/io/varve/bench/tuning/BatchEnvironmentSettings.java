@@ -1,4 +1,4 @@
-package io.varve.bench;
+package io.varve.bench.tuning;
 
 import io.varve.txn.bulk.AdaptiveBatchSettings;
 import java.util.Map;
