@@ -12,7 +12,7 @@ import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.WriteMonitor;
 import io.varve.store.StoreManager;
-import io.varve.web.data.ResponseRedaction;
+import io.varve.web.data.write.ResponseRedaction;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;

@@ -1,11 +1,11 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.ownership.OwnedRange;
 import io.varve.model.history.HoldLimits;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.TransactionLimits;
-import io.varve.web.data.StoredResponse;
+import io.varve.web.data.write.StoredResponse;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.idempotency.IdempotencyKey;
 import io.varve.web.limits.CallerRateLimits;

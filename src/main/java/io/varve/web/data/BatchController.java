@@ -6,13 +6,19 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
+import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.OperationJson;
+import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
@@ -74,19 +80,29 @@ final class BatchController {
   void runBatch(ApiRequest request, HttpServletResponse response, @RequestBody BatchRequest body)
       throws IOException {
     List<Operation> operations = operations(request, body);
-    writes.run(
-        request,
-        response,
-        options.labelled(FieldValidation.label(body.label())),
-        view -> ConditionalTxn.writeAll(operations, view),
-        (keys, revision, durable) ->
-            WriteExecutor.WriteResponse.ok(
-                new BatchResponse(
-                    revision,
-                    durable,
-                    operations.size(),
-                    keys.isEmpty() ? null : GeneratedKeyJson.of(keys))),
-        WorkPools.isLarge(request.budget(), operations));
+    TransactionOptions labeled = options.labelled(FieldValidation.label(body.label()));
+    boolean isLarge = WorkPools.isLarge(request.budget(), operations);
+    writes.run(request, response, new BatchCommand(labeled, operations, isLarge));
+  }
+
+  /** Writes without reading. Its result is the pending keys of its appends. */
+  private record BatchCommand(
+      TransactionOptions options, List<Operation> operations, boolean isLarge)
+      implements WriteCommand.InNewTransaction<List<Key>> {
+    @Override
+    public List<Key> execute(WriteView view) {
+      return ConditionalTxn.writeAll(operations, view);
+    }
+
+    @Override
+    public WriteResponse toResponse(List<Key> keys, long revision, long durable) {
+      return WriteResponse.ok(
+          new BatchResponse(
+              revision,
+              durable,
+              operations.size(),
+              keys.isEmpty() ? null : GeneratedKeyJson.of(keys)));
+    }
   }
 
   private List<Operation> operations(ApiRequest request, BatchRequest body) {

@@ -5,11 +5,16 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
+import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
@@ -65,14 +70,24 @@ final class DeleteRangeController {
     request.caller().requireOperations(delete);
     ConditionalTxn work =
         new ConditionalTxn(List.of(), delete, List.of(), new ConditionalTxn.Limits(0, 0));
-    writes.run(
-        request,
-        response,
-        options,
-        view -> (OperationResult.RangeDeleted) work.run(view).results().getFirst(),
-        (deleted, revision, durable) ->
-            WriteExecutor.WriteResponse.ok(DeleteRangeResponse.of(deleted, revision, durable)),
-        WorkPools.isLarge(request.budget(), delete));
+    boolean isLarge = WorkPools.isLarge(request.budget(), delete);
+    writes.run(request, response, new DeleteRangeCommand(options, work, isLarge));
+  }
+
+  /** Deletes the range. */
+  private record DeleteRangeCommand(
+      TransactionOptions options, ConditionalTxn work, boolean isLarge)
+      implements WriteCommand.InNewTransaction<OperationResult.RangeDeleted> {
+    @Override
+    public OperationResult.RangeDeleted execute(WriteView view) {
+      return (OperationResult.RangeDeleted) work.run(view).results().getFirst();
+    }
+
+    @Override
+    public WriteResponse toResponse(
+        OperationResult.RangeDeleted deleted, long revision, long durable) {
+      return WriteResponse.ok(DeleteRangeResponse.of(deleted, revision, durable));
+    }
   }
 
   @Schema(description = "The result of a range delete.")

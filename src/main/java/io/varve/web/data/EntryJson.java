@@ -4,6 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.Entry;
 import io.varve.model.Value;
 import io.varve.model.history.Change;
+import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.Bytes;
 import java.time.Instant;

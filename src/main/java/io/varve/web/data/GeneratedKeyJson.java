@@ -2,6 +2,7 @@ package io.varve.web.data;
 
 import io.varve.model.Key;
 import io.varve.model.RevisionKey;
+import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.json.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,6 +15,10 @@ import io.varve.txn.ops.Operation.KeyWrite;
 import io.varve.txn.ops.Operation.Put;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
+import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.KeyParser;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
@@ -95,14 +99,7 @@ final class KvController {
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     Put put = new Put(key, values.read(request));
-    writes.run(
-        request,
-        response,
-        options,
-        view -> write(put, preconditions, view),
-        (existed, revision, _) ->
-            new WriteExecutor.WriteResponse(
-                existed ? OK : CREATED, true, new PutResponse(revision, !existed)));
+    writes.run(request, response, new KeyCommand(options, put, preconditions, stores));
   }
 
   @Operation(
@@ -120,19 +117,30 @@ final class KvController {
     Key key = KeyParser.fromPath(request);
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
-    writes.run(
-        request,
-        response,
-        options,
-        view -> write(new Delete(key), preconditions, view),
-        (deleted, revision, _) ->
-            WriteExecutor.WriteResponse.ok(new DeleteResponse(revision, deleted)));
+    writes.run(request, response, new KeyCommand(options, new Delete(key), preconditions, stores));
   }
 
-  /** Returns whether the key existed. */
-  private boolean write(KeyWrite write, Preconditions preconditions, WriteView view) {
-    return ConditionalTxn.writeAlone(
-        write, head -> preconditions.check(stores.storeId(), write.key(), head), view);
+  /** Puts or deletes one key. Its result is whether the key existed. */
+  private record KeyCommand(
+      TransactionOptions options, KeyWrite write, Preconditions preconditions, StoreManager stores)
+      implements WriteCommand.InNewTransaction<Boolean> {
+    @Override
+    public Boolean execute(WriteView view) {
+      return ConditionalTxn.writeAlone(
+          write, head -> preconditions.check(stores.storeId(), write.key(), head), view);
+    }
+
+    @Override
+    public WriteResponse toResponse(Boolean existed, long revision, long durable) {
+      return write instanceof Put
+          ? new WriteResponse(existed ? OK : CREATED, true, new PutResponse(revision, !existed))
+          : WriteResponse.ok(new DeleteResponse(revision, existed));
+    }
+
+    @Override
+    public boolean isLarge() {
+      return false;
+    }
   }
 
   @Schema(description = "The result of a PUT.")

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.txn.ops.OperationResult;
 import io.varve.web.data.TxnRequest.OperationJson;
+import io.varve.web.data.write.RevisionPlaceholder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -13,12 +13,17 @@ import io.varve.mvcc.read.Snapshot;
 import io.varve.security.access.Action;
 import io.varve.store.StoreManager;
 import io.varve.txn.RevertRequest;
+import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
+import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.data.write.WriteResponse;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
@@ -29,6 +34,7 @@ import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -104,19 +110,40 @@ final class RevertController {
     var work =
         new ConditionalTxn(
             List.of(), revert, List.of(), new ConditionalTxn.Limits(0, 0, share::add));
+    Duration timeout = stores.registry().settings().maxTimeout(); // it may scan a large range
     writes.run(
         request,
         response,
-        options.with(stores.registry().settings().maxTimeout()), // it may scan a large range
-        view -> {
-          share.resize(bodyBytes); // it may run more than once
-          return (OperationResult.Reverted) work.run(view).results().getFirst();
-        },
-        (reverted, revision, durable) ->
-            WriteExecutor.WriteResponse.ok(
-                RevertResponse.of(
-                    reverted.summary(), Boolean.TRUE.equals(body.dryRun()), revision, durable)),
-        WorkPools.isLarge(share, revert));
+        new RevertCommand(
+            options.with(timeout),
+            work,
+            share,
+            bodyBytes,
+            Boolean.TRUE.equals(body.dryRun()),
+            WorkPools.isLarge(share, revert)));
+  }
+
+  /**
+   * Reverts, and counts the writes in {@code share}, beside the {@code bodyBytes} of the request.
+   */
+  private record RevertCommand(
+      TransactionOptions options,
+      ConditionalTxn work,
+      ByteBudget.Share share,
+      long bodyBytes,
+      boolean isDryRun,
+      boolean isLarge)
+      implements WriteCommand.InNewTransaction<RevertSummary> {
+    @Override
+    public RevertSummary execute(WriteView view) {
+      share.resize(bodyBytes); // it may run more than once
+      return ((OperationResult.Reverted) work.run(view).results().getFirst()).summary();
+    }
+
+    @Override
+    public WriteResponse toResponse(RevertSummary summary, long revision, long durable) {
+      return WriteResponse.ok(RevertResponse.of(summary, isDryRun, revision, durable));
+    }
   }
 
   /**

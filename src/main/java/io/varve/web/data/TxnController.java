@@ -6,6 +6,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.security.access.Action;
+import io.varve.txn.WriteView;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
@@ -14,11 +15,13 @@ import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.CompareJson;
 import io.varve.web.data.TxnRequest.OperationJson;
+import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.FieldValidation;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.Upkeep;
 import io.varve.web.limits.WebLimits;
-import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
@@ -93,47 +96,28 @@ final class TxnController {
     caller.requireOperations(success);
     caller.requireOperations(failure); // both, or a refusal would reveal the conditions
     caller.requireSome(Action.READ); // even for empty lists
-    run(
-        request,
-        response,
-        options.labelled(FieldValidation.label(body.label())),
-        conditions,
-        success,
-        failure,
-        (result, revision, durable) ->
-            WriteExecutor.WriteResponse.ok(toResponse(body, result, revision, durable)));
+    TransactionOptions labeled = options.labelled(FieldValidation.label(body.label()));
+    var work = new MeteredTxn(request.budget(), limits, conditions, success, failure);
+    writes.run(request, response, new TxnCommand(labeled, work, body));
   }
 
-  /**
-   * Runs one of the lists in a new transaction and responds. What it reads counts in the share of
-   * the request.
-   */
-  private void run(
-      ApiRequest request,
-      HttpServletResponse response,
-      TransactionOptions chosen,
-      List<Condition> conditions,
-      List<Operation> success,
-      List<Operation> failure,
-      WriteExecutor.ResponseFactory<ConditionalTxn.Result> responseFactory)
-      throws IOException {
-    ByteBudget.Share share = request.budget();
-    long bodyBytes = share.bytes();
-    ConditionalTxn.Limits reads =
-        new ConditionalTxn.Limits(limits.pageBytes(), limits.resultBytes(), share::add);
-    ConditionalTxn work = new ConditionalTxn(conditions, success, failure, reads);
-    writes.run(
-        request,
-        response,
-        chosen,
-        view -> {
-          share.resize(bodyBytes); // it may run more than once
-          return work.run(view);
-        },
-        responseFactory,
-        WorkPools.isLarge(conditions)
-            || WorkPools.isLarge(request.budget(), success)
-            || WorkPools.isLarge(request.budget(), failure));
+  /** Runs one of the two lists of operations in {@code body}. */
+  private record TxnCommand(TransactionOptions options, MeteredTxn work, TxnRequest body)
+      implements WriteCommand.InNewTransaction<ConditionalTxn.Result> {
+    @Override
+    public ConditionalTxn.Result execute(WriteView view) {
+      return work.run(view);
+    }
+
+    @Override
+    public WriteResponse toResponse(ConditionalTxn.Result result, long revision, long durable) {
+      return WriteResponse.ok(TxnController.toResponse(body, result, revision, durable));
+    }
+
+    @Override
+    public boolean isLarge() {
+      return work.isLarge();
+    }
   }
 
   private static TxnResponse toResponse(
@@ -185,17 +169,27 @@ final class TxnController {
       throws IOException {
     List<Operation> pop = List.of(body.toOperation("body", limits));
     request.caller().requireOperations(pop);
-    run(
-        request,
-        response,
-        options,
-        List.of(),
-        pop,
-        List.of(),
-        (result, revision, durable) ->
-            WriteExecutor.WriteResponse.ok(
-                PopResponse.of(
-                    (OperationResult.Popped) result.results().getFirst(), revision, durable)));
+    var work = new MeteredTxn(request.budget(), limits, List.of(), pop, List.of());
+    writes.run(request, response, new PopCommand(options, work));
+  }
+
+  /** Reads and deletes the first entries of a range. */
+  private record PopCommand(TransactionOptions options, MeteredTxn work)
+      implements WriteCommand.InNewTransaction<OperationResult.Popped> {
+    @Override
+    public OperationResult.Popped execute(WriteView view) {
+      return (OperationResult.Popped) work.run(view).results().getFirst();
+    }
+
+    @Override
+    public WriteResponse toResponse(OperationResult.Popped popped, long revision, long durable) {
+      return WriteResponse.ok(PopResponse.of(popped, revision, durable));
+    }
+
+    @Override
+    public boolean isLarge() {
+      return work.isLarge();
+    }
   }
 
   @Schema(description = "The entries that a pop has removed.")

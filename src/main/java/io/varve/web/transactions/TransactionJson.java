@@ -9,7 +9,7 @@ import io.varve.txn.interactive.TransactionStatus;
 import io.varve.txn.options.Isolation;
 import io.varve.web.data.GeneratedKeyJson;
 import io.varve.web.data.ResultJson;
-import io.varve.web.data.RevisionPlaceholder;
+import io.varve.web.data.write.RevisionPlaceholder;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

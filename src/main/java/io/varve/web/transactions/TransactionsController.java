@@ -9,12 +9,8 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
 import io.varve.store.StoreManager;
-import io.varve.txn.Executed;
-import io.varve.txn.interactive.CommittedTransaction;
-import io.varve.txn.interactive.FinalStep;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.interactive.TransactionStatus;
@@ -22,12 +18,10 @@ import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;
-import io.varve.web.data.RevisionPlaceholder;
 import io.varve.web.data.TxnRequest.OperationJson;
-import io.varve.web.data.WriteExecutor;
+import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.idempotency.CallId;
-import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
@@ -69,21 +63,18 @@ final class TransactionsController {
   private final RevisionHeaders headers;
   private final WriteExecutor writes;
   private final TransactionOperations operations;
-  private final WorkPools pools;
 
   TransactionsController(
       StoreManager stores,
       TransactionOptions options,
       RevisionHeaders headers,
       WriteExecutor writes,
-      TransactionOperations operations,
-      WorkPools pools) {
+      TransactionOperations operations) {
     this.stores = stores;
     this.options = options;
     this.headers = headers;
     this.writes = writes;
     this.operations = operations;
-    this.pools = pools;
   }
 
   @Operation(
@@ -187,46 +178,11 @@ final class TransactionsController {
     TransactionOperations.Authorized last =
         operations.authorize(request, body == null ? null : body.operations());
     long step = TransactionOperations.step(request);
-    Attribution attribution = request.attribution();
     boolean isInSlot = request.getHeader(CallId.HEADER) != null;
-    Runnable standIn = isInSlot && !last.isLarge() ? writes.standIn(request, response) : null;
-    WriteExecutor.Execution<CommittedTransaction> execution =
-        (session, records) -> {
-          var commit =
-              new FinalStep(
-                  step,
-                  last.work()::run,
-                  attribution,
-                  keys -> caller.require(Action.WRITE, keys),
-                  pending -> records.apply(executed(pending)),
-                  isInSlot,
-                  standIn);
-          return executed(
-              last.isLarge()
-                  ? pools.write(() -> session.registry().commit(transaction, commit))
-                  : session.registry().commit(transaction, commit));
-        };
-    writes.commit(
+    writes.run(
         request,
         response,
-        execution,
-        (done, revision, durable) ->
-            WriteExecutor.WriteResponse.ok(
-                TransactionJson.committed(
-                    id, revision, durable(done, durable), done.generatedKeys())));
-  }
-
-  private static Executed<CommittedTransaction> executed(CommittedTransaction transaction) {
-    return new Executed<>(
-        transaction, transaction.revision(), transaction.wrote(), 1, transaction.generatedKeys());
-  }
-
-  /**
-   * Returns the durable revision at the time of the commit, so that a repeated response is the
-   * same.
-   */
-  private static long durable(CommittedTransaction done, long byNow) {
-    return byNow == RevisionPlaceholder.VALUE ? byNow : done.durable().value();
+        new CommitCommand(id, transaction, caller, last, step, request.attribution(), isInSlot));
   }
 
   @Operation(

@@ -2,7 +2,6 @@ package io.varve.txn;
 
 import io.varve.backpressure.WriteAdmission;
 import io.varve.model.HistoryErrors;
-import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -153,38 +152,16 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /**
-   * Runs {@code work} like {@link #execute(TransactionOptions, Function)} and stores idempotency
-   * records with the commit, so that a repeated request gets the same response. {@code records}
-   * makes them from the result before the commit: if something was written, the revision in it is
-   * still the one that was read. If {@code records} throws, nothing is committed.
+   * Runs {@code work} like {@link #execute(TransactionOptions, Function)}, and stores the
+   * idempotency records of {@code requester} with the commit.
    */
   public <T> Executed<T> execute(
-      TransactionOptions options,
-      Function<WriteView, T> work,
-      Function<Executed<T>, List<IdempotencyRecord>> records) {
-    return execute(options, work, records, null);
-  }
-
-  /**
-   * Runs {@code work} like {@link #execute(TransactionOptions, Function, Function)}. With a
-   * stand-in, a lone commit writes and syncs the log on the calling thread, which is faster but
-   * waits for a disk that hangs.
-   *
-   * @param standIn tells the client that the outcome is unknown, if the calling thread is still in
-   *     that write after the commit timeout. It runs at most once, on another thread. This method
-   *     then throws the unknown outcome, once the disk and the stand-in have returned.
-   */
-  public <T> Executed<T> execute(
-      TransactionOptions options,
-      Function<WriteView, T> work,
-      Function<Executed<T>, List<IdempotencyRecord>> records,
-      @Nullable Runnable standIn) {
+      TransactionOptions options, Function<WriteView, T> work, Requester<T> requester) {
     return execute(
         options,
         () -> committer.readClock().snapshotNow(store::snapshotOfOrdered),
         work,
-        records,
-        standIn);
+        requester);
   }
 
   /**
@@ -195,18 +172,17 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       TransactionOptions options,
       Supplier<Snapshot> ordered,
       Function<? super Transaction, T> work,
-      Function<Executed<T>, List<IdempotencyRecord>> records,
-      @Nullable Runnable standIn) {
+      Requester<T> requester) {
     Reservation reservation = null;
     try {
       for (int attempt = 1; ; attempt++) {
         try (Transaction transaction = begin(running, options, ordered, _ -> {})) {
           transaction.commitWith(reservation);
-          transaction.useStandIn(standIn);
+          transaction.useStandIn(requester.standIn());
           T result = apply(() -> work.apply(transaction), transaction);
           boolean writes = transaction.hasWrites();
           Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
-          switch (transaction.commit(apply(() -> records.apply(ahead), transaction))) {
+          switch (transaction.commit(apply(() -> requester.records(ahead), transaction))) {
             case CommitResult.Committed committed -> {
               release(reservation);
               return executed(ahead, committed);
@@ -258,7 +234,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   /** Runs {@code work} like {@link #execute}, but shows it expired keys too. */
   <T> Executed<T> executeOnStored(TransactionOptions options, Function<Transaction, T> work) {
-    return execute(options, store::snapshotOfOrdered, work, _ -> List.of(), null);
+    return execute(options, store::snapshotOfOrdered, work, _ -> List.of());
   }
 
   private <T> T apply(Supplier<T> work, Transaction transaction) {

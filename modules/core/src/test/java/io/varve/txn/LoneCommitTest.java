@@ -63,8 +63,7 @@ final class LoneCommitTest {
               view.put(Key.of(key), Value.of(value));
               return true;
             },
-            _ -> List.of(),
-            standIn)
+            new TestRequester<>(_ -> List.of(), standIn))
         .revision();
   }
 

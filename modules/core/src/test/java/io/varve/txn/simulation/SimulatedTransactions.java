@@ -20,6 +20,7 @@ import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TestManager;
+import io.varve.txn.TestRequester;
 import io.varve.txn.Transaction;
 import io.varve.txn.TransactionState;
 import io.varve.txn.WriteView;
@@ -521,8 +522,8 @@ final class SimulatedTransactions {
                               .with(isolation)
                               .attributedTo(sim.nextAttribution()),
                           view -> work(view, twin, onlyReads, givesUp),
-                          ahead -> checkAhead(ahead, twin, records, recordsFail),
-                          standIn));
+                          new TestRequester<Long>(
+                              ahead -> checkAhead(ahead, twin, records, recordsFail), standIn)));
       checkExecuted(twin, outcome, stalled, !records.isEmpty());
     } catch (GivenUp _) {
       sim.didNotCommit();

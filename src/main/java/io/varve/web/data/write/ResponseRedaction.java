@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.data.write;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRanges;

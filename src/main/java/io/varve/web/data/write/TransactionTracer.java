@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.data.write;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;

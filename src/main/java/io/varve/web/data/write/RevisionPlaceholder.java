@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.data.write;
 
 import io.varve.model.Key;
 import io.varve.model.RevisionKey;
@@ -26,7 +26,7 @@ public final class RevisionPlaceholder {
   public static final long VALUE = -1;
 
   /** Stands for the revision in a key, see {@link RevisionKey#digits}. */
-  static final char KEY_MARKER = 1;
+  public static final char KEY_MARKER = 1;
 
   /** What follows {@link #KEY_MARKER}: the number of the key in its commit. */
   private static final int NUMBER_BYTES = "-000000".length();

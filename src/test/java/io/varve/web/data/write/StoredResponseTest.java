@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.data.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,0 +1,51 @@
+package io.varve.web.data.write;
+
+import io.varve.model.IdempotencyId;
+import io.varve.web.idempotency.CallId;
+import io.varve.web.idempotency.IdempotencyKey;
+import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.request.ApiRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request whose response is stored, because it has an idempotency key or a call id.
+ *
+ * @param id the id of its idempotency record
+ * @param call its call id, or null if it has an idempotency key
+ * @param keep how long the response is stored
+ * @param share the heap that the request holds
+ */
+record RecordedRequest(
+    IdempotencyId id,
+    @Nullable CallId call,
+    Duration keep,
+    RequestFingerprint fingerprint,
+    ByteBudget.Share share) {
+  /**
+   * Returns null if the request has neither. {@code keyTtl} is the time to keep a key's response.
+   */
+  static @Nullable RecordedRequest of(ApiRequest request, Duration keyTtl, InstantSource clock) {
+    String callerId = request.caller().principal().id();
+    CallId call = CallId.of(request);
+    if (call != null) {
+      return new RecordedRequest(
+          call.recordId(callerId),
+          call,
+          call.keep(clock.millis()),
+          RequestFingerprint.of(call),
+          request.budget());
+    }
+    IdempotencyId id = IdempotencyKey.of(request, callerId);
+    return id == null
+        ? null
+        : new RecordedRequest(id, null, keyTtl, RequestFingerprint.of(request), request.budget());
+  }
+
+  /** Reserves the heap for the copies of a large response. */
+  void reserve(long templateBytes) {
+    share.add(StoredResponse.COPIES * templateBytes);
+  }
+}

@@ -1,0 +1,83 @@
+package io.varve.web.data.write;
+
+import io.varve.model.Durability;
+import io.varve.model.IdempotencyRecord;
+import io.varve.mvcc.MvccStore;
+import io.varve.txn.Executed;
+import io.varve.web.json.BudgetedJsonWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the response to one request into idempotency records, and remembers the response that it
+ * recorded last. Used by one thread at a time.
+ */
+final class ResponseRecorder<T> {
+  private final MvccStore store;
+  private final WriteCommand<T> command;
+  private final WriteResponder responder;
+  private final RecordedRequest request;
+  private final RecordAdmission admission;
+  private @Nullable StoredResponse last;
+
+  ResponseRecorder(
+      MvccStore store,
+      WriteCommand<T> command,
+      WriteResponder responder,
+      RecordedRequest request,
+      RecordAdmission admission) {
+    this.store = store;
+    this.command = command;
+    this.responder = responder;
+    this.request = request;
+    this.admission = admission;
+  }
+
+  /** The response that was recorded last, or null if none was. */
+  @Nullable StoredResponse last() {
+    return last;
+  }
+
+  /** Records the response to a commit to come. Over the limit, a key's response needs a write. */
+  List<IdempotencyRecord> toRecords(Executed<T> pending) {
+    if (request.call() == null && admission.isOverLimit() && !pending.wrote()) {
+      return List.of();
+    }
+    long read = pending.wrote() ? 0 : pending.revision().value();
+    long revision = pending.wrote() ? RevisionPlaceholder.VALUE : read;
+    long durable =
+        store.durability() == Durability.SYNC_ON_COMMIT ? revision : store.durable().value();
+    WriteResponse response = command.toResponse(pending.result(), revision, durable);
+    return toRecords(response, responder.template(response), read);
+  }
+
+  /** Records the response to what an earlier commit did, whose revisions are all known. */
+  List<IdempotencyRecord> toRecordsAfterCommit(Executed<T> done) {
+    long revision = done.revision().value();
+    WriteResponse response = command.toResponse(done.result(), revision, store.durable().value());
+    return toRecords(response, responder.body(response, done), revision);
+  }
+
+  /** Records that the call was refused. Throws {@code STORE_UNAVAILABLE} over the limit. */
+  List<IdempotencyRecord> toRecordsOfRefusal() {
+    admission.requireCapacityForRefusal();
+    return charge(StoredResponse.refused(request.fingerprint().bytes()));
+  }
+
+  private List<IdempotencyRecord> toRecords(
+      WriteResponse response, BudgetedJsonWriter.Content body, long read) {
+    byte[] template = StoredResponse.template(body, request::reserve);
+    byte[] fingerprint = request.fingerprint().bytes();
+    StoredResponse stored =
+        template == null || !admission.admitsBody(template.length)
+            ? StoredResponse.gone(read, fingerprint)
+            : new StoredResponse(
+                response.status(), response.hasEtag(), read, fingerprint, template);
+    last = stored;
+    return charge(stored);
+  }
+
+  private List<IdempotencyRecord> charge(StoredResponse stored) {
+    return admission.charge(stored.toRecords(request.id(), request.keep()));
+  }
+}

@@ -1,0 +1,35 @@
+package io.varve.web.data.write;
+
+import io.varve.store.StoreSession;
+import io.varve.txn.Executed;
+import io.varve.txn.Requester;
+import io.varve.txn.WriteView;
+import io.varve.txn.options.TransactionOptions;
+
+/**
+ * What a request asks the store to write, and the response that it gets. A controller creates one
+ * command for each request, and passes it to {@link WriteExecutor}.
+ *
+ * @param <T> the result of the write
+ */
+public sealed interface WriteCommand<T> {
+  /** Returns the response. Both revisions may be {@link RevisionPlaceholder#VALUE}. */
+  WriteResponse toResponse(T result, long revision, long durableRevision);
+
+  /** Whether the write may take long, so that it runs on a pool and not on the request's thread. */
+  boolean isLarge();
+
+  /** A write that runs in a transaction of its own. */
+  non-sealed interface InNewTransaction<T> extends WriteCommand<T> {
+    TransactionOptions options();
+
+    /** Reads and writes. Runs again after a conflict. */
+    T execute(WriteView view);
+  }
+
+  /** The commit of an interactive transaction, which a full table of records does not refuse. */
+  non-sealed interface OfOpenTransaction<T> extends WriteCommand<T> {
+    /** Commits, and stores the records of {@code requester} with the commit. */
+    Executed<T> commit(StoreSession session, Requester<T> requester);
+  }
+}

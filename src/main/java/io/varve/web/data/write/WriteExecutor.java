@@ -1,0 +1,281 @@
+package io.varve.web.data.write;
+
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.Key;
+import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
+import io.varve.model.history.Attribution;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.security.access.Action;
+import io.varve.security.access.Principal;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreSession;
+import io.varve.txn.Executed;
+import io.varve.txn.IdempotentRequests;
+import io.varve.txn.Requester;
+import io.varve.txn.append.GeneratedKeys;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.web.idempotency.CallId;
+import io.varve.web.idempotency.IdempotencyKey;
+import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/**
+ * Runs writes and sends their responses. A write with an idempotency key or a {@link CallId} runs
+ * once, however often it is sent. Thread-safe.
+ */
+@Component
+public final class WriteExecutor {
+  private static final Logger log = LoggerFactory.getLogger(WriteExecutor.class);
+
+  private static final Set<ErrorCode> REFUSALS_BY_STATE =
+      EnumSet.of(
+          ErrorCode.PRECONDITION_FAILED,
+          ErrorCode.NOT_A_NUMBER,
+          ErrorCode.NUMBER_OUT_OF_RANGE,
+          ErrorCode.TRANSACTION_CONFLICT);
+
+  private final StoreManager stores;
+  private final WebLimits limits;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+  private final TransactionTracer spans;
+  private final WriteResponder responder;
+
+  WriteExecutor(
+      StoreManager stores,
+      WebLimits limits,
+      Bulkheads bulkheads,
+      WorkPools pools,
+      TransactionTracer spans,
+      WriteResponder responder) {
+    this.stores = stores;
+    this.limits = limits;
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+    this.spans = spans;
+    this.responder = responder;
+  }
+
+  /**
+   * Runs {@code command}, unless it ran before, and responds. The request's body must have been
+   * read.
+   */
+  public <T> void run(ApiRequest request, HttpServletResponse response, WriteCommand<T> command)
+      throws IOException {
+    new Call<>(request, response, command).run();
+  }
+
+  /** One write, from the claim of its idempotency record to its response. */
+  private final class Call<T> implements Requester<T> {
+    private final ApiRequest request;
+    private final HttpServletResponse response;
+    private final WriteCommand<T> command;
+    private final @Nullable Attribution attribution;
+
+    /**
+     * One session throughout: a key that is claimed in one store must not run a write in another.
+     */
+    private final StoreSession session;
+
+    /** Null as long as the response is not to be stored. */
+    private @Nullable ResponseRecorder<T> recorder;
+
+    Call(ApiRequest request, HttpServletResponse response, WriteCommand<T> command) {
+      this.request = request;
+      this.response = response;
+      this.command = command;
+      this.attribution = request.attribution();
+      this.session = stores.current();
+    }
+
+    void run() throws IOException {
+      RecordedRequest recorded =
+          RecordedRequest.of(request, limits.idempotencyTtl(), session.store().clock());
+      if (recorded == null) {
+        respond(commit());
+        return;
+      }
+      CommittedIdempotencyRecord earlier;
+      Executed<T> done = null;
+      try (IdempotentRequests.Claim claim = session.idempotentRequests().claim(recorded.id())) {
+        CallId call = recorded.call();
+        earlier = call == null ? claim.stored() : recordOf(call, claim.stored());
+        if (earlier == null) {
+          done = commitOnce(recorded, claim.stored());
+        }
+      } // the response may take as long as the client does
+      if (earlier != null) {
+        replay(recorded, earlier);
+      } else if (done != null) {
+        respond(done);
+      }
+    }
+
+    /**
+     * Returns the record of a call that has run, or null if the call is new. Throws if that cannot
+     * be told, so that a duplicate never runs.
+     *
+     * @param latest the record of the call's slot, or null
+     */
+    private @Nullable CommittedIdempotencyRecord recordOf(
+        CallId call, @Nullable CommittedIdempotencyRecord latest) {
+      long sequence =
+          latest == null
+              ? -1
+              : RequestFingerprint.sequenceIn(StoredResponse.decode(latest).fingerprint());
+      if (!call.client().store().equals(session.store().storeId())) {
+        StoreException refusal =
+            TransactionErrors.clientOfAnotherStore(session.idempotentRequests().storeAgeMs());
+        throw sequence < call.sequence() ? refusal : refusal.withUnknownOutcome();
+      }
+      if (sequence > call.sequence()) {
+        throw TransactionErrors.callSuperseded(call.sequence(), sequence);
+      }
+      if (sequence == call.sequence()) {
+        return latest;
+      }
+      call.requireUnexpired(session.store().idempotency().timeMs(), limits.idempotencyTtl());
+      return null;
+    }
+
+    /** Commits a write that has not run yet. {@code latest} is the record of its slot, or null. */
+    private Executed<T> commitOnce(
+        RecordedRequest recorded, @Nullable CommittedIdempotencyRecord latest) {
+      Principal caller = request.caller().principal();
+      if (!caller.allowsSome(Action.WRITE)) {
+        return commit(); // a call that cannot write is safe to repeat, and its record would be a
+        // commit
+      }
+      IdempotencyTable table = session.store().idempotency();
+      boolean isCommit = command instanceof WriteCommand.OfOpenTransaction;
+      RecordAdmission admission =
+          recorded.call() == null
+              ? RecordAdmission.ofKey(table, caller.id(), isCommit)
+              : RecordAdmission.ofSlot(table, caller.id(), latest, isCommit);
+      var responses =
+          new ResponseRecorder<>(session.store(), command, responder, recorded, admission);
+      recorder = responses;
+      if (recorded.call() != null) {
+        return commitInSlot(responses);
+      }
+      Executed<T> done = commit();
+      if (responses.last() == null && !admission.isOverLimit()) { // done before, without this key
+        recordEarlierCommit(responses, done);
+      }
+      return done;
+    }
+
+    /**
+     * Commits a call of a slot. If the state of the keys refuses the call, that is recorded too,
+     * because a duplicate that arrives later might succeed, after the client has reported that
+     * nothing was written.
+     */
+    private Executed<T> commitInSlot(ResponseRecorder<T> responses) {
+      try {
+        return commit();
+      } catch (StoreException e) {
+        boolean hasEndedTransaction = e.context().containsKey("state");
+        if (REFUSALS_BY_STATE.contains(e.code()) && !hasEndedTransaction) {
+          commitAlone(responses.toRecordsOfRefusal());
+        }
+        throw e;
+      }
+    }
+
+    /** Waits for a permit, and commits. The span does not include that wait. */
+    private Executed<T> commit() {
+      return bulkheads.write(
+          () -> spans.observe(() -> command.isLarge() ? pools.write(this::execute) : execute()));
+    }
+
+    private Executed<T> execute() {
+      return switch (command) {
+        case WriteCommand.OfOpenTransaction<T> open -> open.commit(session, this);
+        case WriteCommand.InNewTransaction<T> write ->
+            session
+                .transactions()
+                .execute(
+                    write.options().attributedTo(attribution),
+                    view -> {
+                      responder.setReadRevision(response, view.readRevision());
+                      return write.execute(view);
+                    },
+                    this);
+      };
+    }
+
+    @Override
+    public List<IdempotencyRecord> records(Executed<T> pending) {
+      return recorder == null ? List.of() : recorder.toRecords(pending);
+    }
+
+    /** A write on a pool needs no stand-in, because the thread of the request does not sync. */
+    @Override
+    public @Nullable Runnable standIn() {
+      return command.isLarge() ? null : () -> responder.sendUnknownOutcome(request, response);
+    }
+
+    /**
+     * Stores the response to a write that was done before, in a commit of its own, so that the key
+     * cannot be used for another request. If the store takes no writes, the response is still
+     * right, and a retry finds it again by the transaction.
+     */
+    private void recordEarlierCommit(ResponseRecorder<T> responses, Executed<T> done) {
+      try {
+        commitAlone(responses.toRecordsAfterCommit(done));
+      } catch (StoreException e) {
+        log.warn(
+            "Cannot store the idempotency record of a committed transaction; a retry of the commit"
+                + " still gets the same response. {}",
+            e.getMessage());
+      }
+    }
+
+    /** Stores idempotency records in a commit without writes. */
+    private void commitAlone(List<IdempotencyRecord> records) {
+      var _ =
+          bulkheads.write(
+              () ->
+                  session
+                      .transactions()
+                      .execute(TransactionOptions.DEFAULTS, _ -> true, _ -> records));
+    }
+
+    private void respond(Executed<T> done) throws IOException {
+      StoredResponse stored = recorder == null ? null : recorder.last();
+      if (stored == null || stored.isGone()) { // not recorded, or too long to be stored
+        responder.send(request, response, command, done);
+      } else {
+        responder.sendStored(response, stored, done.revision().value(), done.generatedKeys());
+      }
+    }
+
+    private void replay(RecordedRequest recorded, CommittedIdempotencyRecord earlier)
+        throws IOException {
+      StoredResponse stored =
+          StoredResponse.replay(
+              earlier, recorded.fingerprint(), session.store().idempotency()::find);
+      if (stored.isLarge()) {
+        recorded.reserve(stored.template().length);
+      }
+      response.setHeader(IdempotencyKey.REPLAYED, "true");
+      List<Key> generated = GeneratedKeys.storedWith(session.store(), earlier);
+      responder.sendStored(response, stored, stored.revision(earlier.revision()), generated);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.varve.web.data.write;
+
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.store.StoreManager;
+import io.varve.txn.Executed;
+import io.varve.web.http.EntityTags;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.BudgetedJsonWriter;
+import io.varve.web.json.NdjsonOutput;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.problem.ProblemWriter;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Sends the responses to writes, fresh or stored. Thread-safe. */
+@Component
+final class WriteResponder {
+  private final StoreManager stores;
+  private final WorkPools pools;
+  private final RevisionHeaders headers;
+  private final ProblemWriter problems;
+  private final ObjectWriter writer;
+
+  WriteResponder(
+      StoreManager stores,
+      WorkPools pools,
+      RevisionHeaders headers,
+      ProblemWriter problems,
+      JsonMapper json) {
+    this.stores = stores;
+    this.pools = pools;
+    this.headers = headers;
+    this.problems = problems;
+    this.writer = NdjsonOutput.writer(json);
+  }
+
+  /** Names the revision that a transaction reads, which an error response then includes. */
+  void setReadRevision(HttpServletResponse response, Revision revision) {
+    headers.set(response, revision);
+  }
+
+  void sendUnknownOutcome(ApiRequest request, HttpServletResponse response) {
+    problems.sendUnknownOutcome(request, response);
+  }
+
+  /**
+   * Sends the response of {@code command}. A large response is serialized on a pool. The share of
+   * the request tells its size, because the share includes what was read.
+   */
+  <T> void send(
+      ApiRequest request, HttpServletResponse response, WriteCommand<T> command, Executed<T> done)
+      throws IOException {
+    ByteBudget.Share share = request.budget();
+    WriteResponse result =
+        command.toResponse(done.result(), done.revision().value(), stores.durable().value());
+    BudgetedJsonWriter body =
+        share.bytes() > WorkPools.LARGE_BYTES
+            ? pools.next(() -> BudgetedJsonWriter.of(share, body(result, done)))
+            : null;
+    setHeaders(response, result.status(), result.hasEtag(), done.revision());
+    if (body == null) {
+      body(result, done).writeTo(response.getOutputStream());
+    } else {
+      body.sendAsBody(response);
+    }
+  }
+
+  /** Sends a stored response, with its revision and its generated keys filled in. */
+  void sendStored(
+      HttpServletResponse response, StoredResponse stored, long revision, List<Key> generated)
+      throws IOException {
+    byte[] body = RevisionPlaceholder.fill(stored.template(), revision, generated);
+    setHeaders(response, stored.status(), stored.hasEtag(), new Revision(revision));
+    response.setContentLength(body.length);
+    response.getOutputStream().write(body);
+  }
+
+  /** Returns the body of the response to a write that has not committed yet, with placeholders. */
+  BudgetedJsonWriter.Content template(WriteResponse response) {
+    return out -> writer.writeValue(out, response.body());
+  }
+
+  /** Returns the body of the response to a write that has committed. */
+  BudgetedJsonWriter.Content body(WriteResponse response, Executed<?> done) {
+    return out -> writer.writeValue(withGeneratedKeys(out, done), response.body());
+  }
+
+  private static OutputStream withGeneratedKeys(OutputStream out, Executed<?> done) {
+    List<Key> keys = done.generatedKeys();
+    return keys.isEmpty() ? out : RevisionPlaceholder.filling(out, done.revision().value(), keys);
+  }
+
+  private void setHeaders(
+      HttpServletResponse response, int status, boolean tagged, Revision revision) {
+    response.setStatus(status);
+    headers.set(response, revision);
+    if (tagged) {
+      response.setHeader(HttpHeaders.ETAG, EntityTags.of(stores.storeId(), revision));
+    }
+    response.setContentType(MediaType.APPLICATION_JSON_VALUE);
+  }
+}
