@@ -1,10 +1,10 @@
 package io.varve.web.etcd;
 
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.Credentials;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.Credentials;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.KeyInterval;
 import io.varve.etcd.server.JsonGateway;
 import io.varve.etcd.store.EtcdErrors;
 import io.varve.etcd.store.RowLayout;

@@ -1,6 +1,6 @@
 package io.varve.web.etcd;
 
-import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.model.Credentials;
 import io.varve.etcd.server.HttpCall;
 import io.varve.etcd.server.JsonGateway;
 import io.varve.evm.Chain;

@@ -1,13 +1,12 @@
 package io.varve.web.etcd;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.etcd.backend.Allocation;
-import io.varve.etcd.backend.Backend;
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.Connection;
-import io.varve.etcd.backend.Credentials;
-import io.varve.etcd.backend.Node;
-import io.varve.etcd.backend.Store;
+import io.varve.etcd.model.Allocation;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.Connection;
+import io.varve.etcd.model.Credentials;
+import io.varve.etcd.node.Backend;
+import io.varve.etcd.node.Node;
 import io.varve.etcd.store.EtcdErrors;
 import io.varve.etcd.store.RowLayout;
 import io.varve.etcd.store.ScanPool;
@@ -54,7 +53,7 @@ public final class ServiceBackend implements Backend {
   }
 
   @Override
-  public Store store() {
+  public SessionStore store() {
     ScanPool pool =
         new ScanPool() {
           @Override

@@ -2,7 +2,7 @@ package io.varve.etcd.kv;
 
 import io.varve.etcd.api.Compare;
 import io.varve.etcd.api.KeyValue;
-import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.model.KeyInterval;
 
 /** Evaluates the compares of a transaction. */
 final class Compares {

@@ -2,8 +2,8 @@ package io.varve.etcd.kv;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.RowSnapshot;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -38,7 +38,7 @@ final class CountCache {
         known == null ? view.count(keys) : known.count - view.count(difference(known.keys, keys));
     ByteString end = keys.end();
     int boundBytes = keys.start().size() + (end == null ? 0 : end.size());
-    if (count > Snapshot.SMALL_PAGE && boundBytes <= MAX_BOUND_BYTES) {
+    if (count > RowSnapshot.SMALL_PAGE && boundBytes <= MAX_BOUND_BYTES) {
       add(new Count(view.revision(), keys, count));
     }
     return count;

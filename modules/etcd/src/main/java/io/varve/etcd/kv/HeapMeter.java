@@ -2,8 +2,8 @@ package io.varve.etcd.kv;
 
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
-import io.varve.etcd.backend.Allocation;
-import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.model.Allocation;
+import io.varve.etcd.model.EtcdError;
 
 /** Counts the heap that one request takes for its results and changes. Used by one thread. */
 public final class HeapMeter {

@@ -22,14 +22,14 @@ import io.varve.etcd.api.ResignRequest;
 import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.api.TxnResponse;
 import io.varve.etcd.api.UnlockRequest;
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Lease;
-import io.varve.etcd.backend.Snapshot;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Transaction;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.Lease;
+import io.varve.etcd.store.RowSnapshot;
+import io.varve.etcd.store.RowTransaction;
+import io.varve.etcd.store.SessionStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public final class Keyspace {
   /** Leaves half of the revisions that the store can assign. */
   private static final long MAX_IMPORTED_REVISION = 1L << 52;
 
-  private final Store store;
+  private final SessionStore store;
   private final Writer writer;
   private final CountCache counts = new CountCache();
   private final LeaseDeadlines deadlines;
@@ -55,14 +55,14 @@ public final class Keyspace {
   private volatile boolean hasDeadlines;
 
   /** {@code maxLeaseBytes} bounds the heap that leases take. */
-  public Keyspace(Store store, LongSupplier nanoTime, long maxLeaseBytes) {
+  public Keyspace(SessionStore store, LongSupplier nanoTime, long maxLeaseBytes) {
     this.store = store;
     this.writer = new Writer(store);
     this.deadlines = new LeaseDeadlines(nanoTime);
     this.leases = new Leases(store, writer, deadlines, maxLeaseBytes);
   }
 
-  public Store store() {
+  public SessionStore store() {
     return store;
   }
 
@@ -81,7 +81,7 @@ public final class Keyspace {
     return leases;
   }
 
-  private boolean startDeadlines(Transaction transaction) {
+  private boolean startDeadlines(RowTransaction transaction) {
     if (!hasDeadlines) {
       transaction.forEachLease(deadlines::start);
       hasDeadlines = true;
@@ -94,7 +94,7 @@ public final class Keyspace {
     return deadlines.size();
   }
 
-  /** Commits {@link Transaction#writeState} if {@code isNeeded} holds once it is its turn. */
+  /** Commits {@link RowTransaction#writeState} if {@code isNeeded} holds once it is its turn. */
   public void writeStateIf(BooleanSupplier isNeeded) {
     var _ =
         writer.write(
@@ -109,7 +109,7 @@ public final class Keyspace {
 
   public RangeResponse range(RangeRequest request, RequestContext context) {
     context.caller().requireRead(KeyInterval.of(request.getKey(), request.getRangeEnd()));
-    try (Snapshot snapshot = store.snapshot()) {
+    try (RowSnapshot snapshot = store.snapshot()) {
       return execution(snapshot, context)
           .range(request)
           .setHeader(context.header(snapshot.revision()))
@@ -135,7 +135,7 @@ public final class Keyspace {
 
   /** Executes a transaction that {@link RequestCheck#isReadOnly}, on any node. */
   public TxnResponse readTxn(TxnRequest request, RequestContext context) {
-    try (Snapshot snapshot = store.snapshot()) {
+    try (RowSnapshot snapshot = store.snapshot()) {
       prepare(request, snapshot, context.caller());
       return execution(snapshot, context)
           .txn(request)
@@ -160,7 +160,7 @@ public final class Keyspace {
         .build();
   }
 
-  private TxnExecution execution(Snapshot snapshot, RequestContext context) {
+  private TxnExecution execution(RowSnapshot snapshot, RequestContext context) {
     return new TxnExecution(store, snapshot, counts, context);
   }
 
@@ -169,12 +169,12 @@ public final class Keyspace {
    * into the cache, so that other writers do not wait for the disk.
    */
   private void prepare(List<RequestOp> operations, Caller caller) {
-    try (Snapshot snapshot = store.snapshot()) {
+    try (RowSnapshot snapshot = store.snapshot()) {
       operations.forEach(operation -> prepare(operation, snapshot, caller));
     }
   }
 
-  private static void prepare(TxnRequest txn, Snapshot snapshot, Caller caller) {
+  private static void prepare(TxnRequest txn, RowSnapshot snapshot, Caller caller) {
     for (Compare compare : txn.getCompareList()) {
       KeyInterval keys = KeyInterval.of(compare.getKey(), compare.getRangeEnd());
       caller.requireRead(keys);
@@ -184,7 +184,7 @@ public final class Keyspace {
     txn.getFailureList().forEach(operation -> prepare(operation, snapshot, caller));
   }
 
-  private static void prepare(RequestOp operation, Snapshot snapshot, Caller caller) {
+  private static void prepare(RequestOp operation, RowSnapshot snapshot, Caller caller) {
     switch (operation.getRequestCase()) {
       case REQUEST_RANGE -> {
         RangeRequest range = operation.getRequestRange();
@@ -207,7 +207,7 @@ public final class Keyspace {
     }
   }
 
-  private static void prefetch(KeyInterval keys, Snapshot snapshot) {
+  private static void prefetch(KeyInterval keys, RowSnapshot snapshot) {
     if (keys.isSingle()) {
       var _ = snapshot.get(keys.start());
     }
@@ -238,7 +238,7 @@ public final class Keyspace {
     if (key.isEmpty() || !caller.mayWrite(KeyInterval.single(key))) {
       return false;
     }
-    try (Snapshot snapshot = store.snapshot()) {
+    try (RowSnapshot snapshot = store.snapshot()) {
       KeyValue entry = snapshot.get(key);
       return entry != null && entry.getLease() != 0;
     }
@@ -258,7 +258,7 @@ public final class Keyspace {
     if (!context.caller().mayWrite(KeyInterval.ALL)) {
       context.caller().requireOperator();
     }
-    Function<Transaction, Boolean> compact =
+    Function<RowTransaction, Boolean> compact =
         transaction -> {
           if (request.getRevision() <= transaction.compactedRevision()) {
             throw EtcdError.COMPACTED.exception();
@@ -289,7 +289,7 @@ public final class Keyspace {
       throw EtcdException.malformed("An imported lease must have its id.");
     }
     leases().requireRoom(imports.keySet());
-    Function<Transaction, Boolean> write =
+    Function<RowTransaction, Boolean> write =
         transaction -> {
           imports.values().forEach(transaction::putLease);
           Set<ByteString> seen = new TreeSet<>(KeyInterval.ORDER);
@@ -321,7 +321,7 @@ public final class Keyspace {
     }
   }
 
-  private static void importKey(KeyValue entry, Set<Long> newLeases, Transaction transaction) {
+  private static void importKey(KeyValue entry, Set<Long> newLeases, RowTransaction transaction) {
     long lease = entry.getLease();
     if (lease != 0 && !newLeases.contains(lease) && !transaction.hasLease(lease)) {
       throw EtcdError.LEASE_NOT_FOUND.exception();

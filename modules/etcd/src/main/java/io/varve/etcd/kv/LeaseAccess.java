@@ -1,9 +1,9 @@
 package io.varve.etcd.kv;
 
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Lease;
-import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.Lease;
+import io.varve.etcd.store.RowSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -38,7 +38,7 @@ final class LeaseAccess {
    * Requires the right to revoke a lease, or to attach a key to it: the caller may write all its
    * keys, and owns it if it has none. A lease that does not exist passes.
    */
-  static void requireControl(Snapshot snapshot, long id, Caller caller) {
+  static void requireControl(RowSnapshot snapshot, long id, Caller caller) {
     Lease lease = id == 0 || caller.mayWrite(KeyInterval.ALL) ? null : snapshot.lease(id);
     if (lease == null) {
       return;
@@ -59,7 +59,7 @@ final class LeaseAccess {
   /**
    * Returns whether a lease exists for the caller: it is its own, or has a key that it may read.
    */
-  static boolean isVisible(Snapshot snapshot, long id, String owner, Caller caller) {
+  static boolean isVisible(RowSnapshot snapshot, long id, String owner, Caller caller) {
     boolean[] isVisible = {
       owner.isEmpty() || caller.mayRead(KeyInterval.ALL) || owner.equals(ownerOf(caller))
     };

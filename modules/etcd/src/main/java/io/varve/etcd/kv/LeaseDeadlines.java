@@ -1,7 +1,7 @@
 package io.varve.etcd.kv;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.etcd.backend.Lease;
+import io.varve.etcd.store.Lease;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -9,14 +9,14 @@ import io.varve.etcd.api.LeaseRevokeResponse;
 import io.varve.etcd.api.LeaseStatus;
 import io.varve.etcd.api.LeaseTimeToLiveRequest;
 import io.varve.etcd.api.LeaseTimeToLiveResponse;
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Lease;
-import io.varve.etcd.backend.Snapshot;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Transaction;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.Lease;
+import io.varve.etcd.store.RowSnapshot;
+import io.varve.etcd.store.RowTransaction;
+import io.varve.etcd.store.SessionStore;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class Leases {
   /** How many expiries share a sync. */
   private static final int EXPIRIES_AT_A_TIME = 256;
 
-  private final Store store;
+  private final SessionStore store;
   private final Writer writer;
   private final LeaseDeadlines deadlines;
   private final long maxHeapBytes;
@@ -70,7 +70,7 @@ public final class Leases {
   }
 
   /** {@code maxHeapBytes} bounds all deadlines together, and the deletes of one commit. */
-  Leases(Store store, Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
+  Leases(SessionStore store, Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
     this.store = store;
     this.writer = writer;
     this.deadlines = deadlines;
@@ -90,7 +90,7 @@ public final class Leases {
     long ttlSeconds = ttlOf(request);
     long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
     Lease lease = new Lease(id, ttlSeconds, LeaseAccess.ownerOf(context.caller()));
-    Function<Transaction, Long> grant =
+    Function<RowTransaction, Long> grant =
         transaction -> {
           if (deadlines.get(id) != null) {
             throw EtcdError.LEASE_EXISTS.exception();
@@ -129,7 +129,7 @@ public final class Leases {
     if (deadline != null
         && !caller.mayWrite(KeyInterval.ALL)
         && !deadline.owner().equals(LeaseAccess.ownerOf(caller))) {
-      try (Snapshot snapshot = store.snapshot()) {
+      try (RowSnapshot snapshot = store.snapshot()) {
         LeaseAccess.requireControl(snapshot, id, caller);
       }
     }
@@ -144,7 +144,7 @@ public final class Leases {
     Caller caller = context.caller();
     caller.requireSomeWrite();
     long id = request.getID();
-    Function<Transaction, Boolean> revoke =
+    Function<RowTransaction, Boolean> revoke =
         transaction -> {
           if (deadlines.get(id) == null) {
             throw EtcdError.LEASE_NOT_FOUND.exception();
@@ -215,7 +215,7 @@ public final class Leases {
    * Deletes a lease with its keys. If they exceed a commit, it deletes only some and returns false:
    * such a lease must still end.
    */
-  private boolean delete(Transaction transaction, long id, LongConsumer onDeletedBytes) {
+  private boolean delete(RowTransaction transaction, long id, LongConsumer onDeletedBytes) {
     long[] bytesLeft = {maxCommitBytes()};
     transaction.forEachKeyOfLease(
         id,
@@ -248,7 +248,7 @@ public final class Leases {
             .setTTL(-1);
     LeaseDeadlines.Deadline deadline = found.result().orElse(null);
     if (deadline != null) {
-      try (Snapshot snapshot = store.snapshotAt(found.revision())) {
+      try (RowSnapshot snapshot = store.snapshotAt(found.revision())) {
         if (request.getKeys()) {
           snapshot.forEachKeyOfLease(id, key -> add(response, key, context));
         }

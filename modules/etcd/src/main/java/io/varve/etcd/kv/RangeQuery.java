@@ -3,7 +3,7 @@ package io.varve.etcd.kv;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.RangeRequest;
 import io.varve.etcd.api.RangeResponse;
-import io.varve.etcd.backend.KeyInterval;
+import io.varve.etcd.model.KeyInterval;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 

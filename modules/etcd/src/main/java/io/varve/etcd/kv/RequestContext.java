@@ -1,7 +1,7 @@
 package io.varve.etcd.kv;
 
 import io.varve.etcd.api.ResponseHeader;
-import io.varve.etcd.backend.Caller;
+import io.varve.etcd.model.Caller;
 
 /** What the execution of a request needs to know of its call. */
 public interface RequestContext {

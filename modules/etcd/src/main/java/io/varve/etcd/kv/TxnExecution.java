@@ -12,11 +12,11 @@ import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.ResponseOp;
 import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.api.TxnResponse;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Snapshot;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Transaction;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.RowSnapshot;
+import io.varve.etcd.store.RowTransaction;
+import io.varve.etcd.store.SessionStore;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 
 /** Executes the operations of one call on one snapshot. Used once, by one thread. */
 final class TxnExecution {
-  private final Store store;
-  private final Snapshot snapshot;
+  private final SessionStore store;
+  private final RowSnapshot snapshot;
   private final View view;
   private final CountCache counts;
   private final RequestContext context;
@@ -45,8 +45,9 @@ final class TxnExecution {
     }
   }
 
-  /** {@code snapshot} must be a {@link Transaction} if the call writes. */
-  TxnExecution(Store store, Snapshot snapshot, CountCache counts, RequestContext context) {
+  /** {@code snapshot} must be a {@link RowTransaction} if the call writes. */
+  TxnExecution(
+      SessionStore store, RowSnapshot snapshot, CountCache counts, RequestContext context) {
     this.store = store;
     this.snapshot = snapshot;
     this.view = new View(snapshot, context::requireLive);
@@ -153,7 +154,7 @@ final class TxnExecution {
       return query.run(new View(snapshot, context::requireLive), counts);
     }
     requireReadable(revision);
-    try (Snapshot earlier = store.snapshotAt(revision)) {
+    try (RowSnapshot earlier = store.snapshotAt(revision)) {
       return query.run(new View(earlier, context::requireLive), counts);
     }
   }
@@ -206,7 +207,7 @@ final class TxnExecution {
     return response;
   }
 
-  private Transaction transaction() {
-    return (Transaction) snapshot;
+  private RowTransaction transaction() {
+    return (RowTransaction) snapshot;
   }
 }

@@ -2,9 +2,9 @@ package io.varve.etcd.kv;
 
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.RowSnapshot;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class View {
   private static final int LARGE_PAGE = 2000;
 
-  private final Snapshot base;
+  private final RowSnapshot base;
   private final Runnable betweenPages;
   private final NavigableMap<ByteString, Change> changes = new TreeMap<>(KeyInterval.ORDER);
 
@@ -36,7 +36,7 @@ final class View {
   }
 
   /** {@code betweenPages} throws to end a long scan. */
-  View(Snapshot base, Runnable betweenPages) {
+  View(RowSnapshot base, Runnable betweenPages) {
     this.betweenPages = betweenPages;
     this.base = base;
   }
@@ -107,10 +107,10 @@ final class View {
     }
     KeyInterval rest = keys;
     long left = expected;
-    int maxPage = Snapshot.SMALL_PAGE;
+    int maxPage = RowSnapshot.SMALL_PAGE;
     while (true) {
       int limit = left > 0 ? (int) Math.min(left, maxPage) : maxPage;
-      Snapshot.Page page = base.scan(rest, limit, isDescending);
+      RowSnapshot.Page page = base.scan(rest, limit, isDescending);
       KeyInterval read = page.hasMore() ? upTo(rest, page.entries().getLast(), isDescending) : rest;
       for (KeyValue entry : withChanges(page.entries(), read, isDescending)) {
         if (!action.test(entry)) {

@@ -1,10 +1,10 @@
 package io.varve.etcd.kv;
 
 import io.grpc.Status;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Transaction;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.store.RowTransaction;
+import io.varve.etcd.store.SessionStore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -24,10 +24,10 @@ final class Writer {
   /** A few microseconds, for which a small transaction holds the lock. Parking would cost more. */
   private static final int MAX_SPINS = 400;
 
-  private final Store store;
+  private final SessionStore store;
   private final ReentrantLock lock = new ReentrantLock();
 
-  Writer(Store store) {
+  Writer(SessionStore store) {
     this.store = store;
   }
 
@@ -35,7 +35,7 @@ final class Writer {
   record Committed<T>(T result, long revision) {}
 
   /** Runs and commits {@code work}. Returns or throws only once all that it read is durable. */
-  <T> Committed<T> write(String author, Function<Transaction, T> work) {
+  <T> Committed<T> write(String author, Function<RowTransaction, T> work) {
     return order(author, work, _ -> {}).get();
   }
 
@@ -46,9 +46,9 @@ final class Writer {
    * @return waits as {@link #write} does
    */
   <T> Supplier<Committed<T>> order(
-      String author, Function<Transaction, T> work, Consumer<T> onOrdered) {
+      String author, Function<RowTransaction, T> work, Consumer<T> onOrdered) {
     acquire();
-    try (Transaction transaction = store.begin()) {
+    try (RowTransaction transaction = store.begin()) {
       T result = work.apply(transaction);
       LongSupplier revision = transaction.commit(author);
       onOrdered.accept(result);
@@ -65,7 +65,7 @@ final class Writer {
 
   /** An error such as "lease not found" tells of commits that may not be durable yet. */
   private <T> Supplier<Committed<T>> failure(EtcdException error) {
-    try (Transaction empty = store.begin()) {
+    try (RowTransaction empty = store.begin()) {
       LongSupplier read = empty.commit("");
       return () -> {
         var _ = read.getAsLong();

@@ -3,7 +3,6 @@ package io.varve.etcd.node;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Member;
-import io.varve.etcd.backend.Node;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.varve.etcd.node;
 
-import io.varve.etcd.backend.Node;
 import io.varve.model.StoreId;
 import java.net.ConnectException;
 import java.util.List;

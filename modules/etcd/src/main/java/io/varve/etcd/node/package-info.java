@@ -1,4 +1,4 @@
-/** Presents this node, alone or in a cluster, to the etcd API. */
+/** Presents this node to the etcd API: the service that it runs in, alone or in a cluster. */
 @NullMarked
 package io.varve.etcd.node;
 

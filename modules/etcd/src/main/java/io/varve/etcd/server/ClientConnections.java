@@ -11,7 +11,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.varve.etcd.backend.Connection;
+import io.varve.etcd.model.Connection;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;

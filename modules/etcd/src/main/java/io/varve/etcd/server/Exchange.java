@@ -2,8 +2,8 @@ package io.varve.etcd.server;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.varve.etcd.backend.Allocation;
-import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.model.Allocation;
+import io.varve.etcd.model.Credentials;
 import org.jspecify.annotations.Nullable;
 
 /** The transport of one call. Only the thread that serves the call uses it. */

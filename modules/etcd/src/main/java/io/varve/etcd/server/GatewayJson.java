@@ -12,7 +12,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.EtcdException;
 import java.util.Base64;
 
 /**

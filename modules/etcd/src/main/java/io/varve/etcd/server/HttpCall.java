@@ -1,6 +1,6 @@
 package io.varve.etcd.server;
 
-import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.model.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

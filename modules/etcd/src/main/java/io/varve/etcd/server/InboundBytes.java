@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.varve.etcd.backend.Allocation;
+import io.varve.etcd.model.Allocation;
 import org.jspecify.annotations.Nullable;
 
 /**

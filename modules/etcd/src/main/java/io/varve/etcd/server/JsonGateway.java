@@ -2,9 +2,9 @@ package io.varve.etcd.server;
 
 import com.google.gson.JsonObject;
 import io.grpc.Status;
-import io.varve.etcd.backend.Allocation;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.Allocation;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.varve.etcd.server;
 
-import io.varve.etcd.backend.Backend;
-import io.varve.etcd.backend.EtcdError;
 import io.varve.etcd.kv.Keyspace;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.node.Backend;
 import org.jspecify.annotations.Nullable;
 
 /** Has the {@link Keyspace} of the store that is open now. Thread-safe. */

@@ -27,11 +27,11 @@ import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.api.TxnResponse;
 import io.varve.etcd.api.UnlockRequest;
 import io.varve.etcd.api.UnlockResponse;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Subscription;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.RowSubscription;
+import io.varve.etcd.store.SessionStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -231,10 +231,10 @@ final class LocksAndElections {
 
   /** Returns the next revision that changes {@code keys}, or 0 if that cannot be known. */
   private long awaitChange(Call call, KeyInterval keys, long afterRevision) {
-    Store store = router.localStore(call);
-    try (Subscription changes = store.subscribe(keys, afterRevision, call::wake)) {
+    SessionStore store = router.localStore(call);
+    try (RowSubscription changes = store.subscribe(keys, afterRevision, call::wake)) {
       while (!store.isClosed()) {
-        List<Subscription.CommitGroup> commits = changes.take(Long.MAX_VALUE, _ -> {});
+        List<RowSubscription.CommitGroup> commits = changes.take(Long.MAX_VALUE, _ -> {});
         if (!commits.isEmpty()) {
           return commits.getFirst().firstRevision();
         }

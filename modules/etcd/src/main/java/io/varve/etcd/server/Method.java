@@ -15,7 +15,7 @@ import io.varve.etcd.api.LockGrpc;
 import io.varve.etcd.api.MaintenanceGrpc;
 import io.varve.etcd.api.MigrationGrpc;
 import io.varve.etcd.api.WatchGrpc;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.EtcdException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http2.Http2StreamChannel;
-import io.varve.etcd.backend.Credentials;
+import io.varve.etcd.model.Credentials;
 import io.varve.etcd.server.HttpConnection.Part;
 import java.io.IOException;
 import java.io.InputStream;

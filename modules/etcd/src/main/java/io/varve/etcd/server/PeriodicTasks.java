@@ -1,7 +1,7 @@
 package io.varve.etcd.server;
 
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.Node;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.node.Node;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -16,13 +16,13 @@ import io.varve.etcd.api.RangeRequest;
 import io.varve.etcd.api.RangeResponse;
 import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.api.TxnResponse;
-import io.varve.etcd.backend.Backend;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.Node;
-import io.varve.etcd.backend.Store;
 import io.varve.etcd.kv.Keyspace;
 import io.varve.etcd.kv.RequestCheck;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.node.Backend;
+import io.varve.etcd.node.Node;
+import io.varve.etcd.store.SessionStore;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -75,7 +75,7 @@ final class Router {
   }
 
   /** Returns the store here, current or not, once it is initialized. */
-  Store localStore(Call call) {
+  SessionStore localStore(Call call) {
     return retry(call, () -> initialized(keyspaces.current()).store());
   }
 
@@ -139,7 +139,7 @@ final class Router {
    * EtcdError#NO_LEADER} until it is initialized: its revision may be 0, or from before a restore.
    */
   private Keyspace initialized(Keyspace keyspace) {
-    Store store = keyspace.store();
+    SessionStore store = keyspace.store();
     if (needsState(store)) {
       try {
         if (node.isLeader()) {
@@ -159,7 +159,7 @@ final class Router {
     return keyspace;
   }
 
-  private static boolean needsState(Store store) {
+  private static boolean needsState(SessionStore store) {
     return !store.isInitialized() || store.isNewestTrimmed();
   }
 

@@ -11,12 +11,12 @@ import io.varve.etcd.api.DefragmentResponse;
 import io.varve.etcd.api.Member;
 import io.varve.etcd.api.MemberListResponse;
 import io.varve.etcd.api.StatusResponse;
-import io.varve.etcd.backend.Backend;
-import io.varve.etcd.backend.Credentials;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.Node;
-import io.varve.etcd.backend.Store;
+import io.varve.etcd.model.Credentials;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.node.Backend;
+import io.varve.etcd.node.Node;
+import io.varve.etcd.store.SessionStore;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,7 @@ final class StatusAndAuthCalls {
   }
 
   StatusResponse status(Call call) {
-    Store store = router.localStore(call);
+    SessionStore store = router.localStore(call);
     long revision = store.revision();
     long bytes = store.sizeBytes();
     StatusResponse.Builder response =
@@ -132,7 +132,7 @@ final class StatusAndAuthCalls {
           Status.Code.UNIMPLEMENTED,
           "Varve raises and clears its alarms by itself. Run varve status to see them.");
     }
-    Store store = router.localStore(call);
+    SessionStore store = router.localStore(call);
     var response = AlarmResponse.newBuilder().setHeader(call.header(store.revision()));
     if (request.getAction() == AlarmRequest.AlarmAction.GET
         && request.getAlarm() != AlarmType.CORRUPT

@@ -1,7 +1,7 @@
 package io.varve.etcd.server;
 
 import io.grpc.Status;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.EtcdException;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.varve.etcd.store;
 
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
 import io.varve.model.StoreException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

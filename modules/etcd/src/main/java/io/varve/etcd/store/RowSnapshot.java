@@ -2,9 +2,7 @@ package io.varve.etcd.store;
 
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Lease;
-import io.varve.etcd.backend.Snapshot;
+import io.varve.etcd.model.KeyInterval;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -12,6 +10,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreException;
+import io.varve.mvcc.read.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,28 +19,39 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads keys and leases from the rows of one state of the store. */
-class RowSnapshot implements Snapshot {
+/** The keys and leases at one revision. It must be closed. Used by one thread at a time. */
+public sealed class RowSnapshot implements AutoCloseable permits RowTransaction {
+  /** The {@link #compactedRevision} of a store that was never compacted, as in etcd. */
+  public static final long NEVER_COMPACTED = -1;
+
+  /** The most entries that are read on the calling thread; a larger page uses a pool. */
+  public static final int SMALL_PAGE = 128;
+
   private static final int PAGE_BYTES = 2 << 20;
   private static final int LARGE_PAGE = 2000;
   private static final int KEYS_PER_COUNT = 20_000;
 
-  private final io.varve.mvcc.read.Snapshot rows;
+  private final Snapshot rows;
   private final RowLayout layout;
   private final ScanPool pool;
 
-  RowSnapshot(io.varve.mvcc.read.Snapshot rows, RowLayout layout, ScanPool pool) {
+  /**
+   * A part of a scan.
+   *
+   * @param hasMore whether keys follow; then {@code entries} is not empty
+   */
+  public record Page(List<KeyValue> entries, boolean hasMore) {}
+
+  RowSnapshot(Snapshot rows, RowLayout layout, ScanPool pool) {
     this.rows = rows;
     this.layout = layout;
     this.pool = pool;
   }
 
-  @Override
   public final long revision() {
     return rows.revision().value();
   }
 
-  @Override
   public final @Nullable KeyValue get(ByteString key) {
     Entry row = key.size() > layout.maxKeyBytes() ? null : row(layout.rowOf(key));
     return row == null ? null : layout.decode(row);
@@ -55,7 +65,9 @@ class RowSnapshot implements Snapshot {
     }
   }
 
-  @Override
+  /**
+   * Returns the first entries of {@code keys}: at most {@code limit}, and fewer if they are large.
+   */
   public final Page scan(KeyInterval keys, int limit, boolean isDescending) {
     KeyRange range = layout.rowsOf(keys);
     ScanOptions options = new ScanOptions(limit, PAGE_BYTES, isDescending);
@@ -69,7 +81,7 @@ class RowSnapshot implements Snapshot {
         });
   }
 
-  @Override
+  /** Counts keys in steps; {@code betweenSteps} may throw to end that. */
   public final long count(KeyInterval keys, Runnable betweenSteps) {
     long count = 0;
     int limit = SMALL_PAGE;
@@ -84,7 +96,7 @@ class RowSnapshot implements Snapshot {
     return count;
   }
 
-  @Override
+  /** The revision of the last compaction up to this one. */
   public final long compactedRevision() {
     StateRow state = state();
     return state == null ? NEVER_COMPACTED : Objects.requireNonNull(state.compactedRevision());
@@ -95,18 +107,16 @@ class RowSnapshot implements Snapshot {
     return row == null ? null : StateRow.decode(row);
   }
 
-  @Override
   public final boolean hasLease(long id) {
     return row(layout.leaseRow(id)) != null;
   }
 
-  @Override
+  /** Returns a lease, or null if it does not exist. */
   public final @Nullable Lease lease(long id) {
     Entry row = row(layout.leaseRow(id));
     return row == null ? null : layout.decodeLease(row);
   }
 
-  @Override
   public final void forEachLease(Consumer<Lease> action) {
     forEachRow(
         layout.leaseRows(),
@@ -119,7 +129,7 @@ class RowSnapshot implements Snapshot {
         });
   }
 
-  @Override
+  /** Passes the keys of a lease to {@code action} in their order, until it returns false. */
   public final void forEachKeyOfLease(long id, Predicate<ByteString> action) {
     forEachRow(
         KeyRange.prefix(layout.attachmentsOf(id)),

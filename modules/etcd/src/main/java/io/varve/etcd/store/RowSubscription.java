@@ -3,10 +3,8 @@ package io.varve.etcd.store;
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.KeyValue;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.Snapshot;
-import io.varve.etcd.backend.Subscription;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
 import io.varve.feed.EventGroup;
 import io.varve.feed.FeedEvent;
 import io.varve.feed.Watcher;
@@ -22,10 +20,13 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Watcher} whose commits are events of the etcd API. */
-record RowSubscription(
+/**
+ * The changes of some keys as events of the etcd API, in order and once each. Used by one thread at
+ * a time.
+ */
+public record RowSubscription(
     Watcher watcher, KeyRange rows, SessionStore store, RowLayout layout, ScanPool pool)
-    implements Subscription {
+    implements AutoCloseable {
   private static final int SMALL_VALUE_BYTES = 2048;
 
   /** The forms under which the watchers of a commit share its events. */
@@ -34,7 +35,13 @@ record RowSubscription(
     WITH_PREVIOUS
   }
 
-  @Override
+  /**
+   * Takes the next commits, none above {@code maxRevision}, without waiting. Throws {@link
+   * EtcdError#COMPACTED} if neither the log nor the history can supply them.
+   *
+   * @param reserve gets the heap of commits that are read from the log. If it throws, the next call
+   *     reads them again.
+   */
   public List<CommitGroup> take(long maxRevision, LongConsumer reserve) {
     LongPredicate hasCapacity =
         bytes -> {
@@ -44,26 +51,26 @@ record RowSubscription(
     Supplier<Watcher.Batch> take = () -> watcher.take(hasCapacity, maxRevision);
     Watcher.Batch batch = EtcdErrors.translating(watcher.isTrimmed() ? () -> pool.run(take) : take);
     List<CommitGroup> groups = new ArrayList<>(batch.groups().size());
-    batch.groups().forEach(group -> groups.add(new RowGroup(this, group)));
+    batch.groups().forEach(group -> groups.add(new CommitGroup(this, group)));
     return groups;
   }
 
-  @Override
+  /** All commits up to this revision were taken. */
   public long position() {
     return watcher.position();
   }
 
-  @Override
+  /** Whether {@link #take} has more to do, without another call of the listener. */
   public boolean hasMore() {
     return watcher.hasMore();
   }
 
-  @Override
+  /** Whether it is behind, and {@link #take} reads earlier commits. */
   public boolean isCatchingUp() {
     return watcher.needsCatchUp();
   }
 
-  @Override
+  /** Frees the buffers for catching up, until the next {@link #take}. */
   public void releaseBuffers() {
     watcher.releaseBuffers();
   }
@@ -73,30 +80,38 @@ record RowSubscription(
     watcher.close();
   }
 
-  private record RowGroup(RowSubscription owner, EventGroup group) implements CommitGroup {
-    @Override
+  /** Consecutive commits, at least one, which subscriptions of the same keys may share. */
+  public record CommitGroup(RowSubscription owner, EventGroup group) {
     public long firstRevision() {
       return group.firstRevision();
     }
 
-    @Override
     public List<Commit> commits() {
-      return group.events().stream().<Commit>map(event -> new RowCommit(owner, event)).toList();
+      return group.events().stream().map(event -> new Commit(owner, event)).toList();
     }
 
-    @Override
+    /**
+     * Returns the result of {@code encoder}, or that of an earlier call with an equal {@code form}
+     * by any subscription.
+     */
     public <T> T shared(Object form, Supplier<T> encoder) {
       return group.shared(form, encoder);
     }
   }
 
-  private record RowCommit(RowSubscription owner, FeedEvent commit) implements Commit {
-    @Override
+  /** A commit that has changed keys of the subscription. */
+  public record Commit(RowSubscription owner, FeedEvent commit) {
     public long revision() {
       return commit.revision();
     }
 
-    @Override
+    /**
+     * Passes its events to {@code action}. Throws {@link EtcdError#COMPACTED} if they are not
+     * known, since it was not made through this API.
+     *
+     * @param withPrevious whether events other than creations get {@code prev_kv}, unless it is
+     *     pruned
+     */
     public void forEachEvent(boolean withPrevious, Consumer<Event> action) {
       if (!commit.deletedRanges().isEmpty()) {
         throw EtcdError.COMPACTED.exception();
@@ -146,7 +161,7 @@ record RowSubscription(
 
     /** Returns null if it is pruned. */
     private @Nullable KeyValue previous(ByteString key) {
-      try (Snapshot before = owner.store.snapshotAt(revision() - 1)) {
+      try (RowSnapshot before = owner.store.snapshotAt(revision() - 1)) {
         return before.get(key);
       } catch (EtcdException e) {
         if (e.is(EtcdError.COMPACTED)) {

@@ -2,9 +2,7 @@ package io.varve.etcd.store;
 
 import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.Lease;
-import io.varve.etcd.backend.Transaction;
+import io.varve.etcd.model.EtcdError;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.Key;
@@ -23,8 +21,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the rows that a transaction of the etcd API writes, in the order of its operations. */
-final class RowTransaction extends RowSnapshot implements Transaction {
+/**
+ * Changes that get one revision. Its reads see every commit that was ordered before it began,
+ * durable or not, and none of its own changes. Only one may be open at a time.
+ */
+public final class RowTransaction extends RowSnapshot {
   private static final String LABEL = "etcd";
   private static final Value ATTACHMENT = Value.EMPTY;
 
@@ -49,12 +50,18 @@ final class RowTransaction extends RowSnapshot implements Transaction {
     this.storeId = session.store().storeId().text();
   }
 
-  @Override
+  /**
+   * Stores a key, which gets the revision of the commit. Throws {@link EtcdError#REQUEST_TOO_LARGE}
+   * if the key or its value exceeds the limits of the store.
+   *
+   * @param entry has the {@code create_revision} 0 if this commit creates the key
+   * @param previousLease the lease that the key has now, or 0
+   */
   public void put(KeyValue entry, long previousLease) {
     put(entry, RowLayout.encode(entry), previousLease);
   }
 
-  @Override
+  /** Stores a key of another etcd as {@link #put} does, but keeps its mod_revision. */
   public void putImported(KeyValue entry, long previousLease) {
     put(entry, RowLayout.encodeImported(entry), previousLease);
   }
@@ -71,7 +78,7 @@ final class RowTransaction extends RowSnapshot implements Transaction {
     }
   }
 
-  @Override
+  /** Deletes a key, and takes it off {@code lease} unless that is 0. */
   public void delete(ByteString key, long lease) {
     write(layout.rowOf(key), null);
     attach(lease, key, null);
@@ -83,22 +90,23 @@ final class RowTransaction extends RowSnapshot implements Transaction {
     }
   }
 
-  @Override
   public void putLease(Lease lease) {
     write(layout.leaseRow(lease.id()), RowLayout.encode(lease));
   }
 
-  @Override
   public void deleteLease(long id) {
     write(layout.leaseRow(id), null);
   }
 
-  @Override
+  /** Records a compaction at {@code revision}. */
   public void compact(long revision) {
     write(layout.state(), new StateRow(storeId, revision).encode());
   }
 
-  @Override
+  /**
+   * Records the revision of an imported etcd. Gives the commit a revision above the one that
+   * follows it, and compacts all revisions before the commit.
+   */
   public void continueAbove(long sourceRevision) {
     long highest = Math.max(sourceRevision, RowLayout.sourceRevisionOf(row(layout.imported())));
     write(layout.imported(), Value.of(Long.toString(highest)));
@@ -110,7 +118,10 @@ final class RowTransaction extends RowSnapshot implements Transaction {
     compactAll();
   }
 
-  @Override
+  /**
+   * Initializes the store, or makes a commit that changes nothing if it is initialized. After a
+   * restore, all revisions before this commit are compacted.
+   */
   public void writeState() {
     StateRow state = state();
     if (state != null && !state.storeId().equals(storeId)) {
@@ -131,7 +142,13 @@ final class RowTransaction extends RowSnapshot implements Transaction {
     writes.put(row, new Write(row, value));
   }
 
-  @Override
+  /**
+   * Orders the changes, so that the next transaction sees them.
+   *
+   * @param author who made them; empty if the caller is not known
+   * @return waits until the changes, and all that was read, are durable and visible. It returns the
+   *     revision of the commit, or {@link #revision} if there were no changes.
+   */
   public LongSupplier commit(String author) {
     WriteSet changes = WriteSet.of(List.copyOf(writes.values()));
     Supplier<Revision> visible =

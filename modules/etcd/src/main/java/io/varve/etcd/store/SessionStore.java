@@ -1,11 +1,8 @@
 package io.varve.etcd.store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Snapshot;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Subscription;
-import io.varve.etcd.backend.Transaction;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.KeyInterval;
 import io.varve.feed.Watcher;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -19,8 +16,12 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
-/** The reserved range of the etcd API in one session of the store. Thread-safe. */
-public final class SessionStore implements Store {
+/**
+ * The reserved range of the etcd API in one session of the store. Once that session has ended, all
+ * calls fail. Every method of this package that can fail throws {@link
+ * io.varve.etcd.model.EtcdException}. Thread-safe.
+ */
+public final class SessionStore {
   private final StoreSession session;
   private final MvccStore store;
   private final RowLayout layout;
@@ -43,24 +44,24 @@ public final class SessionStore implements Store {
     this.isDiskFull = isDiskFull;
   }
 
-  @Override
+  /** The newest visible revision. */
   public long revision() {
     return store.visible().value();
   }
 
-  @Override
+  /** The revision of the last compaction, and at least 1. No watch may start below it. */
   public long compacted() {
-    try (Snapshot newest = snapshot()) {
+    try (RowSnapshot newest = snapshot()) {
       return Math.max(1, newest.compactedRevision());
     }
   }
 
-  @Override
+  /** The oldest revision that can be read: it is neither compacted nor pruned. */
   public long floor() {
     return Math.max(compacted(), store.safePoints().highest(layout.all()));
   }
 
-  @Override
+  /** The oldest revision at which every watch can start. Most can start earlier. */
   public long watchFloor() {
     return Math.max(floor(), logBase() + 1);
   }
@@ -69,33 +70,35 @@ public final class SessionStore implements Store {
     return store.commitReader().base();
   }
 
-  @Override
-  public Snapshot snapshot() {
-    return newest();
-  }
-
-  private RowSnapshot newest() {
+  /** Opens the newest visible state. */
+  public RowSnapshot snapshot() {
     return new RowSnapshot(EtcdErrors.translating(store::snapshot), layout, pool);
   }
 
-  @Override
-  public Snapshot snapshotAt(long revision) {
+  /**
+   * Opens an earlier state. It, or its reads, throw {@link EtcdError#COMPACTED} if that is pruned.
+   * Throws {@link EtcdError#FUTURE_REVISION}.
+   */
+  public RowSnapshot snapshotAt(long revision) {
     return new RowSnapshot(
         EtcdErrors.translating(() -> store.snapshotEvenIfPruned(new Revision(revision))),
         layout,
         pool);
   }
 
-  @Override
-  public Transaction begin() {
+  public RowTransaction begin() {
     OwnedRangeTransaction transaction =
         EtcdErrors.translating(
             () -> session.transactions().beginOwned(OwnedRange.ETCD, layout.all()));
     return new RowTransaction(transaction, session, layout, pool, isDiskFull);
   }
 
-  @Override
-  public Subscription subscribe(KeyInterval keys, long afterRevision, Runnable onChange) {
+  /**
+   * Follows the changes of {@code keys} after a visible revision.
+   *
+   * @param onChange called when there may be something to take; it must not block
+   */
+  public RowSubscription subscribe(KeyInterval keys, long afterRevision, Runnable onChange) {
     KeyRange rows = layout.rowsOf(keys);
     Watcher watcher =
         EtcdErrors.translating(
@@ -103,10 +106,10 @@ public final class SessionStore implements Store {
     return new RowSubscription(watcher, rows, this, layout, pool);
   }
 
-  @Override
+  /** Whether {@link RowTransaction#writeState} was committed since it was created or restored. */
   public boolean isInitialized() {
     if (!isInitialized) {
-      try (RowSnapshot newest = newest()) {
+      try (RowSnapshot newest = snapshot()) {
         StateRow state = newest.state();
         if (state != null && state.storeId().equals(store.storeId().text())) {
           isInitialized = true;
@@ -116,12 +119,12 @@ public final class SessionStore implements Store {
     return isInitialized;
   }
 
-  @Override
+  /** Whether the log no longer has the newest revision, so that no watch could start there. */
   public boolean isNewestTrimmed() {
     return logBase() >= revision();
   }
 
-  @Override
+  /** Keeps the log of the newest revision, until this has been called twice more. */
   public synchronized void pinNewest() {
     pins.add(store.commitReader().pin(new Revision(Math.max(0, revision() - 1))));
     if (pins.size() > 2) {
@@ -129,22 +132,20 @@ public final class SessionStore implements Store {
     }
   }
 
-  @Override
+  /** Whether it orders commits: it is alone or leads its cluster, and has not failed. */
   public boolean isLeading() {
     return store.state() == StoreState.OPEN && !isClosed();
   }
 
-  @Override
   public boolean isClosed() {
     return session.feed().isEnded();
   }
 
-  @Override
   public boolean isDiskFull() {
     return isDiskFull.getAsBoolean();
   }
 
-  @Override
+  /** The bytes of its files. */
   public long sizeBytes() {
     return EtcdErrors.translating(() -> store.storage().stats().totalSstBytes())
         + store.memTableBytes();

@@ -5,10 +5,10 @@ import io.varve.etcd.api.Event;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchResponse;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Subscription;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.store.RowSubscription;
+import io.varve.etcd.store.SessionStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,8 @@ record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPreviou
    *     if a compaction has just overtaken it
    * @param reserve gets the size of each event
    */
-  List<Event> eventsOf(Subscription.Commit commit, Store store, long floor, LongConsumer reserve) {
+  List<Event> eventsOf(
+      RowSubscription.Commit commit, SessionStore store, long floor, LongConsumer reserve) {
     if (commit.revision() < floor) {
       throw EtcdError.COMPACTED.exception();
     }
@@ -63,7 +64,7 @@ record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPreviou
     return events;
   }
 
-  private static boolean lacksPrevious(Event event, Store store) {
+  private static boolean lacksPrevious(Event event, SessionStore store) {
     KeyValue entry = event.getKv();
     return !event.hasPrevKv()
         && entry.getCreateRevision() != entry.getModRevision()
@@ -74,11 +75,11 @@ record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPreviou
    * Returns the events of a group for a watch that keeps up, encoded once for all equal watches.
    * Returns nothing if they are large or a commit fails; then {@link #eventsOf} tells which.
    */
-  Optional<EncodedEvents> encodedEventsOf(Subscription.CommitGroup group, Store store) {
+  Optional<EncodedEvents> encodedEventsOf(RowSubscription.CommitGroup group, SessionStore store) {
     return group.shared(this, () -> encode(group.commits(), store));
   }
 
-  private Optional<EncodedEvents> encode(List<Subscription.Commit> commits, Store store) {
+  private Optional<EncodedEvents> encode(List<RowSubscription.Commit> commits, SessionStore store) {
     AtomicLong bytes = new AtomicLong();
     LongConsumer limit =
         more -> {

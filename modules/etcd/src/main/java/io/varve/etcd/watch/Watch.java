@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchResponse;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Subscription;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.RowSubscription;
+import io.varve.etcd.store.SessionStore;
 import io.varve.etcd.watch.EventFilter.EncodedEvents;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,21 +29,21 @@ final class Watch {
   private final long id;
   private final WatchCreateRequest request;
   private final EventFilter filter;
-  private final Store store;
+  private final SessionStore store;
   private final WatchChannel channel;
 
   /** Whether it waits in the queue of its stream. */
   private final AtomicBoolean isQueued = new AtomicBoolean();
 
   /** Null before it is opened, and after it has ended. */
-  private @Nullable Subscription subscription;
+  private @Nullable RowSubscription subscription;
 
   /** The last revision of which events were sent; 0 before the first. */
   private long lastSent;
 
   private boolean isIdle = true;
 
-  Watch(long id, WatchCreateRequest request, Store store, WatchChannel channel) {
+  Watch(long id, WatchCreateRequest request, SessionStore store, WatchChannel channel) {
     this.id = id;
     this.request = request;
     this.filter = EventFilter.of(request);
@@ -118,7 +118,7 @@ final class Watch {
 
   /** Sends some events, none above {@code maxRevision}, and returns how many. */
   int sendEvents(long maxRevision) {
-    Subscription open = subscription;
+    RowSubscription open = subscription;
     if (open == null) {
       return 0;
     }
@@ -127,15 +127,15 @@ final class Watch {
     long needed = open.position() + 1;
     try {
       boolean isCatchingUp = open.isCatchingUp();
-      List<Subscription.CommitGroup> groups =
+      List<RowSubscription.CommitGroup> groups =
           responses.withHeap(() -> open.take(maxRevision, channel::reserve));
       long floor = isCatchingUp && !groups.isEmpty() ? store.compacted() : 0;
-      for (Subscription.CommitGroup group : groups) {
+      for (RowSubscription.CommitGroup group : groups) {
         needed = group.firstRevision();
         if (floor == 0 && needed >= request.getStartRevision() && responses.tryAddEncoded(group)) {
           continue;
         }
-        for (Subscription.Commit commit : group.commits()) {
+        for (RowSubscription.Commit commit : group.commits()) {
           needed = commit.revision();
           if (needed >= request.getStartRevision()) {
             responses.add(commit, floor);
@@ -167,7 +167,7 @@ final class Watch {
 
   /** Sends its position if it asks for that, and has had no event since the last call. */
   void notifyIfIdle() {
-    Subscription open = subscription;
+    RowSubscription open = subscription;
     if (open != null
         && isIdle
         && request.getProgressNotify()
@@ -232,7 +232,7 @@ final class Watch {
     }
 
     /** Returns false if the commits of the group must be added one by one. */
-    boolean tryAddEncoded(Subscription.CommitGroup group) {
+    boolean tryAddEncoded(RowSubscription.CommitGroup group) {
       Optional<EncodedEvents> found =
           withHeap(
               () -> {
@@ -256,7 +256,7 @@ final class Watch {
       countUnread(itsBytes);
     }
 
-    void add(Subscription.Commit commit, long floor) {
+    void add(RowSubscription.Commit commit, long floor) {
       List<Event> ofRevision =
           withHeap(() -> filter.eventsOf(commit, store, floor, channel::reserve));
       long itsBytes = 0;

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.varve.etcd.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.EtcdError;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.EtcdError;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,11 +5,11 @@ import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchRequest;
 import io.varve.etcd.api.WatchResponse;
-import io.varve.etcd.backend.Caller;
-import io.varve.etcd.backend.EtcdError;
-import io.varve.etcd.backend.EtcdException;
-import io.varve.etcd.backend.KeyInterval;
-import io.varve.etcd.backend.Store;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.KeyInterval;
+import io.varve.etcd.store.SessionStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ public final class WatchStream implements AutoCloseable {
   /** The pause between two attempts to catch up for a progress request that waits. */
   private static final long CATCH_UP_RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
-  private final Store store;
+  private final SessionStore store;
   private final WatchChannel channel;
   private final WatchLimits limits;
   private final IntConsumer onEvents;
@@ -70,7 +70,8 @@ public final class WatchStream implements AutoCloseable {
   private long notifiedNanos = System.nanoTime();
 
   /** {@code onEvents} gets the numbers of events that are sent. */
-  public WatchStream(Store store, WatchChannel channel, WatchLimits limits, IntConsumer onEvents) {
+  public WatchStream(
+      SessionStore store, WatchChannel channel, WatchLimits limits, IntConsumer onEvents) {
     this.store = store;
     this.channel = channel;
     this.limits = limits;

@@ -2,7 +2,7 @@ package io.varve.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.etcd.backend.Lease;
+import io.varve.etcd.store.Lease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -3,68 +3,77 @@ package io.varve.etcd.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.varve.etcd.backend.Lease;
-import io.varve.etcd.backend.Store;
-import io.varve.etcd.backend.Transaction;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
+import io.varve.etcd.api.KeyValue;
+import io.varve.etcd.store.Lease;
+import io.varve.etcd.store.RowLayout;
+import io.varve.etcd.store.ScanPool;
+import io.varve.etcd.store.SessionStore;
+import io.varve.model.Key;
+import io.varve.mvcc.MvccSettings;
+import io.varve.storage.InMemoryStorageService;
+import io.varve.store.StoreManager;
+import io.varve.store.TestSessions;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class LeasesTest {
-  private static final int KEY_BYTES = 4096;
+  private static final int KEY_BYTES = 4000;
 
   /** A commit may take a quarter of this, which fits the deletes of two keys but not of three. */
   private static final long MAX_HEAP_BYTES = 4 * 5 * KEY_BYTES;
 
+  private static final ScanPool SAME_THREAD =
+      new ScanPool() {
+        @Override
+        public <T> T run(Supplier<T> step) {
+          return step.get();
+        }
+      };
+
   private final AtomicLong nanos = new AtomicLong();
   private final LeaseDeadlines deadlines = new LeaseDeadlines(nanos::get);
-  private int unawaited;
-  private int mostUnawaited;
 
   @Test
-  void expireOverdue_boundsTheBytesOfTheCommitsThatShareASync() {
-    Store store = fake(Store.class, (_, _, _) -> transactionWithOneKeyPerLease());
-    Leases leases = new Leases(store, new Writer(store), deadlines, MAX_HEAP_BYTES);
-    LongStream.rangeClosed(1, 10).forEach(id -> deadlines.start(new Lease(id, 2, "")));
-    nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+  void expireOverdue_boundsTheBytesOfTheCommitsThatShareASync(@TempDir Path directory) {
+    try (StoreManager stores =
+        TestSessions.open(InMemoryStorageService::new, MvccSettings.defaults(directory))) {
+      var layout = new RowLayout(Key.of("etcd/"), 4096);
+      var store = new SessionStore(stores.current(), layout, SAME_THREAD, () -> false);
+      var writer = new Writer(store);
+      var leases = new Leases(store, writer, deadlines, MAX_HEAP_BYTES);
+      LongStream.rangeClosed(1, 10).forEach(id -> grantWithOneKey(writer, id));
+      nanos.addAndGet(Duration.ofSeconds(3).toNanos());
 
-    while (leases.hasOverdue()) {
-      leases.expireOverdue();
+      List<Integer> left = new ArrayList<>();
+      while (leases.hasOverdue()) {
+        leases.expireOverdue();
+        left.add(deadlines.ids().size());
+      }
+
+      assertThat(left).containsExactly(7, 4, 1, 0);
     }
-
-    assertThat(mostUnawaited).isEqualTo(3);
-    assertThat(deadlines.ids()).isEmpty();
   }
 
-  @SuppressWarnings("unchecked") // the parameter of forEachKeyOfLease has this type
-  private Transaction transactionWithOneKeyPerLease() {
-    return fake(
-        Transaction.class,
-        (_, method, arguments) ->
-            switch (method.getName()) {
-              case "forEachKeyOfLease" ->
-                  ((Predicate<ByteString>) arguments[1])
-                      .test(ByteString.copyFrom(new byte[KEY_BYTES]));
-              case "commit" -> order();
-              default -> true; // the other methods that are called return nothing
+  private void grantWithOneKey(Writer writer, long id) {
+    var lease = new Lease(id, 2, "");
+    ByteString key = ByteString.copyFrom(ByteBuffer.allocate(KEY_BYTES).putLong(id).array());
+    var _ =
+        writer.write(
+            "",
+            transaction -> {
+              transaction.putLease(lease);
+              transaction.put(
+                  KeyValue.newBuilder().setKey(key).setLease(id).setVersion(1).build(), 0);
+              return true;
             });
-  }
-
-  private LongSupplier order() {
-    unawaited++;
-    mostUnawaited = Math.max(mostUnawaited, unawaited);
-    return () -> {
-      unawaited--;
-      return 1;
-    };
-  }
-
-  private static <T> T fake(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    deadlines.start(lease);
   }
 }

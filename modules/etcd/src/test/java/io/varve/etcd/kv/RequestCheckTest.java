@@ -8,7 +8,7 @@ import io.varve.etcd.api.PutRequest;
 import io.varve.etcd.api.RangeRequest;
 import io.varve.etcd.api.RequestOp;
 import io.varve.etcd.api.TxnRequest;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.EtcdException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.varve.etcd.api.TxnRequest;
-import io.varve.etcd.backend.EtcdException;
+import io.varve.etcd.model.EtcdException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;

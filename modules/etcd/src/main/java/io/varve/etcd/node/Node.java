@@ -1,11 +1,11 @@
-package io.varve.etcd.backend;
+package io.varve.etcd.node;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /** This node, alone or in a cluster. Ids are stable and not 0. Thread-safe. */
-public interface Node {
+public sealed interface Node permits ClusterMember, StandaloneNode {
   long clusterId();
 
   long memberId();

@@ -1,4 +1,4 @@
-package io.varve.etcd.backend;
+package io.varve.etcd.model;
 
 import com.google.protobuf.ByteString;
 import java.util.Comparator;

@@ -1,17 +1,23 @@
-package io.varve.etcd.backend;
+package io.varve.etcd.node;
 
+import io.varve.etcd.model.Allocation;
+import io.varve.etcd.model.Caller;
+import io.varve.etcd.model.Connection;
+import io.varve.etcd.model.Credentials;
+import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.store.SessionStore;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service in which the API runs. Thread-safe. Every method in this package that can fail throws
- * {@link EtcdException}.
+ * The service in which the API runs, with its access rules and limits. Thread-safe. Every method
+ * that can fail throws {@link EtcdException}.
  */
 public interface Backend {
   /** Returns the store that is open now. A reopening or a restore replaces it. */
-  Store store();
+  SessionStore store();
 
   /** Returns this node, which is alone or a member of a cluster. */
   Node node();

@@ -1,4 +1,4 @@
-package io.varve.etcd.backend;
+package io.varve.etcd.model;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.varve.etcd.backend;
+package io.varve.etcd.model;
 
 /** The bytes that one call holds, of those that all requests may hold. Thread-safe. */
 public interface Allocation extends AutoCloseable {
