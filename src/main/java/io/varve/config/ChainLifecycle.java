@@ -55,7 +55,7 @@ final class ChainLifecycle implements SmartLifecycle {
   @Override
   public void start() {
     RetentionCheck.requireUnsplit(
-        range, settings.retention().over(stores.latest().store().retentionPolicy()));
+        range, settings.retention().over(stores.latest().store().retention().policy()));
     try {
       chain.start();
     } catch (ChainException e) {

@@ -84,7 +84,7 @@ final class EtcdConfiguration {
     ClusterNode node = member.getIfAvailable();
     return node != null
         ? new ClusterMember(node, cluster.getObject().name(), cluster.getObject().electionTimeout())
-        : new StandaloneNode(stores.latest().store().lineageId());
+        : new StandaloneNode(stores.latest().store().metadata().lineageId());
   }
 
   @Bean

@@ -85,7 +85,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
   public void start() {
     RetentionCheck.requireUnsplit(
         OwnedRange.ofEtcd(Key.of(etcd.prefix())),
-        settings.retention().over(stores.latest().store().retentionPolicy()));
+        settings.retention().over(stores.latest().store().retention().policy()));
     requireUnusedOrOwn();
     requireNoMirror();
     service.start();
@@ -113,6 +113,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
     stores
         .latest()
         .store()
+        .metadata()
         .mirroredRanges()
         .forEach(range -> targets.put(range.mirror(), range.prefix()));
     mirrors.mirrors().forEach((name, mirror) -> targets.put(name, mirror.toSettings(name).into()));

@@ -14,7 +14,7 @@ import io.varve.jobs.PruneJob;
 import io.varve.jobs.PruneThenCompactTask;
 import io.varve.jobs.SpaceReclaimer;
 import io.varve.jobs.WriteMonitor;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
@@ -60,7 +60,7 @@ final class JobsConfiguration {
   @Bean
   PruneJob pruneJob(StoreManager storeManager, StoreProperties store) {
     PruneJob job = new PruneJob(storeManager::store, store.prune().budget());
-    job.logRetention(storeManager.latest().store().retentionPolicy());
+    job.logRetention(storeManager.latest().store().retention().policy());
     return job;
   }
 

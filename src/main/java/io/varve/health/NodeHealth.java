@@ -138,7 +138,7 @@ public final class NodeHealth implements HealthIndicator {
   }
 
   private @Nullable String historyProblem() {
-    return stores.latest().store().wasHistoryShortened()
+    return stores.latest().store().retention().wasHistoryShortened()
         ? "History is shortened for lack of space."
         : null;
   }

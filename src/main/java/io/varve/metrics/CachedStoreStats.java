@@ -43,7 +43,7 @@ public final class CachedStoreStats {
   /** Reads how far history reaches. Costs a few seeks for each retention rule. */
   public void refreshRetention() {
     try {
-      retention = sessions.store().retention();
+      retention = sessions.store().retention().status();
     } catch (StoreException _) {
       // The store is not open; the last reading stands.
     }

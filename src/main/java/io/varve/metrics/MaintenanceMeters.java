@@ -8,7 +8,7 @@ import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;

@@ -12,6 +12,7 @@ import io.varve.model.StoreException;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
@@ -94,7 +95,7 @@ final class StoreCheck {
             findings.add(redundant(warning.contains("SYNCED") ? "SYNCED" : "the log", warning));
           }
         };
-    return MvccStore.openReadOnly(
+    return MvccStoreFactory.openReadOnly(
         storage,
         MvccSettings.defaults(directory)
             .with(new CommitLogOptions(new UnclaimedLogs(logs), LogSettings.DEFAULT_SEGMENT_BYTES)),
@@ -108,7 +109,7 @@ final class StoreCheck {
     if (!store.needsReopening()) { // it would wait for an operator
       findings.add(lostCommits(store));
     }
-    for (ScrubTask task : store.scrubTasks()) {
+    for (ScrubTask task : store.integrity().scrubTasks()) {
       try {
         if (task.file().startsWith("log/")) {
           var _ = task.verify().getAsLong();

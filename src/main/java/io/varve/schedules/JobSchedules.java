@@ -3,7 +3,7 @@ package io.varve.schedules;
 import io.varve.backpressure.WriteMonitorStats;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.PruneThenCompactTask;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Runs the jobs at their intervals. Each has its own scheduler, so that none waits for another. */

@@ -87,7 +87,7 @@ final class CallIdsIT {
 
   private long records() {
     var _ = stores.store().flush();
-    var _ = stores.store().expireIdempotencyRecords();
+    var _ = stores.store().expiries().expireIdempotencyRecords();
     return stores.store().idempotency().count();
   }
 

@@ -103,7 +103,14 @@ final class LinearizableReadsIT {
   private void message_isForwarded_andReadOnAnotherNode() {
     await()
         .atMost(ServerProcess.PATIENCE)
-        .until(() -> nodes.getFirst().getBean(StoreManager.class).store().allowsHistoryRecords());
+        .until(
+            () ->
+                nodes
+                    .getFirst()
+                    .getBean(StoreManager.class)
+                    .store()
+                    .metadata()
+                    .allowsHistoryRecords());
     assertThat(api(1).put("/v1/kv/why", "1", "Varve-Message", "caf%C3%A9 100%25").status())
         .isEqualTo(201);
     assertThat(api(2).get("/v1/history?key=why").json().at("/versions/0/message").asString())

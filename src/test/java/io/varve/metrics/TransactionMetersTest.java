@@ -13,6 +13,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
@@ -48,7 +49,7 @@ final class TransactionMetersTest {
   @BeforeEach
   void open() {
     MvccStore store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.create(),
             MvccSettings.defaults(directory),
             InstantSource.system(),

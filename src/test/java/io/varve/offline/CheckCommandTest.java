@@ -22,6 +22,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.storage.BitRot;
@@ -58,7 +59,7 @@ final class CheckCommandTest {
   private final CheckpointFixture.Engine engine = new CheckpointFixture.Engine();
 
   private MvccStore open(Path directory) {
-    return MvccStore.open(
+    return MvccStoreFactory.open(
         engine.open(directory.resolve("db")),
         MvccSettings.defaults(directory),
         InstantSource.system(),
@@ -208,7 +209,7 @@ final class CheckCommandTest {
     try (MvccStore store = open(data);
         Snapshot now = store.snapshot()) {
       assertThat(now.get(Key.of("old"))).isNotNull();
-      store.verifyFiles();
+      store.integrity().verifyFiles();
     }
 
     assertThat(report).doesNotContain("RESTORED");

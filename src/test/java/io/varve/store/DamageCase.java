@@ -96,7 +96,7 @@ final class DamageCase {
       return applyRemedies(Outcome.REFUSED, String.valueOf(e.getMessage()));
     }
     compareReads(store);
-    attempt(store, MvccStore::verifyFiles);
+    attempt(store, open -> open.integrity().verifyFiles());
     if (!errors.isEmpty()) {
       assertThat(catchThrowableOfType(StoreException.class, this::makeCheckpoint)).isNotNull();
       errors.forEach(error -> assertNamesTheFile(error.detail()));
@@ -230,7 +230,7 @@ final class DamageCase {
     assertContent(store, store.visible().value());
     List<Entry> entries = new ArrayList<>(image.entriesAt(recovered));
     now = now.plus(Duration.ofDays(30));
-    assertThat(store.expired(1_000, _ -> true).stream().map(Expiry::revision))
+    assertThat(store.expiries().expired(1_000, _ -> true).stream().map(Expiry::revision))
         .containsAll(
             entries.stream()
                 .filter(entry -> entry.value().expiresAtMs() != Value.NEVER)

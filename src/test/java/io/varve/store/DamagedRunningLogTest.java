@@ -56,7 +56,7 @@ final class DamagedRunningLogTest {
       assertThat(pruned.versions()).isEqualTo(KEYS);
       assertThat(pruned.complete()).isTrue();
       assertThat(swept.warnings).singleElement().asString().contains(damage.fileName());
-      assertThat(store.damage()).as("the store itself is valid").isNull();
+      assertThat(store.integrity().damage()).as("the store itself is valid").isNull();
       writeEachKeyTwice(store); // in files that the trim has given back
       assertThat(swept.start().state()).isEqualTo(StoreState.OPEN);
       assertThat(swept.read()).doesNotContainKey(damage.file());

@@ -4,7 +4,7 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.jobs.JobRunner;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.web.Api.Problem;
 import io.varve.web.Api.Response;

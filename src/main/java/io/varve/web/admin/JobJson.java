@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.jobs.CheckpointStats;
 import io.varve.jobs.JobTotals;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import org.jspecify.annotations.Nullable;
 

@@ -15,7 +15,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.ownership.OwnedRange;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
@@ -93,7 +93,7 @@ final class MaintenanceController {
     boolean dryRun = Boolean.TRUE.equals(asked.dryRun());
     KeySelection keys = KeySelection.of(asked.key(), asked.prefix());
     Key prefix = keys == null ? null : keys.key();
-    RetentionPolicy policy = stores.store().retentionPolicy();
+    RetentionPolicy policy = stores.store().retention().policy();
     RetentionPolicy.Applied applied = prefix == null ? null : policy.byKey().get(prefix);
     Retention rule = asked.rule(applied == null ? policy.defaultRetention() : applied.retention());
     if (rule != null && !dryRun) {

@@ -106,7 +106,8 @@ final class StatusController {
     StoreStatus store = stores.store().status();
     Instant now = clock.instant();
     long oldestMs = store.unflushed().oldestMs();
-    RetentionJson retention = RetentionJson.of(stores.store().retention(), request.caller());
+    RetentionJson retention =
+        RetentionJson.of(stores.store().retention().status(), request.caller());
     return new StatusResponse(
         HealthJson.of(health.judge()),
         version,

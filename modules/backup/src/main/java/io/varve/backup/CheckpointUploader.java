@@ -111,7 +111,7 @@ final class CheckpointUploader {
           : StoreErrors.io("read a checkpoint for the backup", e.toString(), e);
     } catch (StoreException e) {
       if (!isDropped && e.code() == ErrorCode.STORAGE_CORRUPTED) {
-        store.verifyFiles(); // the store must learn of corruption in its own files
+        store.integrity().verifyFiles(); // the store must learn of corruption in its own files
       }
       throw isDropped ? dropped() : e;
     } finally {

@@ -139,7 +139,7 @@ final class LogUploader {
     requireOwnContent(source, newest);
     recordClockErrors(source);
     List<LogObject> heartbeats = catalog.log().stream().filter(LogObject::isHeartbeat).toList();
-    if (catalog.chains().isEmpty() && store.restoredRevision() == null) {
+    if (catalog.chains().isEmpty() && store.metadata().restoredRevision() == null) {
       warnOfOtherStores();
     }
     if (catalog.chains().isEmpty() || !append(source, newest, upToMs)) {

@@ -205,7 +205,10 @@ final class BackupDamageTest {
   void eachObjectWhoseDataTheStoreHas_isUploadedAgain(Damage damage) throws IOException {
 
     var _ = source.store().flush();
-    source.store().compact(); // so that no compaction replaces a file of versions during the test
+    source
+        .store()
+        .compaction()
+        .compact(); // so that no compaction replaces a file of versions during the test
     clock.advance(BackupFixture.INTERVAL);
     source.upload();
     List<Path> healable = new ArrayList<>(objects("checkpoints", "copies", "log"));

@@ -18,6 +18,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.StateDigest;
@@ -82,7 +83,7 @@ final class BackupFixture implements AutoCloseable {
                 new CommitLogOptions(new DiskLogDirectory(directory.resolve("log")), 16 << 10)
                     .with(pin));
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             ENGINE.open(directory.resolve("db")),
             settings,
             clock,

@@ -198,7 +198,7 @@ final class ContinuousBackupTest {
     source.upload();
 
     assertThat(source.objects("checkpoints")).isEmpty();
-    assertThat(source.store().damage()).isNotNull();
+    assertThat(source.store().integrity().damage()).isNotNull();
   }
 
   @Test
@@ -448,7 +448,7 @@ final class ContinuousBackupTest {
     Map<Instant, StateDigest> states = new LinkedHashMap<>();
     for (int hour = 0; hour < 14; hour++) {
       var _ = source.put("k" + hour % 4, "" + hour);
-      source.store().compact();
+      source.store().compaction().compact();
       source.upload();
       states.put(clock.instant().plusSeconds(1), source.digest());
       clock.advance(BackupFixture.INTERVAL);

@@ -205,7 +205,7 @@ final class ReplicationTest {
     try (TestCluster cluster = TestCluster.start(directory, 3)) {
       cluster.nodes().forEach(node -> awaitValue(node, "old", "1"));
       assertThat(cluster.nodes())
-          .allMatch(node -> node.sessions().store().mirroredRanges().size() == 1);
+          .allMatch(node -> node.sessions().store().metadata().mirroredRanges().size() == 1);
       put(cluster.leader(), "new", "2");
       cluster.nodes().forEach(node -> awaitValue(node, "new", "2"));
     }
@@ -362,7 +362,9 @@ final class ReplicationTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() -> other.sessions().visible().compareTo(last) >= 0);
       assertThat(expire(other)).isZero();
-      assertThat(other.sessions().store().forgetReplaced(1, _ -> true)).as("left of it").isZero();
+      assertThat(other.sessions().store().expiries().forgetReplaced(1, _ -> true))
+          .as("left of it")
+          .isZero();
     }
   }
 

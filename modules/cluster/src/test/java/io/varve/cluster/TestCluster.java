@@ -20,6 +20,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.storage.BitRot;
@@ -137,7 +138,7 @@ final class TestCluster implements AutoCloseable {
         throw StoreErrors.io("open the store", "it was killed", null);
       }
       DataDirectoryRestore.finish(of.directory());
-      return MvccStore.open(
+      return MvccStoreFactory.open(
           RocksDbStorageService.open(RocksDbSettings.defaults(of.directory().resolve("db"))),
           of.with(new CommitLogOptions(of.logs().directory(), 1 << 20).with(store)),
           InstantSource.system(),
@@ -257,7 +258,7 @@ final class TestCluster implements AutoCloseable {
       new ForceStandalone(settings.directory(), isForced)
           .run(
               cluster ->
-                  MvccStore.open(
+                  MvccStoreFactory.open(
                       RocksDbStorageService.open(
                           RocksDbSettings.defaults(mvcc.directory().resolve("db"))),
                       mvcc.with(mvcc.logs().with(cluster)),

@@ -191,7 +191,7 @@ public final class CheckpointService {
       if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
         throw e;
       }
-      store.get().verifyFiles(); // the store must learn of corruption in its own files
+      store.get().integrity().verifyFiles(); // the store must learn of corruption in its own files
       throw StoreErrors.io(
           "create a checkpoint", "its copy is corrupt: " + StoreErrors.damage(e), e);
     }

@@ -28,7 +28,7 @@ public final class CompactJob implements Job<Long> {
   @Override
   public Long runOnce() {
     MvccStore now = store.get();
-    now.compact();
+    now.compaction().compact();
     return now.status().engine().totalSstBytes();
   }
 }

@@ -36,7 +36,7 @@ public final class ExpiryJob implements Job<Integer> {
             now.registry()::expireOverdue,
             now.transactions()::expireOverdue,
             now.pageSnapshots()::expireOverdue,
-            now.store()::expireIdempotencyRecords,
+            now.store().expiries()::expireIdempotencyRecords,
             now.store().holds()::expireOverdue,
             keys::expireOverdue);
     StoreException failure = null;

@@ -1,8 +1,8 @@
 package io.varve.jobs;
 
 import io.varve.model.Revision;
-import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.flush.FlushResult;
 import java.time.Duration;
 import java.util.function.Supplier;
 

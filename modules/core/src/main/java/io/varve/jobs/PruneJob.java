@@ -67,7 +67,7 @@ public final class PruneJob implements Job<PruneResult> {
    */
   PruneResult reclaimSpace(long historyBytes, boolean trimsLog) {
     if (historyBytes > 0) {
-      store.get().giveUpHistory(historyBytes);
+      store.get().retention().giveUpHistory(historyBytes);
     }
     return run(trimsLog ? PruneRequest.reclaimingSpace(budget) : PruneRequest.scheduled(budget));
   }
@@ -117,7 +117,7 @@ public final class PruneJob implements Job<PruneResult> {
   private PruneResult run(PruneRequest request) {
     try {
       MvccStore now = store.get();
-      logRetention(now.retentionPolicy());
+      logRetention(now.retention().policy());
       PruneResult run = now.prune(request);
       if (!request.dryRun()) {
         stats = stats.succeeded(stats.work().plus(run));
@@ -134,7 +134,7 @@ public final class PruneJob implements Job<PruneResult> {
    * expiries.
    */
   long removedBytes() {
-    return stats.work().bytes() + store.get().removedMetaBytes();
+    return stats.work().bytes() + store.get().compaction().removedMetaBytes();
   }
 
   /** All prunes since the start; a dry run does not count. */

@@ -40,8 +40,8 @@ public record PruneThenCompactTask(
       if (!after.complete() && after.keys() > examined) {
         prunes.execute(this);
       }
-      if (now.isWorthCompacting(freeBytes.getAsLong())) {
-        compact.start(compactions, () -> now.compactGarbage(freeBytes.getAsLong()));
+      if (now.compaction().isWorthCompacting(freeBytes.getAsLong())) {
+        compact.start(compactions, () -> now.compaction().compactGarbage(freeBytes.getAsLong()));
       }
     } catch (StoreException | RejectedExecutionException e) {
       log.debug(

@@ -113,7 +113,9 @@ public final class ScrubJob implements Job<Long> {
     if (!failed.isEmpty()) {
       MvccStore store = sessions.store();
       failed.values().removeIf(owner -> owner != store);
-      failed.keySet().retainAll(store.scrubTasks().stream().map(ScrubTask::file).collect(toSet()));
+      failed
+          .keySet()
+          .retainAll(store.integrity().scrubTasks().stream().map(ScrubTask::file).collect(toSet()));
     }
   }
 
@@ -145,7 +147,7 @@ public final class ScrubJob implements Job<Long> {
 
   /** Starts a pass, or continues one after a start, a reopening or a restore. */
   private void plan(MvccStore store, Instant now) {
-    List<ScrubTask> all = new ArrayList<>(store.scrubTasks());
+    List<ScrubTask> all = new ArrayList<>(store.integrity().scrubTasks());
     all.addAll(checkpoints.get());
     all.sort(Comparator.comparing(ScrubTask::file));
     if (!position.isInPass()) {

@@ -2,7 +2,7 @@ package io.varve.jobs;
 
 import io.varve.backpressure.WriteMonitorStats;
 import io.varve.model.StoreException;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

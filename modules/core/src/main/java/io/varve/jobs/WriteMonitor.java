@@ -83,7 +83,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     WriteRules.Verdict now = rules.evaluate(before.verdict(), reading);
     admission.setPolicy(now.policy(), capacityBytes(now.policy(), reading));
     MvccStore store = sessions.latest().store();
-    store.setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(ofStore.totalBytes()));
+    store.retention().setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(ofStore.totalBytes()));
     // Giving up history frees nothing on a separate disk of the log.
     long excessBytes =
         rules.excessBytes(now.alarm(), reading.onDisk(ofStore.freeBytes(), ofStore.totalBytes()));
@@ -95,7 +95,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
             rules.maxStoreBytes(),
             excessBytes);
     if (excessBytes == 0) {
-      store.giveUpHistory(0); // a follower keeps the request until it leads
+      store.retention().giveUpHistory(0); // a follower keeps the request until it leads
     }
     boolean isNew = logChange(before.verdict(), now, reading);
     if (now.alarm().isFull()) {
@@ -138,12 +138,12 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
       StoreStatus status = store.status();
       StorageStats engine = status.engine();
       lastStatus = status;
-      isDamaged = store.stopIfDamaged();
+      isDamaged = store.integrity().stopIfDamaged();
       if (engine.backgroundErrors() > 0) {
         store.engineFailed();
       }
       // Writers must not wait for a compaction that waits for more writes.
-      store.allowPostponedCompaction(stats.verdict().alarm() == WriteRules.Alarm.NONE);
+      store.compaction().allowPostponedCompaction(stats.verdict().alarm() == WriteRules.Alarm.NONE);
       return new WriteRules.Reading(
           free,
           total,

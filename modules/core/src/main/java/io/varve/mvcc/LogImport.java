@@ -46,7 +46,7 @@ public final class LogImport implements AutoCloseable {
                 defaults.revisionBlock())
             .with(logs.with((LogReplication) DiscardingCommitLog::new));
     // The id is that of a new store, which a copy is not.
-    store = MvccStore.open(copy, settings, clock, StoreId.of(0), MvccListener.NONE);
+    store = MvccStoreFactory.open(copy, settings, clock, StoreId.of(0), MvccListener.NONE);
     replica = store.replica();
   }
 

@@ -16,15 +16,89 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a store: checks its files for lost writes, opens its log, creates it, and recovers it. */
-final class MvccStoreFactory {
+public final class MvccStoreFactory {
   private MvccStoreFactory() {}
 
   /**
-   * Opens a store as {@link MvccStore#open} does; {@code storage} stays open on failure.
+   * Opens a store over {@code storage}, creates it if there is none, and replays its log. On
+   * failure the storage is closed.
+   *
+   * @param idOfNewStore the id that a new store gets
+   */
+  public static MvccStore open(
+      StorageService storage,
+      MvccSettings settings,
+      InstantSource clock,
+      StoreId idOfNewStore,
+      MvccListener listener) {
+    return open(storage, settings, clock, idOfNewStore, listener, null);
+  }
+
+  /**
+   * Opens a store like {@link #open(StorageService, MvccSettings, InstantSource, StoreId,
+   * MvccListener)}, in place of one that failed or was closed in this process.
+   *
+   * @param before what the earlier store left; ignored if it has another id
+   */
+  public static MvccStore open(
+      StorageService storage,
+      MvccSettings settings,
+      InstantSource clock,
+      StoreId idOfNewStore,
+      MvccListener listener,
+      @Nullable ReopenState before) {
+    try {
+      MvccStore store = load(storage, settings, clock, idOfNewStore, listener, before, null);
+      var _ = store.integrity().stopIfDamaged();
+      return store;
+    } catch (RuntimeException | Error e) {
+      storage.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens an existing store, and changes no file. A node of a cluster comes here only to be refused
+   * for {@link #hasLostWrites lost writes}. The store is read-only. If it has lost commits, its
+   * {@link MvccStore#stateReason} says so; otherwise it {@link MvccStore#needsReopening}. On
+   * failure the storage is closed.
+   *
+   * @param before what an earlier store left, with no commits that are only in its heap; or null
+   * @param reason why the store cannot be opened for writing
+   */
+  public static MvccStore openReadOnly(
+      StorageService storage,
+      MvccSettings settings,
+      InstantSource clock,
+      MvccListener listener,
+      @Nullable ReopenState before,
+      StoreException reason) {
+    try {
+      StoreId id = new StoreMeta(storage).storeId();
+      if (id == null) {
+        throw reason;
+      }
+      return load(storage, settings, clock, id, listener, before, reason);
+    } catch (RuntimeException | Error e) {
+      storage.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Whether the engine has lost synced writes that the log does not replay. It must then not be
+   * opened for writing, which deletes the SST files that it has lost track of. Only reads.
+   */
+  public static boolean hasLostWrites(StorageService storage, MvccSettings settings) {
+    return new LostWriteDetector(storage, settings.logs(), settings.directory()).hasLoss();
+  }
+
+  /**
+   * Opens a store; {@code storage} stays open on failure.
    *
    * @param unwritable why no file may be changed, or null if files may
    */
-  static MvccStore open(
+  private static MvccStore load(
       StorageService storage,
       MvccSettings settings,
       InstantSource clock,
@@ -63,10 +137,10 @@ final class MvccStoreFactory {
                 events::harmlessDamage)
             .open(syncedRevision, left, lostMetadata, unwritable == null);
     try {
-      MvccStore store = new MvccStore(storage, id, log, events, synced, settings, clock, listener);
-      events.bind(store.commits());
-      store.recover(syncedRevision, left, unwritable, listener);
-      return store;
+      var parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
+      events.bind(parts.commits);
+      parts.recover(syncedRevision, left, unwritable, listener);
+      return new MvccStore(parts, unwritable == null ? parts::reopenState : () -> left);
     } catch (RuntimeException | Error e) {
       log.close();
       throw e;

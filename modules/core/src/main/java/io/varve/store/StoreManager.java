@@ -271,12 +271,12 @@ public final class StoreManager implements AutoCloseable {
   /** Checks for corruption that would make the reopening fail, or the store after it. */
   private boolean isCorrupt(MvccStore store) {
     try {
-      store.verifyManifest();
+      store.integrity().verifyManifest();
     } catch (StoreException e) {
       listener.reopening("Cannot verify the files of the failed store before it is reopened.", e);
     }
     try {
-      return store.stopIfDamaged();
+      return store.integrity().stopIfDamaged();
     } catch (StoreException _) {
       return false; // its engine is closed
     }

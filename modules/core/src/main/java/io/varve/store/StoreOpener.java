@@ -10,6 +10,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.storage.StorageService;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource clock) {
   /**
-   * Opens the store. Throws what {@link RocksDbStorageService#open} and {@link MvccStore#open}
-   * throw.
+   * Opens the store. Throws what {@link RocksDbStorageService#open} and {@link
+   * MvccStoreFactory#open} throw.
    */
   public MvccStore open(MvccListener listener, @Nullable ReopenState before) {
     try (RocksDbLock _ = RocksDbLock.take(engine.directory())) {
@@ -40,7 +41,7 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
           listener, before, StoreErrors.corrupted("RocksDB has lost writes.", null));
     }
     try {
-      return MvccStore.open(
+      return MvccStoreFactory.open(
           settings.acceptDataLoss()
               ? RocksDbStorageService.openAcceptingLoss(engine)
               : RocksDbStorageService.open(engine),
@@ -97,7 +98,7 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
 
   private boolean hasLostWrites() {
     try (StorageService unchanged = RocksDbStorageService.openUnchanged(engine)) {
-      return unchanged != null && MvccStore.hasLostWrites(unchanged, settings);
+      return unchanged != null && MvccStoreFactory.hasLostWrites(unchanged, settings);
     }
   }
 
@@ -109,7 +110,7 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     if (unchanged == null) {
       throw reason;
     }
-    return MvccStore.openReadOnly(unchanged, settings, clock, listener, before, reason);
+    return MvccStoreFactory.openReadOnly(unchanged, settings, clock, listener, before, reason);
   }
 
   /** Neither RocksDB nor the JDK has a type for ENOSPC and EDQUOT; both quote the C library. */

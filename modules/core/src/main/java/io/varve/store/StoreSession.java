@@ -33,13 +33,13 @@ public record StoreSession(
    */
   public StoreSession {
     if (store.state() == StoreState.OPEN) {
-      var _ = store.secret(newSecret);
+      var _ = store.metadata().secret(newSecret);
     }
   }
 
   /** The secret that signs page tokens. It may change later in a store that follows a leader. */
   public byte[] pageSecret() {
-    return store.secret(newSecret);
+    return store.metadata().secret(newSecret);
   }
 
   /** Returns how full the tables of this session are. Works after it is closed too. */

@@ -258,7 +258,7 @@ final class Committer implements AutoCloseable {
     void order(PreparedWrites prepared) throws InterruptedException {
       // An older member of the cluster could not read the record, so the attribution is left out.
       Attribution attribution =
-          request.attribution() != null && store.allowsHistoryRecords()
+          request.attribution() != null && store.metadata().allowsHistoryRecords()
               ? request.attribution()
               : null;
       do {

@@ -140,7 +140,7 @@ public final class ExpiredKeyDeleter {
     if (done.handled.isEmpty()) {
       return NOTHING_DUE;
     }
-    store.forgetExpired(done.handled, executed.revision());
+    store.expiries().forgetExpired(done.handled, executed.revision());
     return done.deleted;
   }
 
@@ -149,7 +149,9 @@ public final class ExpiredKeyDeleter {
     Predicate<Expiry> isMirrored = inMirroredRange();
     List<Expiry> due =
         new ArrayList<>(
-            store.expired(keys, expiry -> !stuck.contains(expiry) && !isMirrored.test(expiry)));
+            store
+                .expiries()
+                .expired(keys, expiry -> !stuck.contains(expiry) && !isMirrored.test(expiry)));
     due.sort(Comparator.comparing(Expiry::key));
     return due;
   }
@@ -166,7 +168,7 @@ public final class ExpiredKeyDeleter {
   private void forgetReplaced(Predicate<Expiry> wanted, long deadlineNanos) {
     int forgotten;
     do {
-      forgotten = store.forgetReplaced(STEP_KEYS, wanted);
+      forgotten = store.expiries().forgetReplaced(STEP_KEYS, wanted);
     } while (forgotten >= STEP_KEYS / 2 && !hasPassed(deadlineNanos));
   }
 

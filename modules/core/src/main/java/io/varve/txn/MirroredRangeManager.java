@@ -46,7 +46,7 @@ public final class MirroredRangeManager {
 
   /** The ranges of all mirrors, running or not. */
   public List<MirroredRange> ranges() {
-    return store.mirroredRanges();
+    return store.metadata().mirroredRanges();
   }
 
   /**
@@ -116,9 +116,9 @@ public final class MirroredRangeManager {
 
   /** Stores the ranges, and atomically clears the position of {@code resetMirror} unless null. */
   private void write(List<MirroredRange> ranges, @Nullable String resetMirror) {
-    if (store.allowsMirrorRecords()) {
+    if (store.metadata().allowsMirrorRecords()) {
       committer.requireAdmitted();
-      store.writeMirroredRanges(ranges, resetMirror);
+      store.metadata().writeMirroredRanges(ranges, resetMirror);
       return;
     }
     // A member of the cluster runs an older version, or cannot be asked.
@@ -132,7 +132,7 @@ public final class MirroredRangeManager {
 
   /** The id under which {@link #origins} lists this store. */
   public StoreId lineageId() {
-    return store.lineageId();
+    return store.metadata().lineageId();
   }
 
   /**
@@ -151,7 +151,7 @@ public final class MirroredRangeManager {
       }
       copied = position == null || !position.whole() ? mirrored : copied;
     }
-    origins.add(store.lineageId());
+    origins.add(store.metadata().lineageId());
     if (origins.contains(mirror)) {
       throw MirrorErrors.cycle();
     }
@@ -194,7 +194,7 @@ public final class MirroredRangeManager {
    * name, since the restored state may be older than a mirror that would overwrite it.
    */
   public boolean isPausedByRestore(String mirror) {
-    Revision restored = store.restoredRevision();
+    Revision restored = store.metadata().restoredRevision();
     if (restored == null) {
       return false;
     }

@@ -32,7 +32,7 @@ final class RangeOwners {
   RangeOwners(MvccStore store, WriteAdmission admission) {
     this.store = store;
     this.admission = admission;
-    this.cached = Cached.of(admission.reserved(), store.mirroredRanges());
+    this.cached = Cached.of(admission.reserved(), store.metadata().mirroredRanges());
   }
 
   /**
@@ -75,7 +75,7 @@ final class RangeOwners {
 
   private List<OwnedRange> current() {
     List<OwnedRange> reserved = admission.reserved();
-    List<MirroredRange> mirrored = store.mirroredRanges();
+    List<MirroredRange> mirrored = store.metadata().mirroredRanges();
     Cached known = cached;
     if (!known.reserved().equals(reserved) || !known.mirrored().equals(mirrored)) {
       known = Cached.of(reserved, mirrored);

@@ -21,6 +21,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.recovery.CommitLogOptions;
@@ -105,7 +106,7 @@ public final class CheckpointFixture implements StoreRestarter {
                 16)
             .with(new CommitLogOptions(new DiskLogDirectory(logs()), SEGMENT_BYTES));
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             new Engine().open(dataDirectory.resolve("db")),
             settings,
             clock,

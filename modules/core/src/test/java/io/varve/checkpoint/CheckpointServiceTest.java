@@ -157,7 +157,7 @@ final class CheckpointServiceTest {
     Map<String, String> before = CheckpointFixture.bytes(pathOf(manifest));
     fixture.work(new Random(2), 50);
     fixture.store().flush();
-    fixture.store().compact();
+    fixture.store().compaction().compact();
     CheckpointVerification found = service.verify(manifest.id());
     assertThat(found.problems()).isEmpty();
     assertThat(found.ok()).isTrue();
@@ -401,7 +401,7 @@ final class CheckpointServiceTest {
       fixture.put("k", "v" + i);
       ids.add(create(CheckpointOrigin.SCHEDULED).id());
       if (i == 2) {
-        fixture.store().compact();
+        fixture.store().compaction().compact();
       }
     }
     fixture.put("k", "last");
@@ -445,7 +445,7 @@ final class CheckpointServiceTest {
     assertThat(
             StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> create(CheckpointOrigin.MANUAL)))
         .hasMessageContaining(name)
-        .isSameAs(fixture.store().damage());
+        .isSameAs(fixture.store().integrity().damage());
     assertThat(CheckpointFixture.names(fixture.checkpoints())).containsExactly(before.id());
   }
 

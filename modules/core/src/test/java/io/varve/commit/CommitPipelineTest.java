@@ -18,6 +18,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.InMemoryStorageService;
@@ -59,7 +60,7 @@ final class CommitPipelineTest {
                 16)
             .with(new CommitLogOptions(logs, SEGMENT_BYTES));
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.create(),
             settings,
             new ManualClock(1_000),

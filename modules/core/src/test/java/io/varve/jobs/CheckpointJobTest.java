@@ -16,6 +16,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -41,7 +42,7 @@ final class CheckpointJobTest {
   @BeforeEach
   void open() {
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             engine.open(directory.resolve("db")),
             MvccSettings.defaults(directory),
             clock,

@@ -16,7 +16,7 @@ import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionStatus;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.recovery.CommitLogOptions;
@@ -59,7 +59,7 @@ final class HistoryUnderQuotaTest {
     stores =
         TestSessions.open(
             (listener, before) ->
-                MvccStore.open(
+                MvccStoreFactory.open(
                     RocksDbStorageService.open(engine),
                     settings
                         .with(new CommitLogOptions(settings.logs().directory(), 512 << 10))
@@ -122,7 +122,8 @@ final class HistoryUnderQuotaTest {
       write(i < 3 ? "config/flag" : "busy");
     }
     for (int i = 0; check().excessBytes() == 0; i++) {
-      assertThat(stores.store().retention().ranges()).noneMatch(RetentionStatus.Range::isShortened);
+      assertThat(stores.store().retention().status().ranges())
+          .noneMatch(RetentionStatus.Range::isShortened);
       write("live/" + i);
     }
   }
@@ -130,7 +131,7 @@ final class HistoryUnderQuotaTest {
   @Test
   void oldestHistoryOfTheDefaultRule_goesBeforeTheAlarm_andOnlyOnce() {
     fillUntilSpaceIsShort();
-    RetentionStatus relieved = stores.store().retention();
+    RetentionStatus relieved = stores.store().retention().status();
 
     assertThat(relieved.maxHistoryBytes()).isEqualTo(QUOTA_BYTES / 4);
     assertThat(relieved.ranges())
@@ -144,14 +145,15 @@ final class HistoryUnderQuotaTest {
     assertThat(check().excessBytes()).as("until the compaction has run").isPositive();
     compactions.removeFirst().run();
     assertThat(check().excessBytes()).isZero();
-    assertThat(stores.store().retention().historyBytes()).isEqualTo(relieved.historyBytes());
+    assertThat(stores.store().retention().status().historyBytes())
+        .isEqualTo(relieved.historyBytes());
   }
 
   /** Returns the bytes of history after a shortage on a disk that has no room for a compaction. */
   private long historyAfterShortage(long excessBytes) {
     var reading = new WriteRules.Reading(0, QUOTA_BYTES, 0, QUOTA_BYTES, 0, 0, 0);
     reclaimer.accept(new WriteMonitorStats(WriteRules.Verdict.OK, reading, 0, 0, excessBytes));
-    return stores.store().retention().historyBytes();
+    return stores.store().retention().status().historyBytes();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -48,7 +49,7 @@ final class PruneThenCompactTaskTest {
   @BeforeEach
   void open() {
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),
             MvccSettings.defaults(directory).with(new Retention(1, Duration.ofMinutes(5))),
             () -> now,
@@ -142,7 +143,7 @@ final class PruneThenCompactTaskTest {
     pass(1);
 
     assertThat(sstBytes()).isLessThan(100 << 10);
-    assertThat(store.isWorthCompacting(freeBytes)).isFalse();
+    assertThat(store.compaction().isWorthCompacting(freeBytes)).isFalse();
   }
 
   @Test
@@ -199,7 +200,7 @@ final class PruneThenCompactTaskTest {
   void fileThatIsMostlyLive_isNotRewritten() {
     load("m/", 5, Value.NEVER);
     load("z/", 20, Value.NEVER);
-    store.compact();
+    store.compaction().compact();
     List<String> before = largeFiles();
     var _ = StoreCommits.deleteRange(store, DOOMED);
 

@@ -133,7 +133,7 @@ final class ScrubJobTest {
     open(Durability.SYNC_ON_COMMIT);
     var _ = flushKeys();
     var _ = flushKeys();
-    int files = sessions.store().scrubTasks().size();
+    int files = sessions.store().integrity().scrubTasks().size();
 
     for (int i = 0; i < files; i++) {
       ScrubJob job = job(SLOW);
@@ -158,7 +158,7 @@ final class ScrubJobTest {
     BitRot.flipBit(file, middle);
 
     var _ = job(FAST).runOnce();
-    assertThat(sessions.store().stopIfDamaged()).isTrue();
+    assertThat(sessions.store().integrity().stopIfDamaged()).isTrue();
 
     assertStaysReadOnly(file);
     assertThat(has(key(0))).isTrue();
@@ -235,7 +235,7 @@ final class ScrubJobTest {
 
     assertThat(job.failedFiles()).isOne();
     assertThat(sessions.store().status().revisions().flushed().value()).isEqualTo(revision);
-    assertThat(sessions.store().stopIfDamaged()).isFalse();
+    assertThat(sessions.store().integrity().stopIfDamaged()).isFalse();
     assertThat(put("after")).isPositive();
   }
 
@@ -245,7 +245,7 @@ final class ScrubJobTest {
     Path file = flushKeys();
     String id = checkpoints.create(CheckpointOrigin.MANUAL).id();
     var _ = flushKeys();
-    sessions.store().compact();
+    sessions.store().compaction().compact();
     var _ = job(FAST).runOnce();
     assertThat(checkpoints.verifyFailures()).isZero();
     BitRot.flipBit(directory.resolve("checkpoints/" + id + "/db/" + file.getFileName()), 5_000);
@@ -253,7 +253,7 @@ final class ScrubJobTest {
     var _ = job(FAST).runOnce();
 
     assertThat(checkpoints.verifyFailures()).isOne();
-    assertThat(sessions.store().stopIfDamaged()).isFalse();
+    assertThat(sessions.store().integrity().stopIfDamaged()).isFalse();
   }
 
   @Test
@@ -266,13 +266,13 @@ final class ScrubJobTest {
     var _ = job.runOnce();
 
     checkpoints.delete(id);
-    sessions.store().compact();
+    sessions.store().compaction().compact();
     while (job.lastPass().equals(Instant.EPOCH)) {
       var _ = job.runOnce();
     }
 
     assertThat(job.failedFiles()).isZero();
     assertThat(checkpoints.verifyFailures()).isZero();
-    assertThat(sessions.store().damage()).isNull();
+    assertThat(sessions.store().integrity().damage()).isNull();
   }
 }

@@ -19,6 +19,7 @@ import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.InMemoryStorageService;
@@ -62,7 +63,7 @@ final class SpaceReclaimerTest {
   @BeforeEach
   void open() {
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.create(),
             MvccSettings.defaults(directory)
                 .with(
@@ -169,7 +170,7 @@ final class SpaceReclaimerTest {
         IdempotencyRecord.of(IdempotencyId.of("a", "b"), Duration.ofMillis(1), new byte[5_000]);
     StoreCommits.keep(store, outcome);
     store.flush();
-    await().until(() -> store.expireIdempotencyRecords() == 1);
+    await().until(() -> store.expiries().expireIdempotencyRecords() == 1);
 
     maker.accept(seen(50_000, 10_000));
     runBegun();

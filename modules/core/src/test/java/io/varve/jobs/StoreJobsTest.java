@@ -11,10 +11,11 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Retention;
-import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.store.StoreManager;
@@ -51,7 +52,7 @@ final class StoreJobsTest {
   }
 
   private static MvccStore open(Path directory, Durability durability) {
-    return MvccStore.open(
+    return MvccStoreFactory.open(
         InMemoryStorageService.create(),
         MvccSettings.defaults(directory).with(durability),
         InstantSource.system(),

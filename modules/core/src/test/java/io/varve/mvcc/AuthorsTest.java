@@ -54,7 +54,7 @@ final class AuthorsTest extends CrashFixture {
         openOver(
             lives.open(),
             engine ->
-                MvccStore.open(
+                MvccStoreFactory.open(
                     engine, settings, new ManualClock(1_000), StoreId.of(1), MvccListener.NONE));
   }
 

@@ -183,13 +183,13 @@ final class CheckpointedStoreTest {
     MvccStore store = open("old", Durability.SYNC_ON_COMMIT);
     byte[] secret = "secret".getBytes(StandardCharsets.US_ASCII);
     byte[] other = "other".getBytes(StandardCharsets.US_ASCII);
-    assertThat(store.secret(secret)).isEqualTo(secret);
+    assertThat(store.metadata().secret(secret)).isEqualTo(secret);
     CheckpointDescriptor made = store.checkpoint(copy());
     store.close();
 
     prepare(made, 0);
     MvccStore restored = open("new", Durability.SYNC_ON_COMMIT);
-    assertThat(restored.secret(other)).isEqualTo(other);
+    assertThat(restored.metadata().secret(other)).isEqualTo(other);
     restored.close();
   }
 
@@ -373,7 +373,7 @@ final class CheckpointedStoreTest {
             .with(logs(directory));
     StorageService engine = new CommittingStorage(engine(name));
     storage = engine;
-    return MvccStore.open(engine, settings, clock, ID, MvccListener.NONE);
+    return MvccStoreFactory.open(engine, settings, clock, ID, MvccListener.NONE);
   }
 
   /** Small files, so that a start is quick. */

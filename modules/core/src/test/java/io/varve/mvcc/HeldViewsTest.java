@@ -107,7 +107,8 @@ final class HeldViewsTest extends CrashFixture {
     var _ =
         openOver(
             lives.open(),
-            engine -> MvccStore.open(engine, settings, clock, StoreId.of(1), MvccListener.NONE));
+            engine ->
+                MvccStoreFactory.open(engine, settings, clock, StoreId.of(1), MvccListener.NONE));
   }
 
   /** Each commit fills a file of the log. The first after the hold supersedes no version. */

@@ -25,6 +25,7 @@ import io.varve.model.history.Hold;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.Retention;
 import io.varve.model.status.StoreState;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.recovery.CommitLogOptions;
@@ -520,7 +521,7 @@ abstract class HoldsContract extends CrashFixture {
     MvccSettings elsewhere =
         MvccStoreContract.settings(otherDirectory, Durability.FLUSH_ONLY, new MemoryLogs(2));
     MvccStore other =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.create(),
             elsewhere.with(KEEP_ONE),
             clock,
@@ -696,11 +697,11 @@ abstract class HoldsContract extends CrashFixture {
     byte[] secret = {1, 2, 3};
     open(settings(durability));
     commit(put("a", "1"));
-    assertThat(changed(() -> store().secret(secret))).isEqualTo(secret);
+    assertThat(changed(() -> store().metadata().secret(secret))).isEqualTo(secret);
     logs.powerFailure();
     reopenAfterCrash(settings(durability));
     model.checkNewest(store());
-    assertThat(store().secret(new byte[] {9})).isEqualTo(secret);
+    assertThat(store().metadata().secret(new byte[] {9})).isEqualTo(secret);
 
     reopenAfterCrash(milder);
     assertThat(StoreCommits.logged(store(), model.newest()))
@@ -721,7 +722,7 @@ abstract class HoldsContract extends CrashFixture {
     assertThat(rows.retention().policy()).isEqualTo(milder.retention());
     reopenAfterCrash(milder);
     model.checkNewest(store());
-    assertThat(store().secret(new byte[] {9})).isEqualTo(secret);
+    assertThat(store().metadata().secret(new byte[] {9})).isEqualTo(secret);
   }
 
   /** What a store begins with takes no revision. */
@@ -729,10 +730,10 @@ abstract class HoldsContract extends CrashFixture {
   void secret_ofANewStore() {
     open(settings(Durability.SYNC_ON_COMMIT));
     byte[] secret = {1, 2, 3};
-    assertThat(store().secret(secret)).isEqualTo(secret);
+    assertThat(store().metadata().secret(secret)).isEqualTo(secret);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
 
-    assertThat(store().secret(new byte[] {9})).isEqualTo(secret);
+    assertThat(store().metadata().secret(new byte[] {9})).isEqualTo(secret);
     assertThat(store().visible()).isEqualTo(Revision.ZERO);
   }
 
@@ -763,7 +764,7 @@ abstract class HoldsContract extends CrashFixture {
           CommitLogOptions failing =
               new CommitLogOptions(
                   opened.over(settings.logs().directory()), settings.logs().segmentBytes());
-          return MvccStore.open(
+          return MvccStoreFactory.open(
               opened, settings.with(failing), clock, ID, MvccListener.NONE, before);
         });
     model.loseAbove(store().visible().value());

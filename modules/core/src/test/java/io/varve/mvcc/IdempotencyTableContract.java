@@ -23,6 +23,7 @@ import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.Retention;
 import io.varve.model.status.StoreState;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
@@ -256,7 +257,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     }
     clock.advance(SECOND);
     PruneResult result = store().prune(PruneRequest.scheduled(HOUR));
-    store().compact();
+    store().compaction().compact();
 
     assertThat(result.versions()).isPositive();
     assertThat(result.logRecordsUpTo().value()).isGreaterThan(5);
@@ -326,7 +327,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkReused(recovered);
     checkTotals();
     clock.advance(HOUR);
-    var _ = store().expireIdempotencyRecords();
+    var _ = store().expiries().expireIdempotencyRecords();
     assertThat(rows(ROWS)).isZero();
     assertThat(rows(ENDS)).isZero();
     assertThat(outcomes().count()).isZero();
@@ -373,10 +374,10 @@ abstract class IdempotencyTableContract extends CrashFixture {
     }
     store().flush();
     checkRows(2_505);
-    assertThat(store().expireIdempotencyRecords()).as("nothing is over").isZero();
+    assertThat(store().expiries().expireIdempotencyRecords()).as("nothing is over").isZero();
     clock.advance(SECOND);
 
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(2_500);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(2_500);
 
     checkRows(5);
     assertThat(outcomes().bytes()).isEqualTo(5 * (ROW_HEAD + 1));
@@ -384,7 +385,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkRows(5);
     assertThat(outcomes().find(id("0/0"))).isNull();
     checkKept("long", "long 4", "l", 5, START);
-    assertThat(store().expireIdempotencyRecords()).isZero();
+    assertThat(store().expiries().expireIdempotencyRecords()).isZero();
   }
 
   @ParameterizedTest
@@ -395,9 +396,9 @@ abstract class IdempotencyTableContract extends CrashFixture {
     store().flush();
     clock.advance(SECOND);
     storage().failAt(1, afterEffect);
-    StoreFailure.expect(ErrorCode.STORAGE_IO, store()::expireIdempotencyRecords);
+    StoreFailure.expect(ErrorCode.STORAGE_IO, store().expiries()::expireIdempotencyRecords);
 
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(afterEffect ? 0 : 1);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(afterEffect ? 0 : 1);
     commit(List.of(outcome("c", HOUR, "z")));
     store().flush();
 
@@ -411,7 +412,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     commit(List.of(outcome("a", SECOND, "v")));
     store().flush();
     clock.advance(HOUR);
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
 
     var restarted =
         new IdempotencyTable(
@@ -435,13 +436,13 @@ abstract class IdempotencyTableContract extends CrashFixture {
     store().flush();
     checkKept("flushed", "a", "newer", 2, START + 1_000);
     checkTotals();
-    assertThat(store().expireIdempotencyRecords())
+    assertThat(store().expiries().expireIdempotencyRecords())
         .as("the old one has left no end behind")
         .isZero();
     checkKept("expired", "a", "newer", 2, START + 1_000);
     checkRows(1);
     clock.advance(HOUR);
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
     checkRows(0);
     assertThat(outcomes().bytes()).isZero();
   }
@@ -461,7 +462,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkRows(1);
     assertThat(outcomes().bytes()).isEqualTo(ROW_HEAD + 5);
     clock.advance(SECOND);
-    var _ = store().expireIdempotencyRecords();
+    var _ = store().expiries().expireIdempotencyRecords();
     checkRows(0);
     assertThat(outcomes().bytes()).isZero();
   }
@@ -501,7 +502,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkRows(1);
     assertThat(outcomes().bytes()).isEqualTo(ROW_HEAD + 5);
     clock.advance(SECOND);
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
     checkRows(0);
     assertThat(outcomes().bytes()).isZero();
   }
@@ -532,7 +533,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     clock.advance(SECOND);
     store().flush();
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, this::requireCapacity);
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
     requireCapacity();
   }
 
@@ -565,7 +566,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     assertThat(fill(IdempotencyAccount.ofRequests(""), HOUR)).isEqualTo(5);
     store().flush();
     clock.advance(SECOND.multipliedBy(2));
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(8);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(8);
 
     assertThat(fill(IdempotencyAccount.ofSlots(""), HOUR)).isEqualTo(8);
   }
@@ -588,7 +589,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     assertThat(fill(IdempotencyAccount.ofRequests("token:other"), HOUR)).isEqualTo(9);
     store().flush();
     clock.advance(SECOND.multipliedBy(2));
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(90);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(90);
     assertThat(fill(greedy, HOUR)).as("nine tenths of the 91 that are free").isEqualTo(82);
   }
 
@@ -619,7 +620,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     commit(List.of(slots.charge(outcome("new", HOUR, "x"))));
     store().flush();
     clock.advance(SECOND.multipliedBy(2));
-    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+    assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
 
     assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(1L, 75L, 1L, 25L);
   }
@@ -694,7 +695,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
     checkKept("read-only", "a", "x", 1, START);
     clock.advance(SECOND);
-    assertThat(store().expireIdempotencyRecords()).isZero();
+    assertThat(store().expiries().expireIdempotencyRecords()).isZero();
     checkRows(1);
   }
 
@@ -730,7 +731,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
             flushesAskedFor.incrementAndGet();
           }
         };
-    openOver(lives.open(), opened -> MvccStore.open(opened, settings, clock, ID, listener));
+    openOver(lives.open(), opened -> MvccStoreFactory.open(opened, settings, clock, ID, listener));
   }
 
   private void reopen(MvccSettings settings) {

@@ -79,7 +79,7 @@ final class LogRecoveryTest {
     crash();
 
     store =
-        MvccStore.openReadOnly(
+        MvccStoreFactory.openReadOnly(
             storage(),
             settings(Durability.SYNC_ON_COMMIT, logs),
             clock,
@@ -322,14 +322,14 @@ final class LogRecoveryTest {
 
   private void open(MvccSettings settings, @Nullable ReopenState before) {
     store = null;
-    store = MvccStore.open(openStorage(), settings, clock, ID, MvccListener.NONE, before);
+    store = MvccStoreFactory.open(openStorage(), settings, clock, ID, MvccListener.NONE, before);
   }
 
   /** Whether a store cannot be opened; one that can be is ended. */
   private boolean isRefused(StorageService storage, LogDirectory in) {
     MvccSettings settings = settings(Durability.SYNC_ON_COMMIT, in);
     try {
-      MvccStore opened = MvccStore.open(storage, settings, clock, ID, MvccListener.NONE);
+      MvccStore opened = MvccStoreFactory.open(storage, settings, clock, ID, MvccListener.NONE);
       logs.kill();
       StoreCommits.end(opened);
       return false;

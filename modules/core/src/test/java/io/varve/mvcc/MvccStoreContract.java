@@ -32,6 +32,7 @@ import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.mvcc.read.LogPins;
@@ -1441,10 +1442,10 @@ abstract class MvccStoreContract extends CrashFixture {
   void compact_afterClose() {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(put("a", "1"));
-    store().compact();
+    store().compaction().compact();
     store().close();
 
-    StoreFailure.expect(ErrorCode.SHUTTING_DOWN, store()::compact);
+    StoreFailure.expect(ErrorCode.SHUTTING_DOWN, store().compaction()::compact);
   }
 
   // What the tests use.
@@ -1478,7 +1479,8 @@ abstract class MvccStoreContract extends CrashFixture {
 
   private MvccStore open(MvccSettings settings) {
     return openOver(
-        lives.open(), opened -> MvccStore.open(opened, settings, clock, ID, MvccListener.NONE));
+        lives.open(),
+        opened -> MvccStoreFactory.open(opened, settings, clock, ID, MvccListener.NONE));
   }
 
   private void reopen(MvccSettings settings) {

@@ -102,7 +102,7 @@ final class RangeDeleteTest {
   @BeforeEach
   void open() {
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             storage,
             MvccSettings.defaults(directory)
                 .with(Durability.SYNC_ON_INTERVAL)

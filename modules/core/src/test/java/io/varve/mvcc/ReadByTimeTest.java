@@ -41,7 +41,7 @@ final class ReadByTimeTest {
   @BeforeEach
   void open() {
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.create(),
             MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, new MemoryLogs(1)),
             clock,

@@ -77,7 +77,7 @@ final class ReplicaTest {
           };
       MvccSettings settings =
           MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs).with(policy);
-      return MvccStore.open(
+      return MvccStoreFactory.open(
           InMemoryStorageService.over(engine),
           settings.with(settings.logs().with(cluster)),
           () -> now,
@@ -140,7 +140,7 @@ final class ReplicaTest {
     follower = second.open(RetentionPolicy.DEFAULTS);
     assertThat(follower.replica().lead()).isTrue();
     follower.replica().initializeLeader();
-    assertThat(follower.retentionPolicy()).isEqualTo(SHORT_FOR_KEY);
+    assertThat(follower.retention().policy()).isEqualTo(SHORT_FOR_KEY);
   }
 
   @Test
@@ -195,11 +195,11 @@ final class ReplicaTest {
     leadWith(RetentionPolicy.DEFAULTS);
     overwriteBoth();
     now = now.plusSeconds(300);
-    follower.setDefaultMaxHistoryBytes(1);
+    follower.retention().setDefaultMaxHistoryBytes(1);
     pruneBoth();
     assertThat(versions(follower, KEY)).isEqualTo(2);
 
-    leader.setDefaultMaxHistoryBytes(1);
+    leader.retention().setDefaultMaxHistoryBytes(1);
     leader.replica().raiseSafePoint(Long.MAX_VALUE);
     pruneBoth();
 
@@ -224,7 +224,7 @@ final class ReplicaTest {
 
   @Test
   void follower_hasWhatTheLeaderHas() {
-    byte[] secret = leader.secret(new byte[] {1, 2});
+    byte[] secret = leader.metadata().secret(new byte[] {1, 2});
     long old = StoreCommits.commit(leader, put("1"));
     leader.holds().add("00000000000000aa", new Revision(old), Duration.ofHours(1), "mine");
     long last = StoreCommits.commit(leader, put("2"));
@@ -234,7 +234,7 @@ final class ReplicaTest {
     assertThat(follower.durable()).isEqualTo(new Revision(last));
     assertThat(read(follower, old)).isEqualTo(Value.of("1"));
     assertThat(read(follower, last)).isEqualTo(Value.of("2"));
-    assertThat(follower.secret(new byte[] {9})).isEqualTo(secret);
+    assertThat(follower.metadata().secret(new byte[] {9})).isEqualTo(secret);
     assertThat(follower.holds().list()).isEqualTo(leader.holds().list()).hasSize(1);
   }
 

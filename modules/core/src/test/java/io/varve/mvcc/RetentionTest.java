@@ -141,12 +141,12 @@ final class RetentionTest {
     long written = write("a");
 
     open(RetentionPolicy.DEFAULTS);
-    assertThat(store().retentionPolicy())
+    assertThat(store().retention().policy())
         .isEqualTo(new RetentionPolicy(3, YEAR, 5_000L, BY_PREFIX.rules()));
     assertThat(store().visible().value()).as("nothing is logged").isEqualTo(written);
 
     open(new RetentionPolicy(4, null, null, List.of()));
-    assertThat(store().retentionPolicy()).isEqualTo(new RetentionPolicy(4, YEAR, 5_000L, null));
+    assertThat(store().retention().policy()).isEqualTo(new RetentionPolicy(4, YEAR, 5_000L, null));
   }
 
   @Test
@@ -156,11 +156,11 @@ final class RetentionTest {
     open(new RetentionPolicy(null, null, null, BY_PREFIX.rules()));
 
     assertThat(pruneAfter(Duration.ofDays(6)).versions()).isZero();
-    assertThat(store().retention().historyBytes()).isBetween(19_000L, 20_000L);
+    assertThat(store().retention().status().historyBytes()).isBetween(19_000L, 20_000L);
     assertThat(rows("prune/")).as("chunks of the former range").isZero();
 
     assertThat(pruneAfter(Duration.ofDays(1)).versions()).isEqualTo(19);
-    assertThat(store().retention().historyBytes()).isZero();
+    assertThat(store().retention().status().historyBytes()).isZero();
   }
 
   @Test
@@ -173,8 +173,8 @@ final class RetentionTest {
 
     assertThat(versions("config/a")).containsExactly(31);
     assertThat(versions("a").getFirst()).isBetween(8, 11);
-    assertThat(store().retention().historyBytes()).isBetween(35_000L, 45_000L);
-    assertThat(store().retention().ranges())
+    assertThat(store().retention().status().historyBytes()).isBetween(35_000L, 45_000L);
+    assertThat(store().retention().status().ranges())
         .extracting(RetentionStatus.Range::isShortened)
         .containsExactly(true, false, false);
 
@@ -206,7 +206,7 @@ final class RetentionTest {
     overwrite("new", 10);
     assertThat(pruneAfter(Duration.ofHours(1)).versions()).isZero();
 
-    store().setDefaultMaxHistoryBytes(20_000);
+    store().retention().setDefaultMaxHistoryBytes(20_000);
     pruneAfter(MINUTE);
 
     assertThat(versions("old", "new"))
@@ -219,10 +219,10 @@ final class RetentionTest {
   void defaultSize_andAFullDisk_leaveAKeepAgeThatWasSet(boolean isSet, int left) {
     open(new RetentionPolicy(null, isSet ? Duration.ofDays(7) : null, null, null));
     overwrite("a", 20);
-    store().giveUpHistory(1_000_000);
+    store().retention().giveUpHistory(1_000_000);
     pruneAfter(Duration.ofHours(1));
     overwrite("b", 20);
-    store().setDefaultMaxHistoryBytes(1);
+    store().retention().setDefaultMaxHistoryBytes(1);
     pruneAfter(Duration.ofHours(1));
 
     assertThat(versions("a", "b")).containsExactly(left, left);
@@ -333,7 +333,7 @@ final class RetentionTest {
     pruneAfter(Duration.ofMinutes(5));
 
     assertThat(versions("a").getFirst()).isBetween(9, 12);
-    assertThat(store().retention().historyBytes()).isBetween(8_000L, 11_000L);
+    assertThat(store().retention().status().historyBytes()).isBetween(8_000L, 11_000L);
   }
 
   @Test
@@ -471,7 +471,7 @@ final class RetentionTest {
             .with(policy)
             .with(temporary);
     opened =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.over(engine), settings, clock, StoreId.of(1), MvccListener.NONE);
   }
 

@@ -58,7 +58,8 @@ final class SideTablesTest extends CrashFixture {
     var _ =
         openOver(
             lives.open(),
-            engine -> MvccStore.open(engine, settings, clock, StoreId.of(1), MvccListener.NONE));
+            engine ->
+                MvccStoreFactory.open(engine, settings, clock, StoreId.of(1), MvccListener.NONE));
   }
 
   @ParameterizedTest
@@ -74,7 +75,7 @@ final class SideTablesTest extends CrashFixture {
     }
 
     flushAndPrune();
-    store().compact();
+    store().compaction().compact();
 
     assertThat(storage().stats().liveSstBytes() + storage().stats().memtableBytes())
         .isLessThan(100_000);
@@ -185,7 +186,7 @@ final class SideTablesTest extends CrashFixture {
 
   private List<Expiry> dueInAMonth() {
     clock.advance(MONTH);
-    return store().expired(10, _ -> true);
+    return store().expiries().expired(10, _ -> true);
   }
 
   private int rows(String table) {

@@ -56,7 +56,7 @@ final class StoreDigestTest {
 
   private MvccStore open(InMemoryStorageService storage) {
     MvccStore store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             storage,
             MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, new MemoryLogs(1))
                 .with(new Retention(1, Duration.ofSeconds(1))),
@@ -89,7 +89,7 @@ final class StoreDigestTest {
     now = now.plusSeconds(3600);
     var _ = store.flush();
     var _ = store.prune(PRUNE);
-    store.compact();
+    store.compaction().compact();
   }
 
   @Test
@@ -181,7 +181,7 @@ final class StoreDigestTest {
       rows.put(VersionedKeyCodec.encode(Key.of("k"), revision), new byte[] {-1, -1});
       rows.commit();
     }
-    assertThat(store.damage()).isNull();
-    assertThatThrownBy(() -> digest(store)).isSameAs(store.damage());
+    assertThat(store.integrity().damage()).isNull();
+    assertThatThrownBy(() -> digest(store)).isSameAs(store.integrity().damage());
   }
 }

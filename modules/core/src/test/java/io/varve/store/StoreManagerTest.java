@@ -23,7 +23,7 @@ import io.varve.model.Value;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -127,7 +127,7 @@ final class StoreManagerTest {
             () ->
                 new StoreManager(
                     (heard, before) ->
-                        MvccStore.open(
+                        MvccStoreFactory.open(
                             real.get(),
                             settings,
                             InstantSource.system(),
@@ -240,7 +240,7 @@ final class StoreManagerTest {
     StoreManager all =
         TestSessions.open(
             (heard, before) ->
-                MvccStore.open(
+                MvccStoreFactory.open(
                     openEngine(), settings, InstantSource.system(), StoreId.of(1), heard, before),
             MvccListener.NONE,
             new StoreManager.ReopenSettings(Duration.ofMillis(1), Duration.ofHours(1)));

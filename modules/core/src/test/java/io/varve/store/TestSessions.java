@@ -6,6 +6,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.storage.StorageService;
 import io.varve.txn.IdempotentRequests;
@@ -92,7 +93,7 @@ public final class TestSessions {
       BooleanSupplier mayReopen) {
     return new StoreManager(
         (heard, before) ->
-            MvccStore.open(
+            MvccStoreFactory.open(
                 storage.get(), settings, InstantSource.system(), StoreId.of(1), heard, before),
         store -> over(store, transactions, nanoTime),
         listener,

@@ -21,6 +21,7 @@ import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.storage.InMemoryStorageService;
@@ -65,7 +66,7 @@ public final class ControlledManager implements AutoCloseable {
     this.storage = new ControlledStorage(InMemoryStorageService.over(state));
     this.log = new ControlledLogs(logs);
     this.store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             storage,
             settings.with(new CommitLogOptions(log, SEGMENT_BYTES)),
             () -> Instant.ofEpochMilli(clockMs.get()),

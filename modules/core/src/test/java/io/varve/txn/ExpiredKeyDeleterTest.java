@@ -15,6 +15,7 @@ import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.storage.ColumnFamily;
@@ -61,7 +62,7 @@ final class ExpiredKeyDeleterTest {
           }
         };
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             storage,
             MvccSettings.defaults(directory),
             InstantSource.system(),

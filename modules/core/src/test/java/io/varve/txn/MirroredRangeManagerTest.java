@@ -152,7 +152,8 @@ final class MirroredRangeManagerTest {
 
     apply(at(1, true), at(2, true), "bank/0");
     assertThat(new ExpiredKeyDeleter(fixture.store, fixture.manager).expireOverdue()).isZero();
-    assertThat(fixture.store.expired(1, _ -> true).getFirst().key()).isEqualTo(Key.of("bank/1"));
+    assertThat(fixture.store.expiries().expired(1, _ -> true).getFirst().key())
+        .isEqualTo(Key.of("bank/1"));
 
     mirrors.detach("bank");
     assertThat(new ExpiredKeyDeleter(fixture.store, fixture.manager).expireStep(10)).isEqualTo(10);
@@ -254,7 +255,7 @@ final class MirroredRangeManagerTest {
 
   @Test
   void origins_areThoseOfTheRange() {
-    StoreId own = fixture.store.lineageId();
+    StoreId own = fixture.store.metadata().lineageId();
     StoreId mirror = StoreId.of(99);
     mirrors.attach(BANK, false);
     StoreFailure.expect(ErrorCode.RANGE_NOT_WHOLE, () -> mirrors.origins(KeyRange.ALL, mirror));

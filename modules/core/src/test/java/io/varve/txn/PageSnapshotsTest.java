@@ -13,6 +13,7 @@ import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.options.TransactionOptions;
@@ -39,7 +40,7 @@ final class PageSnapshotsTest {
   @BeforeEach
   void open() {
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.create(),
             MvccSettings.defaults(directory),
             InstantSource.system(),

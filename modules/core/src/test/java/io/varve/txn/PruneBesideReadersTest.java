@@ -142,13 +142,13 @@ final class PruneBesideReadersTest {
         writeAll(store, random);
         store.store().flush();
       }
-      store.store().compact();
+      store.store().compaction().compact();
       long before = StoreFiles.bytes(directory);
       clock.move(Duration.ofHours(1).toMillis());
       store.put(Key.of("end"), "");
       store.store().flush();
       PruneResult result = store.store().prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
-      store.store().compact();
+      store.store().compaction().compact();
       long after = StoreFiles.bytes(directory);
 
       assertThat(result.complete()).isTrue();

@@ -8,6 +8,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.storage.ColumnFamily;
@@ -59,7 +60,7 @@ final class PruneGivesWayTest {
           }
         };
     try (MvccStore store =
-            MvccStore.open(
+            MvccStoreFactory.open(
                 storage, settings(), Clock.systemUTC(), TestManager.ID, MvccListener.NONE);
         var manager =
             StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime)) {

@@ -12,6 +12,7 @@ import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.options.Isolation;
@@ -71,7 +72,7 @@ public final class TestManager implements AutoCloseable {
 
   static MvccStore openStore(Path directory, MvccSettings settings, InstantSource clock) {
     var engine = RocksDbStorageService.open(SimulatedStore.smallRocksDb(directory.resolve("db")));
-    return MvccStore.open(engine, settings, clock, ID, MvccListener.NONE);
+    return MvccStoreFactory.open(engine, settings, clock, ID, MvccListener.NONE);
   }
 
   private void flushAndPrune() {

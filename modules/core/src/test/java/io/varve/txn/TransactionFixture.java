@@ -13,6 +13,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
@@ -55,7 +56,7 @@ public final class TransactionFixture implements AutoCloseable {
   }
 
   public static MvccStore store(StorageService storage, MvccSettings settings) {
-    return MvccStore.open(
+    return MvccStoreFactory.open(
         storage, settings, new ManualClock(1_700_000_000_000L), StoreId.of(1), MvccListener.NONE);
   }
 

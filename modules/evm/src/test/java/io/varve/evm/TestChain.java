@@ -18,6 +18,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -73,7 +74,7 @@ public final class TestChain implements AutoCloseable {
             .with(new Retention(1, KEEP_AGE))
             .with(new CommitLogOptions(logs, 256 << 10));
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),
             settings,
             clock,

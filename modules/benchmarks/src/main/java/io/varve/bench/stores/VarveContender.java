@@ -15,6 +15,7 @@ import io.varve.model.status.StorageStats;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -81,7 +82,8 @@ public final class VarveContender implements Contender {
           }
         };
     this.store =
-        MvccStore.open(storage, settings, InstantSource.system(), StoreId.of(1), flushWhenAsked);
+        MvccStoreFactory.open(
+            storage, settings, InstantSource.system(), StoreId.of(1), flushWhenAsked);
     this.manager = StoreTransactionManager.start(store, patient(batch), System::nanoTime);
     var _ =
         pruner.scheduleWithFixedDelay(
@@ -167,7 +169,7 @@ public final class VarveContender implements Contender {
     writer.finish();
     flush();
     pruneAll();
-    store.compact();
+    store.compaction().compact();
     requireMaintenance();
   }
 

@@ -94,7 +94,7 @@ final class StoreRepair {
 
   private void checkForCorruption() {
     try {
-      StoreException corruption = store.sessions().store().damage();
+      StoreException corruption = store.sessions().store().integrity().damage();
       if (corruption != null) {
         quarantine.recordCorruption(corruption);
       }

@@ -129,7 +129,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     AppliedIndex copied = position.flushAndPersist();
     MvccStore store = sessions().store();
     var _ = store.checkpoint(target);
-    store.verifyManifest(); // the receiver could take corruption there for a torn write
+    store.integrity().verifyManifest(); // the receiver could take corruption there for a torn write
     return copied;
   }
 
@@ -144,7 +144,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
             + " leader");
     replacer.replace(snapshots::install);
     try {
-      sessions().store().verifyFiles();
+      sessions().store().integrity().verifyFiles();
     } catch (StoreException e) {
       log.warn(
           "The snapshot from the leader has failed its verification: {} If it is corrupt, this node"

@@ -10,6 +10,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.CommitResult;
 import io.varve.txn.StoreTransactionManager;
@@ -56,7 +57,7 @@ final class PhaseTimesTest {
 
   private StoreTransactionManager start(Durability durability, TransactionListener hearing) {
     MvccStore store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             InMemoryStorageService.create(),
             MvccSettings.defaults(directory).with(durability),
             InstantSource.system(),

@@ -29,6 +29,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.storage.FailingStorageService;
@@ -719,7 +720,7 @@ final class TransactionRegistryTest {
     FailingStorageService storage = new FailingStorageService(InMemoryStorageService.over(state));
     ManualClock clock = new ManualClock(ControlledManager.START.toEpochMilli());
     MvccStore store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             storage,
             MvccSettings.defaults(directory)
                 .with(new CommitLogOptions(storage.over(logs), 64 << 10)),

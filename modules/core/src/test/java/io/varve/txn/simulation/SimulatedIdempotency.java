@@ -118,7 +118,7 @@ final class SimulatedIdempotency {
   void expire() {
     long now = sim.clock.millis();
     long due = sim.attempt(() -> ends().stream().filter(end -> end.timeMs() <= now).count()).get();
-    int removed = sim.attempt(() -> sim.store.store().expireIdempotencyRecords()).get();
+    int removed = sim.attempt(() -> sim.store.store().expiries().expireIdempotencyRecords()).get();
     assertThat(removed).as("idempotency records removed").isEqualTo((int) due);
     assertThat(sim.attempt(this::ends).get()).allMatch(end -> end.timeMs() > now);
     if (removed > 0) {

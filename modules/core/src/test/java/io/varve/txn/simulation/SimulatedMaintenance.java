@@ -10,7 +10,7 @@ import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionStatus;
-import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.LogTrimPolicy;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
@@ -83,7 +83,7 @@ final class SimulatedMaintenance {
     List<List<HistoryEntry>> before = histories();
     PruneResult result = sim.attempt(() -> sim.store.store().prune(request)).get();
     assertThat(result.dryRun()).isTrue();
-    assertThat(sim.store.store().safePoints()).isEqualTo(sim.safePoints);
+    assertThat(sim.store.store().retention().safePoints()).isEqualTo(sim.safePoints);
     assertThat(histories()).as("histories after a dry run").isEqualTo(before);
     return result;
   }
@@ -98,7 +98,7 @@ final class SimulatedMaintenance {
       return; // each prune may cut more
     }
     prune(PruneRequest.scheduled(AMPLE));
-    sim.safePoints = sim.store.store().safePoints();
+    sim.safePoints = sim.store.store().retention().safePoints();
     Retention rule = sim.policy.defaultRetention();
     PruneResult foretold = dryRun(new PruneRequest(rule, true, AMPLE));
     // It must not flush, as one that clears the log does, or more versions would be prunable.
@@ -129,7 +129,7 @@ final class SimulatedMaintenance {
     }
     model.apply(sim.policy, now, sim::held, true);
     PruneResult result = sim.attempt(() -> sim.store.store().prune(request)).get();
-    if (sim.attempt(sim.store.store()::retention).get().ranges().stream()
+    if (sim.attempt(sim.store.store().retention()::status).get().ranges().stream()
         .anyMatch(RetentionStatus.Range::isShortened)) {
       sim.count("history that is cut by size");
     }
@@ -192,7 +192,7 @@ final class SimulatedMaintenance {
     var _ =
         sim.attempt(
                 () -> {
-                  sim.store.store().compact();
+                  sim.store.store().compaction().compact();
                   return "";
                 })
             .get();

@@ -12,6 +12,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.InMemoryStorageService;
@@ -109,7 +110,7 @@ public final class SimulatedStore {
         };
     LogDirectory log = onRocksDb ? new DiskLogDirectory(directory.resolve("log")) : logs;
     store =
-        MvccStore.open(
+        MvccStoreFactory.open(
             opened,
             settings.with(new CommitLogOptions(opened.over(log), SEGMENT_BYTES)),
             clock,

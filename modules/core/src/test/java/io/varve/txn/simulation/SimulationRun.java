@@ -188,7 +188,7 @@ final class SimulationRun {
   private Runnable checkpoint() {
     InMemoryStorageService.State copy = sim.store.checkpoint();
     long revision = model.visible();
-    SafePoints safePoints = sim.store.store().safePoints();
+    SafePoints safePoints = sim.store.store().retention().safePoints();
     RetentionPolicy policy = sim.policy;
     Runnable holds = sim.holds.save();
     return () -> {
@@ -422,14 +422,14 @@ final class SimulationRun {
       assertThat(status.revisions().durable().value()).as("durable").isEqualTo(visible);
     }
     assertThat(flushed).as("flushed").isLessThanOrEqualTo(visible);
-    SafePoints safePoints = sim.store.store().safePoints();
+    SafePoints safePoints = sim.store.store().retention().safePoints();
     assertThat(safePoints.raise(sim.safePoints)).as("safe points only rise").isEqualTo(safePoints);
     assertThat(model.safePointsAllowed().atMost(visible).raise(safePoints))
         .as("with the safe points %s", safePoints)
         .isEqualTo(model.safePointsAllowed().atMost(visible));
     assertThat(status.revisions().prunedTo().value()).isEqualTo(safePoints.highest(KeyRange.ALL));
     sim.safePoints = safePoints;
-    assertThat(sim.store.store().retentionPolicy()).isEqualTo(sim.policy);
+    assertThat(sim.store.store().retention().policy()).isEqualTo(sim.policy);
     assertThat(status.revisions().lost()).as("lost ranges").isEqualTo(lostRanges);
     assertThat(status.snapshots().open())
         .as("open snapshots")

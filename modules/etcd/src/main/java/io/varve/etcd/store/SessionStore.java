@@ -58,7 +58,7 @@ public final class SessionStore {
 
   /** The oldest revision that can be read: it is neither compacted nor pruned. */
   public long floor() {
-    return Math.max(compacted(), store.safePoints().highest(layout.all()));
+    return Math.max(compacted(), store.retention().safePoints().highest(layout.all()));
   }
 
   /** The oldest revision at which every watch can start. Most can start earlier. */

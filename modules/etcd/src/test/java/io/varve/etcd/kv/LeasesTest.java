@@ -10,7 +10,8 @@ import io.varve.etcd.store.ScanPool;
 import io.varve.etcd.store.SessionStore;
 import io.varve.model.Key;
 import io.varve.mvcc.MvccSettings;
-import io.varve.storage.InMemoryStorageService;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
 import io.varve.store.TestSessions;
 import java.nio.ByteBuffer;
@@ -44,7 +45,9 @@ final class LeasesTest {
   @Test
   void expireOverdue_boundsTheBytesOfTheCommitsThatShareASync(@TempDir Path directory) {
     try (StoreManager stores =
-        TestSessions.open(InMemoryStorageService::new, MvccSettings.defaults(directory))) {
+        TestSessions.open(
+            () -> RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),
+            MvccSettings.defaults(directory))) {
       var layout = new RowLayout(Key.of("etcd/"), 4096);
       var store = new SessionStore(stores.current(), layout, SAME_THREAD, () -> false);
       var writer = new Writer(store);

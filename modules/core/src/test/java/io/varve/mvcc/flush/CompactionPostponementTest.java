@@ -1,4 +1,4 @@
-package io.varve.mvcc;
+package io.varve.mvcc.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,12 @@ import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.mvcc.ManualClock;
+import io.varve.mvcc.MvccListener;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.MvccStoreFactory;
+import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -39,7 +45,9 @@ final class CompactionPostponementTest {
           }
         };
     MvccSettings settings = MvccSettings.defaults(directory).with(Durability.SYNC_ON_INTERVAL);
-    store = MvccStore.open(storage, settings, new ManualClock(1), StoreId.of(1), MvccListener.NONE);
+    store =
+        MvccStoreFactory.open(
+            storage, settings, new ManualClock(1), StoreId.of(1), MvccListener.NONE);
   }
 
   @AfterEach
@@ -68,9 +76,9 @@ final class CompactionPostponementTest {
   void staysOffWhileItIsForbidden() {
     flush(LARGE);
 
-    store.allowPostponedCompaction(false);
+    store.compaction().allowPostponedCompaction(false);
     flush(LARGE);
-    store.allowPostponedCompaction(true);
+    store.compaction().allowPostponedCompaction(true);
     assertThat(changes).containsExactly(true, false);
 
     flush(LARGE);

@@ -1,4 +1,4 @@
-package io.varve.mvcc;
+package io.varve.mvcc.flush;
 
 import io.varve.model.Revision;
 import java.time.Duration;

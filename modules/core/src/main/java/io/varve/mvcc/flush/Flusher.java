@@ -1,4 +1,4 @@
-package io.varve.mvcc;
+package io.varve.mvcc.flush;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
@@ -35,10 +35,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes immutable memtables out as SST files. Used by one maintenance thread. */
-final class Flusher {
+public final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
    * and must not outrun it. Then one synced batch writes the time index, the idempotency records, the
@@ -59,13 +60,13 @@ final class Flusher {
   private final ExpiryTable expiries;
   private final IdempotencyTable idempotency;
   private final PruneIndex index;
-  private final RetentionManager retention;
+  private final Supplier<RangeMap<PruneRule>> retention;
   private final GcSafePoint safePoint;
 
   /** Written by the maintenance thread, read by all. */
   private volatile long flushed;
 
-  Flusher(
+  public Flusher(
       StorageService storage,
       MemTables memTables,
       GcSafePoint safePoint,
@@ -73,7 +74,7 @@ final class Flusher {
       ExpiryTable expiries,
       IdempotencyTable idempotency,
       PruneIndex index,
-      RetentionManager retention) {
+      Supplier<RangeMap<PruneRule>> retention) {
     this.storage = storage;
     this.memTables = memTables;
     this.registry = safePoint.snapshots();
@@ -87,14 +88,14 @@ final class Flusher {
   }
 
   /** The revision up to which everything is in SST files. */
-  long flushed() {
+  public long flushed() {
     return flushed;
   }
 
   /**
    * Freezes the active memtable, calls {@code prepare} with its last revision, and writes it out.
    */
-  FlushResult flush(LongConsumer prepare) {
+  public FlushResult flush(LongConsumer prepare) {
     FlushResult result = FlushResult.none(new Revision(flushed));
     // Before the freeze, for the frozen memtables may hold some of these.
     HeldRevisions held = registry.held();
@@ -127,7 +128,7 @@ final class Flusher {
     idempotency.flush(rows, immutable);
     expiries.noteFlushed(expiring);
 
-    RangeMap<PruneRule> rules = retention.rules();
+    RangeMap<PruneRule> rules = retention.get();
     Written written =
         ingestVersions(
             immutable,

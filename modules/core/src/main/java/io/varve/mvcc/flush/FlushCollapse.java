@@ -1,4 +1,4 @@
-package io.varve.mvcc;
+package io.varve.mvcc.flush;
 
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.memtable.ImmutableMemTables.KeyVisitor;

@@ -1,4 +1,4 @@
-package io.varve.mvcc;
+package io.varve.mvcc.flush;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.storage.StorageService;
@@ -8,7 +8,7 @@ import io.varve.storage.StorageService;
  * below, so a busy store gains if more flushes share one. A quiet store would only lose, because a
  * seek looks into every file that waits. Thread-safe.
  */
-final class CompactionPostponement {
+public final class CompactionPostponement {
   /** Bytes of keys and values from which a flush is large. */
   static final long LARGE_FLUSH_BYTES = 8 << 20;
 
@@ -24,11 +24,11 @@ final class CompactionPostponement {
   /** Read without the lock, which a flush may hold for as long as the disk hangs. */
   private volatile boolean isAllowed = true;
 
-  CompactionPostponement(StorageService storage) {
+  public CompactionPostponement(StorageService storage) {
     this.storage = storage;
   }
 
-  synchronized void afterFlush(long bytes) {
+  public synchronized void afterFlush(long bytes) {
     if (bytes >= LARGE_FLUSH_BYTES) {
       isBusy = true;
       set(isAllowed);
@@ -36,7 +36,7 @@ final class CompactionPostponement {
   }
 
   /** Prunes serve as the clock, since they also run when nothing is written. */
-  synchronized void beforePrune() {
+  public synchronized void beforePrune() {
     if (!isBusy) {
       set(false);
     }
@@ -44,7 +44,7 @@ final class CompactionPostponement {
   }
 
   /** Allows postponing, or ends and forbids it. Called by one thread at a time. */
-  void allow(boolean allowed) {
+  public void allow(boolean allowed) {
     if (allowed != isAllowed) {
       isAllowed = allowed;
       synchronized (this) {

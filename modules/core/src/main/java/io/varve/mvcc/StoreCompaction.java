@@ -1,0 +1,72 @@
+package io.varve.mvcc;
+
+import io.varve.commit.StoreStateMachine;
+import io.varve.model.StoreException;
+import io.varve.mvcc.gc.GarbageCompactor;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.storage.StorageService;
+
+/** Compacts the SST files of one open store. Thread-safe. */
+public final class StoreCompaction {
+  private final StoreStateMachine state;
+  private final StorageService storage;
+  private final IdempotencyTable idempotency;
+  private final ExpiryTable expiries;
+  private final GarbageCompactor garbage;
+  private final MaintenanceCoordinator maintenance;
+
+  StoreCompaction(StoreParts parts) {
+    this.state = parts.state;
+    this.storage = parts.storage;
+    this.idempotency = parts.idempotency;
+    this.expiries = parts.expiries;
+    this.garbage = parts.garbage;
+    this.maintenance = parts.maintenance;
+  }
+
+  /**
+   * Rewrites all SST files to free the space of removed rows. Blocks. Throws SHUTTING_DOWN if the
+   * store closes meanwhile.
+   */
+  public void compact() {
+    compacting(garbage::compactAll);
+  }
+
+  /**
+   * Sets whether heavy writes may postpone the compaction of level 0, as they may by default.
+   * Called by one thread at a time.
+   */
+  public void allowPostponedCompaction(boolean allowed) {
+    maintenance.allowPostponedCompaction(allowed);
+  }
+
+  /** Whether {@link #compactGarbage} would do anything. */
+  public boolean isWorthCompacting(long freeBytes) {
+    return state.isLive() && garbage.isWorthCompacting(freeBytes);
+  }
+
+  /**
+   * Compacts like {@link #compact}, but rewrites only files of which at least a quarter is removed
+   * rows, if they fit into {@code freeBytes}. Returns the bytes of all SST files afterwards.
+   */
+  public long compactGarbage(long freeBytes) {
+    compacting(() -> garbage.compact(freeBytes));
+    return storage.stats().totalSstBytes();
+  }
+
+  private void compacting(Runnable compaction) {
+    state.requireLive();
+    try {
+      compaction.run();
+    } catch (StoreException e) {
+      state.requireNotClosed();
+      throw e;
+    }
+  }
+
+  /** Bytes of the idempotency records and expiries that were removed since the store was opened. */
+  public long removedMetaBytes() {
+    return idempotency.expiredBytes() + expiries.removedBytes();
+  }
+}

@@ -1,0 +1,69 @@
+package io.varve.mvcc;
+
+import io.varve.commit.StoreStateMachine;
+import io.varve.model.Revision;
+import io.varve.mvcc.read.LatestVersionCheck;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotManager;
+import io.varve.mvcc.schema.Expiry;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.IdempotencyTable;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Lists and forgets what has expired in one open store. Thread-safe. */
+public final class StoreExpiries {
+  private final StoreStateMachine state;
+  private final IdempotencyTable idempotency;
+  private final ExpiryTable expiries;
+  private final SnapshotManager snapshots;
+  private final LogSyncer logSync;
+
+  StoreExpiries(StoreParts parts) {
+    this.state = parts.state;
+    this.idempotency = parts.idempotency;
+    this.expiries = parts.expiries;
+    this.snapshots = parts.snapshots;
+    this.logSync = parts.logSync;
+  }
+
+  /**
+   * Removes expired idempotency records and returns how many; none while the store takes no writes.
+   */
+  public int expireIdempotencyRecords() {
+    return state.isLive() ? idempotency.expireOverdue() : 0;
+  }
+
+  /** Returns up to {@code limit} wanted expired versions; none while the store takes no writes. */
+  public List<Expiry> expired(int limit, Predicate<Expiry> wanted) {
+    return state.isOpen() ? expiries.due(limit, wanted) : List.of();
+  }
+
+  /**
+   * Forgets wanted expired versions that a leader or a mirror has deleted or replaced. Returns how
+   * many of the first {@code limit} it forgot.
+   */
+  public int forgetReplaced(int limit, Predicate<Expiry> wanted) {
+    List<Expiry> due = state.isLive() ? expiries.due(limit, wanted) : List.of();
+    if (due.isEmpty()) {
+      return 0;
+    }
+    try (Snapshot now = snapshots.newest();
+        LatestVersionCheck versions = now.checkVersions()) {
+      List<Expiry> replaced = due.stream().filter(versions::isReplaced).toList();
+      if (!replaced.isEmpty()) {
+        forgetExpired(replaced, now.revision());
+      }
+      return replaced.size();
+    }
+  }
+
+  /**
+   * Forgets expired versions that are not the newest of their keys at {@code revision}, once no
+   * crash can make them the newest again.
+   */
+  public void forgetExpired(List<Expiry> done, Revision revision) {
+    logSync.sync(revision.value());
+    expiries.remove(done);
+  }
+}

@@ -1,0 +1,91 @@
+package io.varve.mvcc;
+
+import io.varve.commit.StoreStateMachine;
+import io.varve.log.LogRecord;
+import io.varve.model.MirroredRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreId;
+import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one open store other than its keys: lineage, secret and mirrored ranges.
+ * Thread-safe.
+ */
+public final class StoreMetadata {
+  private final StoreStateMachine state;
+  private final StoreMeta meta;
+  private final StoreFormat format;
+  private final MirroredRangeTable mirroredRanges;
+  private final MetadataLog metadataLog;
+  private final MaintenanceCoordinator maintenance;
+
+  StoreMetadata(StoreParts parts) {
+    this.state = parts.state;
+    this.meta = parts.meta;
+    this.format = parts.format;
+    this.mirroredRanges = parts.mirroredRanges;
+    this.metadataLog = parts.metadataLog;
+    this.maintenance = parts.maintenance;
+  }
+
+  /**
+   * The first id of this store: a restore gives it another {@link MvccStore#storeId}, and keeps
+   * this.
+   */
+  public StoreId lineageId() {
+    return meta.lineageId();
+  }
+
+  /** The revision that the last restore brought back, or null if the store was never restored. */
+  public @Nullable Revision restoredRevision() {
+    return meta.restoredRevision();
+  }
+
+  /**
+   * Returns the secret of this store, for instance to sign with. If there is none yet, {@code
+   * ifNone} becomes it.
+   */
+  public byte[] secret(byte[] ifNone) {
+    byte[] secret = metadataLog.secret();
+    return secret == null ? maintenance.betweenSteps(() -> createSecret(ifNone)) : secret;
+  }
+
+  private byte[] createSecret(byte[] ifNone) {
+    state.requireNotClosed();
+    byte[] secret = metadataLog.secret();
+    if (secret == null && state.isOpen()) {
+      metadataLog.write(
+          (revision, previous, timeMs) ->
+              new LogRecord.PageTokenSecret(revision, previous, timeMs, ifNone));
+    }
+    return secret == null ? ifNone : secret;
+  }
+
+  /** The mirrored ranges as of the last ordered or applied record, visible or not. */
+  public List<MirroredRange> mirroredRanges() {
+    return mirroredRanges.ranges();
+  }
+
+  /** Whether every store that applies the log can read what {@link #writeMirroredRanges} writes. */
+  public boolean allowsMirrorRecords() {
+    return format.allowsMirrorRecords();
+  }
+
+  /** Whether every store that applies the log can read retention rules and authors. */
+  public boolean allowsHistoryRecords() {
+    return format.allowsHistoryRecords();
+  }
+
+  /**
+   * Replaces the mirrored ranges; durable when this returns. Requires {@link #allowsMirrorRecords}.
+   *
+   * @param resetMirror the mirror whose position is cleared in the same record, or null
+   */
+  public void writeMirroredRanges(List<MirroredRange> ranges, @Nullable String resetMirror) {
+    metadataLog.writeMirroredRanges(ranges, resetMirror);
+  }
+}

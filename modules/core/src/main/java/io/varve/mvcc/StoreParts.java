@@ -1,0 +1,357 @@
+package io.varve.mvcc;
+
+import io.varve.commit.CommitObserver;
+import io.varve.commit.CommitPipeline;
+import io.varve.commit.RevisionAllocator;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
+import io.varve.log.CommitLog;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableView;
+import io.varve.memtable.MemTables;
+import io.varve.model.Durability;
+import io.varve.model.Revision;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.model.history.SafePoints;
+import io.varve.model.status.StorageStats;
+import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.flush.CompactionPostponement;
+import io.varve.mvcc.flush.Flusher;
+import io.varve.mvcc.gc.GarbageCollector;
+import io.varve.mvcc.gc.GarbageCompactor;
+import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.gc.LogTrimmer;
+import io.varve.mvcc.gc.PruneIndex;
+import io.varve.mvcc.read.CommitReader;
+import io.varve.mvcc.read.CommitTimes;
+import io.varve.mvcc.read.LogPins;
+import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.read.SnapshotManager;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.read.UnchangedKeysCheck;
+import io.varve.mvcc.recovery.OpenedLog;
+import io.varve.mvcc.recovery.ReopenState;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.FirstCorruption;
+import io.varve.storage.ReadOnlyStorage;
+import io.varve.storage.StorageService;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of one open store, wired together. Only the classes that make up {@link MvccStore} read
+ * them.
+ */
+final class StoreParts {
+  final ReentrantLock commitLock = new ReentrantLock();
+  final StoreStateMachine state = new StoreStateMachine();
+  final Watermarks watermarks = new Watermarks();
+  final FirstCorruption damage = new FirstCorruption();
+
+  final StoreId storeId;
+  final MvccSettings settings;
+  final InstantSource clock;
+  final StorageService storage;
+  final ReadOnlyStorage readOnlyStorage;
+  final OpenedLog openedLog;
+  final SyncedRevisionFile syncedFile;
+
+  final StoreMeta meta;
+  final StoreFormat format;
+  final IdempotencyTable idempotency;
+  final MirroredRangeTable mirroredRanges;
+  final ExpiryTable expiries;
+  final LostRevisionTable lost;
+
+  final MemTables memTables;
+  final SnapshotRegistry registry;
+  final SnapshotManager snapshots;
+  final CommitReader commitReader;
+
+  final RevisionAllocator revisions;
+  final CommitPipeline commits;
+  final LogSyncer logSync;
+  final MetadataLog metadataLog;
+  final RevisionHolds holds;
+  final CommitApplier applier;
+
+  final RetentionManager retention;
+  final GarbageCompactor garbage;
+  final MaintenanceCoordinator maintenance;
+
+  final LoggedRetention logged;
+
+  /** Wires a store, which is not usable before {@link #recover}. */
+  StoreParts(
+      StorageService storage,
+      StoreId storeId,
+      OpenedLog openedLog,
+      LogEventForwarder events,
+      SyncedRevisionFile syncedFile,
+      MvccSettings settings,
+      InstantSource clock,
+      MvccListener listener) {
+    this.storeId = storeId;
+    this.settings = settings;
+    this.clock = clock;
+    this.storage = storage;
+    this.readOnlyStorage = new ReadOnlyStorage(storage);
+    this.openedLog = openedLog;
+    this.syncedFile = syncedFile;
+    CommitLog commitLog = openedLog.log();
+
+    CommitClock commitClock = new CommitClock();
+    meta = new StoreMeta(storage);
+    format = new StoreFormat(meta, settings.logs().replication());
+    idempotency =
+        new IdempotencyTable(
+            storage, settings.isReplica() ? commitClock : clock, settings.idempotencyLimits());
+    mirroredRanges = new MirroredRangeTable(meta, idempotency);
+    expiries = new ExpiryTable(storage, clock);
+    lost = new LostRevisionTable(storage, clock);
+
+    // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
+    memTables = new MemTables(commitLock, settings.memTableLimits().maxBytes());
+    revisions =
+        new RevisionAllocator(
+            commitLock, reservation(meta, settings), clock, settings.revisionBlock());
+    registry = new SnapshotRegistry(new UnchangedKeysCheck(commitLog)::noneBetween);
+    CommitTimes times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
+    ReadCache cache = new ReadCache(settings.cacheMaxBytes());
+    LogPins pins = new LogPins(clock);
+    snapshots =
+        new SnapshotManager(
+            storage,
+            commitLog,
+            memTables,
+            cache,
+            registry,
+            watermarks,
+            revisions,
+            state,
+            lost,
+            times,
+            format,
+            damage,
+            clock);
+    commitReader =
+        new CommitReader(memTables, commitLog, events::damagedUpTo, watermarks, snapshots, pins);
+
+    logged = new LoggedRetention(meta.retention(), VersionedKeyCodec.flushed(storage), watermarks);
+    CommitObserver observer =
+        new StoreCommitObserver(
+            format,
+            snapshots,
+            idempotency,
+            mirroredRanges,
+            expiries,
+            logged,
+            commitClock,
+            listener);
+    commits =
+        new CommitPipeline(
+            commitLock,
+            memTables,
+            settings.memTableLimits(),
+            revisions,
+            commitLog,
+            watermarks,
+            state,
+            observer);
+    logSync = new LogSyncer(commitLog, syncedFile, watermarks, state, commits);
+    metadataLog =
+        new MetadataLog(memTables, meta, commits, observer, logSync, settings.isReplica());
+    holds =
+        new RevisionHolds(
+            storage,
+            metadataLog,
+            registry,
+            snapshots::register,
+            () -> settings.isReplica() ? logged.newest().safePoints() : SafePoints.NONE,
+            state,
+            clock,
+            settings.holds());
+    applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
+
+    GcSafePoint safePoint = new GcSafePoint(meta, format, registry);
+    PruneIndex index = new PruneIndex(storage);
+    retention =
+        new RetentionManager(settings, logged, metadataLog, holds, times, safePoint, index, clock);
+    garbage =
+        new GarbageCompactor(storage, () -> idempotency.expiredBytes() + expiries.removedBytes());
+    Flusher flusher =
+        new Flusher(
+            storage, memTables, safePoint, cache, expiries, idempotency, index, retention::rules);
+    GarbageCollector collector =
+        new GarbageCollector(
+            storage,
+            memTables,
+            safePoint,
+            index,
+            expiries,
+            lost,
+            garbage,
+            new LogTrimmer(
+                commitLog,
+                settings.log(),
+                pins,
+                holds::lowestFrom,
+                storeId,
+                settings.logs().backup()),
+            flusher::flushed,
+            settings.memTableLimits().flushBytes(),
+            settings.temporaryKeys());
+    maintenance =
+        new MaintenanceCoordinator(
+            flusher,
+            collector,
+            retention,
+            state,
+            watermarks,
+            commitLog,
+            logSync,
+            commits,
+            new CompactionPostponement(storage));
+  }
+
+  private static LongConsumer reservation(StoreMeta meta, MvccSettings settings) {
+    if (settings.isReplica()) {
+      // Revisions that the cluster has not agreed on were never seen, so the next leader may assign
+      // them again.
+      return _ -> {};
+    }
+    boolean visibleEarly = settings.durability().visibleBeforeDurable();
+    return ceiling -> meta.writeCeiling(new StoreMeta.Ceiling(ceiling, visibleEarly));
+  }
+
+  /**
+   * Recovers the state from the files, and from what the previous store has left.
+   *
+   * @param synced the revision in the file SYNCED
+   * @param unwritable why no file may be changed, or null if files may
+   */
+  void recover(
+      long synced,
+      @Nullable ReopenState before,
+      @Nullable StoreException unwritable,
+      MvccListener listener) {
+    // A log that is only read is not synced again; the file SYNCED says how much of it was.
+    watermarks.markDurable(Math.min(synced, openedLog.log().bounds().last()));
+    LogReplay replay =
+        new LogReplay(
+            openedLog,
+            before,
+            applier,
+            memTables,
+            watermarks,
+            state,
+            maintenance,
+            settings.memTableLimits());
+    StoreRecovery recovery =
+        new StoreRecovery(
+            openedLog.plan(),
+            maintenance.flushed(),
+            replay,
+            storage,
+            openedLog.log(),
+            syncedFile,
+            settings,
+            clock,
+            state,
+            watermarks,
+            revisions,
+            memTables,
+            registry,
+            lost,
+            holds,
+            retention,
+            expiries,
+            idempotency);
+    if (unwritable == null) {
+      recovery.recover();
+      if (state.isLive()) {
+        // The clocks of a cluster's nodes may differ by ten seconds.
+        snapshots.checkClock(
+            openedLog.log().bounds().lastTimeMs(),
+            Duration.ofSeconds(settings.isReplica() ? 10 : 1));
+      }
+    } else {
+      recovery.recoverReadOnly(unwritable, listener);
+    }
+  }
+
+  /** Returns what this store leaves to the store that replaces it. */
+  ReopenState reopenState() {
+    List<MemTable> unflushed =
+        settings.durability() == Durability.FLUSH_ONLY
+            ? memTables.view().unflushed().reversed()
+            : List.of();
+    return new ReopenState(
+        storeId, watermarks.durable(), revisions.lastAssigned(), watermarks.visible(), unflushed);
+  }
+
+  Replica replica() {
+    if (!settings.isReplica()) {
+      throw new IllegalStateException(
+          "The store is standalone; only the store of a cluster node has a replica.");
+    }
+    return new Replica(
+        settings,
+        meta,
+        openedLog.log(),
+        commitLock,
+        state,
+        watermarks,
+        revisions,
+        memTables,
+        commits,
+        applier,
+        registry,
+        metadataLog,
+        holds,
+        retention,
+        maintenance);
+  }
+
+  StoreStatus status(StorageStats engine) {
+    MemTableView view = memTables.view();
+    long visible = watermarks.visible();
+    return new StoreStatus(
+        storeId,
+        state.state(),
+        state.reason(),
+        settings.durability(),
+        new StoreStatus.Revisions(
+            new Revision(visible),
+            new Revision(watermarks.durable()),
+            new Revision(maintenance.flushed()),
+            new Revision(registry.highestSafePoint()),
+            lost.ranges()),
+        new StoreStatus.Unflushed(
+            view.bytes(),
+            view.unflushed().stream().mapToLong(MemTable::versions).sum(),
+            view.unflushed().stream().mapToLong(MemTable::keyCount).sum(),
+            view.oldestCommitMs()),
+        new StoreStatus.Snapshots(
+            registry.size(),
+            new Revision(registry.oldest(visible)),
+            registry.oldestReaderAgeNanos(),
+            holds.count()),
+        revisions.clockStepsBack(),
+        openedLog.log().bytes(),
+        engine);
+  }
+}

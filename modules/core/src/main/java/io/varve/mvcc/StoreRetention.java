@@ -1,0 +1,57 @@
+package io.varve.mvcc;
+
+import io.varve.commit.StoreStateMachine;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionStatus;
+import io.varve.model.history.SafePoints;
+import io.varve.mvcc.read.SnapshotRegistry;
+
+/** The retention of one open store: its policy, and how far its history reaches. Thread-safe. */
+public final class StoreRetention {
+  private final StoreStateMachine state;
+  private final SnapshotRegistry registry;
+  private final RetentionManager retention;
+
+  StoreRetention(StoreParts parts) {
+    this.state = parts.state;
+    this.registry = parts.registry;
+    this.retention = parts.retention;
+  }
+
+  /** The logged policy of retention. */
+  public RetentionPolicy policy() {
+    return retention.policy();
+  }
+
+  /**
+   * Returns the retention in force, and how far history reaches. Takes a few seeks for each range.
+   */
+  public RetentionStatus status() {
+    state.requireNotClosed();
+    return retention.status();
+  }
+
+  /** Whether the last {@link #status} has found history shortened for its size. Reads nothing. */
+  public boolean wasHistoryShortened() {
+    return retention.wasShortened();
+  }
+
+  /** For each key, the oldest revision that can be read without a hold. */
+  public SafePoints safePoints() {
+    return registry.safePoints();
+  }
+
+  /** Sets the bound on the bytes of history that applies if the policy has none. */
+  public void setDefaultMaxHistoryBytes(long bytes) {
+    retention.setDefaultMaxBytes(bytes);
+  }
+
+  /**
+   * Lets the next prune remove about so many bytes of the oldest history under the default rule, as
+   * far as a bound on its size could. In a cluster this works on the leader only, with its next
+   * cutoffs.
+   */
+  public void giveUpHistory(long bytes) {
+    retention.giveUp(bytes);
+  }
+}
