@@ -35,7 +35,7 @@
       <artifactId>varve-etcd</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- For FreePorts, which the assembly names. -->
+    <!-- For FreePorts and the overrides of constants, which the assembly names. -->
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-test-support</artifactId>

@@ -23,6 +23,12 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>
+    <!-- Only ConstantOverrides needs it, which only the service loads. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Only LogLines needs it. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -72,11 +72,10 @@ config:
     flush:
       max-commits: 2000000
     limits:
-      concurrency:
-        writes: 512
-    batch:
-      max-chunk: 10000
-  varve.prune.budget: 10s
+      key-bytes: 2KB
+    transaction:
+      max-operations: 5000
+  varve.log.keep-age: 2h
   logging:
     level:
       io.varve: debug

@@ -23,7 +23,7 @@ spec:
       partition: 0
     {{- end }}
   {{- if include "varve.isCluster" . }}
-  # A node that has just started is ready for up to varve.cluster.max-lag (10 s) even if it is behind.
+  # A node that has just started is ready for up to 10 s even if it is behind.
   minReadySeconds: 15
   {{- end }}
   selector:

@@ -142,14 +142,14 @@ contend() {
 
 clients() {
   use clients 8007
-  start --varve.transaction.max-timeout=1h
+  start --varve.transaction.timeout=1h
   writes 1 load
   settle
   local transaction hold
   hold=$(post admin/holds '{"ttl":"P2D"}' | jq -r .id)
   note cause 'A hold is forgotten' OldHold.warning@clients
   # shellcheck disable=SC2016
-  cause 'A transaction stays open, with `max-timeout` at 1 h' OldTxn.warning
+  cause 'A transaction stays open, with `timeout` at 1 h' OldTxn.warning
   transaction=$(post transactions '{"timeout":"PT1H"}' | jq -r .id)
   cause 'Eight transactions add to one key, every 3 s' ConflictsHigh.warning
   every 3 contend

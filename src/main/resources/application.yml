@@ -1,6 +1,6 @@
 # The settings of Spring Boot that Varve changes, and the profiles for durability, logs and contracts.
 #
-# Varve's own settings begin with "varve." and have their defaults in the code; docs/reference/settings.md lists them all.
+# Varve's own settings begin with "varve." and have their defaults in the code; docs/reference/settings.md lists them.
 # An operator changes a setting by an option (--varve.flush.max-bytes=32MB), an environment variable
 # (VARVE_FLUSH_MAXBYTES=32MB), or an application.yml in the working directory. This file is part of the jar.
 # The settings of Spring Boot that the API depends on are fixed in FixedSpringSettings.
@@ -227,8 +227,6 @@ varve:
     chain-id: 31337
     # Twenty funded accounts whose keys are public, the controls of Hardhat and anvil, and access for pages on localhost.
     dev: true
-    # Hardhat's test helpers refuse a node whose web3_clientVersion does not begin with a name that they know.
-    client-name: anvil-compatible-Varve
   prune:
     # The state of each block stays readable for so long.
     keep-age: 30d

@@ -54,7 +54,9 @@
       </includes>
       <unpackOptions>
         <includes>
+          <include>io/varve/testing/ConstantOverrides.class</include>
           <include>io/varve/testing/FreePorts.class</include>
+          <include>io/varve/testing/OverrideClassPath.class</include>
         </includes>
       </unpackOptions>
     </dependencySet>

@@ -45,8 +45,8 @@ final class DiskFullIT {
             disk,
             "server",
             List.of(),
-            "--varve.testing.monitor-interval=20ms",
-            "--varve.testing.reopen-delay=50ms",
+            "--override.JobIntervals.monitor=20ms",
+            "--override.ReopenSettings.firstPause=50ms",
             "--varve.flush.interval=1s",
             "--varve.prune.interval=1s",
             // The shares of the disk that small ones have by themselves, see
@@ -56,7 +56,7 @@ final class DiskFullIT {
             "--varve.flush.max-bytes=512KB",
             "--varve.memtable.max-bytes=4MB",
             "--varve.rocksdb.meta-write-buffer=1MB",
-            "--varve.rocksdb.sst-target-size=256KB",
+            "--override.RocksDbSettings.sstTargetBytes=256KB",
             "--varve.log.keep-bytes=1MB",
             "--varve.log.keep-age=0s");
     api = server.api();
@@ -182,7 +182,8 @@ final class DiskFullIT {
     Path ballast = disk.resolve("ballast");
     fill(ballast);
     Files.createSymbolicLink(temp.resolve("data"), disk.resolve("data")); // its output needs space
-    server = ServerProcess.start(temp, "again", List.of(), "--varve.testing.reopen-delay=50ms");
+    server =
+        ServerProcess.start(temp, "again", List.of(), "--override.ReopenSettings.firstPause=50ms");
     api = server.api();
 
     assertReadable(List.of("before"));

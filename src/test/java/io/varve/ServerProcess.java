@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.testing.FreePorts;
+import io.varve.testing.OverrideClassPath;
 import io.varve.web.Api;
 import java.io.File;
 import java.io.IOException;
@@ -56,7 +57,8 @@ public final class ServerProcess implements AutoCloseable {
    * @param directory holds the store, in {@code data}, and the log of the process
    * @param name of the log; unique in the directory
    * @param jvmArguments for instance {@code -Xmx256m}
-   * @param arguments settings, for instance {@code --varve.flush.interval=1h}
+   * @param arguments settings, for instance {@code --varve.flush.interval=1h}, and overrides of
+   *     constants, for instance {@code --override.WebLimits.pageLease=1s}
    */
   public static ServerProcess start(
       Path directory, String name, List<String> jvmArguments, String... arguments)
@@ -87,6 +89,13 @@ public final class ServerProcess implements AutoCloseable {
       line.add(PORT_SETTING + "0");
     }
     line.addAll(settings);
+    if (settings.stream()
+        .anyMatch(setting -> setting.startsWith("--" + OverrideClassPath.PREFIX))) {
+      assertThat(command).as("overrides need a command with a class path").contains("-cp");
+      Path overrides = OverrideClassPath.createIn(directory.resolve(name + "-overrides"));
+      int classPath = command.indexOf("-cp") + 1;
+      line.set(classPath, command.get(classPath) + File.pathSeparator + overrides);
+    }
     Path log = Files.writeString(directory.resolve(name + ".log"), "", StandardCharsets.UTF_8);
     return new ServerProcess(
         new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile()).start(),

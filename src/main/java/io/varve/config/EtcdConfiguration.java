@@ -122,7 +122,7 @@ final class EtcdConfiguration {
       MeterRegistry registry) {
     var settings =
         new EtcdSettings(
-            etcd.maxTxnOps(),
+            EtcdProperties.MAX_TXN_OPS,
             Math.toIntExact(etcd.maxRequestBytes().toBytes()),
             etcd.progressNotifyInterval(),
             etcd.advertiseUrl(),

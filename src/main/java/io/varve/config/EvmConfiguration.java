@@ -2,6 +2,7 @@ package io.varve.config;
 
 import io.varve.backpressure.WriteAdmission;
 import io.varve.cluster.ClusterNode;
+import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainListener;
@@ -16,7 +17,6 @@ import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.RpcMeters;
 import io.varve.model.ownership.OwnedRange;
-import io.varve.runtime.MemoryBudget;
 import io.varve.store.StoreManager;
 import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;
@@ -50,21 +50,23 @@ final class EvmConfiguration {
   private static final Duration READINGS_INTERVAL = Duration.ofSeconds(1);
 
   @Bean
-  ChainSettings chainSettings(EvmProperties evm, MemoryBudget memory) {
-    memory.checkPartOfHeap("varve.evm.mempool.max-bytes", evm.mempool().maxBytes());
-    memory.checkPartOfHeap("varve.evm.rpc.max-response-bytes", evm.rpc().maxResponseBytes());
-    int processors = Runtime.getRuntime().availableProcessors();
-    return evm.toSettings(evm.toMemoryBudget(memory.heapBytes()).blockThreads(processors));
+  ChainSettings chainSettings(EvmProperties evm, DerivedLimits derived) {
+    return evm.toSettings(derived, Runtime.getRuntime().availableProcessors());
+  }
+
+  @Bean
+  RpcLimits rpcLimits(DerivedLimits derived) {
+    return EvmProperties.rpcLimits(derived);
   }
 
   @Bean
   EvmPools evmPools(
       EvmProperties evm,
-      MemoryBudget memory,
+      DerivedLimits derived,
       WebLimits limits,
       Bulkheads admission,
       WorkPools shared) {
-    int callThreads = evm.toMemoryBudget(memory.heapBytes()).callThreads(limits.pools().work());
+    int callThreads = evm.toMemoryBudget(derived).callThreads(limits.pools().work());
     return new EvmPools(callThreads, limits, admission, shared);
   }
 
@@ -91,14 +93,15 @@ final class EvmConfiguration {
   }
 
   @Bean
-  FilterRegistry evmFilters(EvmProperties evm) {
-    return new FilterRegistry(evm.rpc().toLimits(), System::nanoTime, new SecureRandom());
+  FilterRegistry evmFilters(RpcLimits limits) {
+    return new FilterRegistry(limits, System::nanoTime, new SecureRandom());
   }
 
   @Bean
   JsonRpc jsonRpc(
       EvmProperties evm,
       Chain chain,
+      RpcLimits limits,
       FilterRegistry filters,
       ObjectProvider<BuildProperties> build,
       RpcListener listener) {
@@ -106,7 +109,6 @@ final class EvmConfiguration {
         Optional.ofNullable(build.getIfAvailable())
             .map(BuildProperties::getVersion)
             .orElse("unknown");
-    RpcLimits limits = evm.rpc().toLimits();
     List<RpcMethod> methods =
         EthereumMethods.of(chain, limits, evm.clientName() + "/" + version, filters);
     return new JsonRpc(methods, limits, System::nanoTime, listener);

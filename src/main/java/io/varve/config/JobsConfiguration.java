@@ -19,6 +19,7 @@ import io.varve.mvcc.gc.PruneResult;
 import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
 import io.varve.store.StoreManager;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -38,13 +39,16 @@ final class JobsConfiguration {
   /** Jobs stop after the web server has drained and before the store closes. */
   private static final int PHASE = 0;
 
+  /** How often expired keys, holds and transactions are removed. */
+  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
+
+  /** How often the disk and the engine are checked. */
+  private static final Duration MONITOR_INTERVAL = Duration.ofMillis(500);
+
   @Bean
   JobIntervals jobIntervals(StoreProperties store) {
     return new JobIntervals(
-        store.flush().interval(),
-        store.prune().interval(),
-        store.testing().expiryInterval(),
-        store.testing().monitorInterval());
+        store.flush().interval(), store.prune().interval(), EXPIRY_INTERVAL, MONITOR_INTERVAL);
   }
 
   @Bean
@@ -58,8 +62,8 @@ final class JobsConfiguration {
   }
 
   @Bean
-  PruneJob pruneJob(StoreManager storeManager, StoreProperties store) {
-    PruneJob job = new PruneJob(storeManager::store, store.prune().budget());
+  PruneJob pruneJob(StoreManager storeManager) {
+    PruneJob job = new PruneJob(storeManager::store, StoreProperties.Prune.BUDGET);
     job.logRetention(storeManager.latest().store().retention().policy());
     return job;
   }

@@ -64,8 +64,8 @@ final class MetricsConfiguration {
   private static final Duration KEYS_INTERVAL = Duration.ofMinutes(1);
 
   @Bean
-  SlowTransactionLog slowTransactionLog(TransactionProperties transactions) {
-    return new SlowTransactionLog(transactions.slowThreshold(), System::nanoTime);
+  SlowTransactionLog slowTransactionLog() {
+    return new SlowTransactionLog(TransactionProperties.SLOW_THRESHOLD, System::nanoTime);
   }
 
   @Bean

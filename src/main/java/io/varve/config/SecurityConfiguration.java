@@ -78,7 +78,7 @@ public final class SecurityConfiguration {
   @Bean
   AuditLogFile auditLogFile(AuditProperties properties) {
     return AuditLogFile.open(
-        properties.file(), properties.maxFileSize().toBytes(), properties.maxTotalSize().toBytes());
+        properties.file(), properties.maxFileBytes(), properties.maxTotalSize().toBytes());
   }
 
   /** Varve creates private files, but these places may be older or were made by the operator. */

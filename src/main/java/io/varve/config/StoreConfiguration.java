@@ -3,8 +3,8 @@ package io.varve.config;
 import io.varve.backpressure.WriteAdmission;
 import io.varve.clock.StoreClock;
 import io.varve.cluster.raft.RaftOptions;
-import io.varve.config.settings.BatchProperties;
 import io.varve.config.settings.ClusterProperties;
+import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.LimitsProperties;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
@@ -28,15 +28,17 @@ import io.varve.security.AccessRules;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.DataDirectory;
 import io.varve.store.StoreManager;
+import io.varve.store.StoreManager.ReopenSettings;
 import io.varve.store.StoreOpener;
 import io.varve.store.StoreSession;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionSettings;
-import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.options.TransactionOptions;
+import io.varve.web.limits.WebLimits;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
@@ -54,7 +56,6 @@ import org.springframework.context.annotation.Import;
 @EnableConfigurationProperties({
   StoreProperties.class,
   LogProperties.class,
-  BatchProperties.class,
   TransactionProperties.class,
   LimitsProperties.class
 })
@@ -72,8 +73,14 @@ final class StoreConfiguration {
   }
 
   @Bean
-  RocksDbSettings rocksDbSettings(StoreProperties store) {
-    return store.toEngineSettings();
+  DerivedLimits derivedLimits(StoreProperties store) {
+    return new DerivedLimits(
+        MemoryLimit.ofThisProcess().heapBytes(), DataDirectory.diskBytes(store.dataDir()));
+  }
+
+  @Bean
+  RocksDbSettings rocksDbSettings(StoreProperties store, DerivedLimits derived) {
+    return store.toEngineSettings(derived);
   }
 
   @Bean
@@ -95,17 +102,26 @@ final class StoreConfiguration {
   }
 
   @Bean
-  AdaptiveBatchSettings batchSettings(BatchProperties batch) {
-    return batch.toSettings();
-  }
-
-  @Bean
   TransactionSettings transactionSettings(
       TransactionProperties transactions,
       LimitsProperties limits,
-      AdaptiveBatchSettings batch,
-      StoreProperties store) {
-    return transactions.toSettings(limits, batch, store.wal().syncInterval());
+      StoreProperties store,
+      DerivedLimits derived) {
+    return transactions.toSettings(limits, store.wal().syncInterval(), derived);
+  }
+
+  @Bean
+  RegistrySettings registrySettings(
+      TransactionProperties transactions, StoreProperties store, DerivedLimits derived) {
+    return transactions.toRegistrySettings(store.idempotency().keepTransactions(), derived);
+  }
+
+  @Bean
+  ReopenSettings reopenSettings(MvccSettings settings) {
+    // Backing off spares the readers of a failed store. In a cluster they use other nodes, and what
+    // counts is how soon this one is back.
+    ReopenSettings backoff = ReopenSettings.DEFAULTS;
+    return settings.logs().replication() == null ? backoff : backoff.withoutBackoff();
   }
 
   @Bean
@@ -118,6 +134,7 @@ final class StoreConfiguration {
   StoreManager storeManager(
       RocksDbSettings engine,
       MvccSettings settings,
+      ReopenSettings reopen,
       InstantSource clock,
       CommitLogMeters events,
       Function<MvccStore, StoreSession> factory,
@@ -134,14 +151,11 @@ final class StoreConfiguration {
     DataDirectory.prepare(settings.directory());
     StoreOpener opener = new StoreOpener(engine, settings, clock);
     preparation.run(replication -> opener.with(replication).open(MvccListener.NONE, null));
-    // Backing off spares the readers of a failed store. In a cluster they use other nodes, and what
-    // counts is how soon this one is back.
-    StoreManager.ReopenSettings backoff = store.toReopenSettings();
     return new StoreManager(
         opener::openOrPlaceholder,
         factory,
         events,
-        settings.logs().replication() == null ? backoff : backoff.withoutBackoff(),
+        reopen,
         () -> StoreOpener.mayReopen(admission, store.dataDir(), log.directory(store.dataDir())));
   }
 
@@ -155,8 +169,8 @@ final class StoreConfiguration {
   @Bean
   Function<MvccStore, StoreSession> sessionFactory(
       TransactionSettings settings,
-      TransactionProperties transactions,
-      StoreProperties properties,
+      RegistrySettings registry,
+      WebLimits limits,
       WriteAdmission admission,
       TransactionMeters listener,
       MemoryBudget memory,
@@ -170,14 +184,9 @@ final class StoreConfiguration {
       return new StoreSession(
           store,
           manager,
-          new TransactionRegistry(
-              store,
-              manager,
-              transactions.toRegistrySettings(properties.idempotency().keepTransactions()),
-              random,
-              clock),
-          new IdempotentRequests(store, transactions.commitTimeout()),
-          new PageSnapshots(store, properties.page().lease(), MAX_PAGE_SNAPSHOTS, System::nanoTime),
+          new TransactionRegistry(store, manager, registry, random, clock),
+          new IdempotentRequests(store, settings.commitTimeout()),
+          new PageSnapshots(store, limits.pageLease(), MAX_PAGE_SNAPSHOTS, System::nanoTime),
           new ChangeFeed(
               store.commitReader(),
               FeedLimits.ofHeap(memory.heapBytes()),

@@ -1,9 +1,9 @@
 package io.varve.config;
 
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.LimitsProperties;
 import io.varve.config.settings.StoreProperties;
-import io.varve.config.settings.TransactionProperties;
 import io.varve.config.settings.WatchProperties;
 import io.varve.model.history.HoldLimits;
 import io.varve.mvcc.MvccSettings;
@@ -12,6 +12,7 @@ import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.store.StoreManager;
+import io.varve.txn.TransactionSettings;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.web.data.scan.PageTokenCodec;
 import io.varve.web.filter.AllowedHosts;
@@ -61,8 +62,11 @@ final class WebConfiguration {
 
   @Bean
   WebLimits webLimits(
-      LimitsProperties limits, TransactionProperties transactions, StoreProperties store) {
-    return limits.toLimits(store, transactions);
+      LimitsProperties limits,
+      TransactionSettings transactions,
+      StoreProperties store,
+      DerivedLimits derived) {
+    return limits.toLimits(store, transactions, derived);
   }
 
   @Bean
@@ -71,8 +75,7 @@ final class WebConfiguration {
   }
 
   @Bean
-  FilterSettings filterSettings(
-      AccessRules rules, LimitsProperties limits, ObjectProvider<ClusterSettings> cluster) {
+  FilterSettings filterSettings(AccessRules rules, ObjectProvider<ClusterSettings> cluster) {
     SecurityProperties security = rules.security();
     List<String> names = new ArrayList<>(security.allowedHosts());
     // The other nodes forward requests to this name.
@@ -81,7 +84,7 @@ final class WebConfiguration {
     return new FilterSettings(
         new AllowedHosts(security.mode() == Mode.NONE ? anonymous : BuiltIn.ALL, names),
         security.allowedOrigins(),
-        limits.requestBodyTimeout());
+        LimitsProperties.REQUEST_BODY_TIMEOUT);
   }
 
   /** A URL must fit a page token, which holds four keys, also if the keys may be longer. */

@@ -60,12 +60,12 @@ public final class TableMeters implements MeterBinder {
             .toList();
     for (TableUsage table : filled) {
       log.warn(
-          "The table {} is nearly full: {} of {}. Raise {}, or see VarveTableNearlyFull in"
+          "The table {} is nearly full: {} of {}. {} VarveTableNearlyFull in"
               + " docs/monitoring/runbooks.md.",
           table.table(),
           table.used(),
           table.limit(),
-          table.setting());
+          table.setting() == null ? "See" : "Raise " + table.setting() + ", or see");
     }
     return filled;
   }

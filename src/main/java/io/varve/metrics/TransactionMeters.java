@@ -53,7 +53,7 @@ public final class TransactionMeters implements TransactionListener {
                 .description("Conflicts at commit, by the kind of the first one found")
                 .register(registry));
     FunctionCounter.builder("varve.txn.slow", slow, SlowTransactionLog::count)
-        .description("Transactions that took longer than varve.transaction.slow-threshold")
+        .description("Transactions that took longer than a second")
         .register(registry);
     this.duration =
         Timer.builder("varve.txn.duration")

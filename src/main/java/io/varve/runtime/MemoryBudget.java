@@ -81,17 +81,6 @@ public record MemoryBudget(
     return this;
   }
 
-  /** Throws if a setting lets one use take more than a quarter of the heap. */
-  public void checkPartOfHeap(String setting, DataSize size) {
-    if (size.toBytes() > heapBytes / 4) {
-      throw new InvalidConfigurationPropertyValueException(
-          setting,
-          size,
-          "It must be at most a quarter of the heap of %s MB. Lower it, or raise -Xmx."
-              .formatted(megabytes(heapBytes)));
-    }
-  }
-
   @Override
   public String toString() {
     return "%s MB of memory: heap %s, block cache %s, write buffers %s, slack %s; the limit is %s"

@@ -170,7 +170,7 @@ final class EraseIT {
   @Test
   void erasure_takesAnExpiredValue_ignoresAnAbandonedScan_andLeavesOtherCommitsUndoable()
       throws Exception {
-    launch(0, "--varve.testing.expiry-interval=1d", "--varve.page.lease=1h");
+    launch(0, "--override.JobIntervals.expire=1d", "--override.WebLimits.pageLease=1h");
     node(0).awaitStarted();
     long limited = api(0).put("/v1/kv/config/limit", "500").revision();
     long mistake = api(0).put("/v1/kv/config/limit", "0").revision();

@@ -34,8 +34,8 @@ import org.springframework.test.context.TestPropertySource;
     properties = {
       "varve.security.tokens.reader.sha256=913c7673f66c6073a0c51e4f3076f2b1aabafd6f1869ade5efb974e58cb2ef70",
       "varve.security.tokens.reader.roles=reader",
-      "varve.limits.concurrency.writes=1",
-      "varve.limits.concurrency.max-wait=60s"
+      "override.ConcurrencySettings.writes=1",
+      "override.ConcurrencySettings.maxWait=60s"
     })
 @Timeout(120)
 final class SharedRequestsIT {

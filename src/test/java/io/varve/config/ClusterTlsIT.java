@@ -90,7 +90,7 @@ final class ClusterTlsIT {
             "--varve.cluster.enabled=true",
             "--varve.cluster.node-id=n" + node,
             "--varve.cluster.members=" + String.join(",", members),
-            "--varve.limits.request-body-timeout=2s",
+            "--override.FilterSettings.bodyTimeout=2s",
             "--varve.cluster.ssl-bundle=nodes");
     nodes.add(started);
     return started;

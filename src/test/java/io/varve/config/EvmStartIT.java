@@ -114,8 +114,8 @@ final class EvmStartIT {
                 "small",
                 jvm,
                 DEV,
-                "--varve.evm.call.timeout=1m",
-                "--varve.evm.rpc.timeout=5m");
+                "--override.Calls.timeout=1m",
+                "--override.RpcLimits.timeout=5m");
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       TestRpc rpc = TestRpc.at(server.port(), "/v1/evm/dev");
       Runnable attack =
@@ -173,7 +173,7 @@ final class EvmStartIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"chain, a/b", "balances.0x12, 1", "code.0x12, 0x00", "mempool.max-bytes, 1TB"})
+  @CsvSource({"chain, a/b", "balances.0x12, 1", "code.0x12, 0x00", "block.gas-limit, 1"})
   void wrongSetting_isNamed(String name, String value, CapturedOutput output) {
     assertThatThrownBy(() -> start("data", 0, DEV, "--varve.evm." + name + "=" + value).close())
         .isInstanceOf(RuntimeException.class);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.backpressure.WriteRules;
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.config.settings.BatchProperties;
+import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.LimitsProperties;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
@@ -70,6 +70,8 @@ import org.springframework.util.unit.DataSize;
 final class PropertiesTest {
   private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
+  private static final DerivedLimits LARGE_MACHINE = new DerivedLimits(4L << 30, 1L << 40);
+
   private final StoreConfiguration beans = new StoreConfiguration();
   private final WebConfiguration webBeans = new WebConfiguration();
   private final JobsConfiguration jobBeans = new JobsConfiguration();
@@ -96,15 +98,16 @@ final class PropertiesTest {
     return beans.transactionSettings(
         bind(TransactionProperties.class, "varve.transaction", set),
         bind(LimitsProperties.class, "varve.limits", set),
-        bind(BatchProperties.class, "varve.batch", set).toSettings(),
-        bind(StoreProperties.class, "varve", set));
+        bind(StoreProperties.class, "varve", set),
+        LARGE_MACHINE);
   }
 
   private WebLimits web(String... set) {
     return webBeans.webLimits(
         bind(LimitsProperties.class, "varve.limits", set),
-        bind(TransactionProperties.class, "varve.transaction", set),
-        bind(StoreProperties.class, "varve", set));
+        transactions(set),
+        bind(StoreProperties.class, "varve", set),
+        LARGE_MACHINE);
   }
 
   private JobIntervals intervals(String... set) {
@@ -116,7 +119,7 @@ final class PropertiesTest {
   }
 
   private RocksDbSettings engine(String... set) {
-    return beans.rocksDbSettings(bind(StoreProperties.class, "varve", set));
+    return beans.rocksDbSettings(bind(StoreProperties.class, "varve", set), LARGE_MACHINE);
   }
 
   @Test
@@ -145,7 +148,7 @@ final class PropertiesTest {
                 1_000,
                 Duration.ofMinutes(1),
                 16,
-                Runtime.getRuntime().maxMemory() / 4,
+                1 << 30,
                 Duration.ofHours(24),
                 new ConcurrencySettings(256, 1024, 16, 64, 4, 1024, Duration.ofSeconds(1)),
                 new PoolSettings(PROCESSORS, Math.max(2, PROCESSORS), 4, 1024)));
@@ -157,11 +160,9 @@ final class PropertiesTest {
                 Duration.ofSeconds(1),
                 Duration.ofMillis(500)));
     assertThat(writeRules()).isEqualTo(new WriteRules(1L << 30, 0, 64, 256, 16L << 30, 64L << 30));
-    assertThat(bind(StoreProperties.class, "varve").toReopenSettings())
-        .isEqualTo(ReopenSettings.DEFAULTS);
+    assertThat(beans.reopenSettings(mvcc())).isEqualTo(ReopenSettings.DEFAULTS);
     StoreProperties.Flush flush = bind(StoreProperties.class, "varve").flush();
     assertThat(flush.minBytes().toMegabytes()).isEqualTo(4);
-    assertThat(bind(StoreProperties.class, "varve").prune().budget()).hasSeconds(5);
   }
 
   @Test
@@ -183,9 +184,7 @@ final class PropertiesTest {
                 "varve.recovery.accept-data-loss", "true",
                 "varve.idempotency.max-count", "11",
                 "varve.idempotency.max-bytes", "12B",
-                "varve.holds.max", "13",
-                "varve.holds.max-ttl", "14s",
-                "varve.testing.revision-block", "10"))
+                "varve.holds.max-ttl", "14s"))
         .usingRecursiveComparison()
         .isEqualTo(
             new MvccSettings(
@@ -197,8 +196,8 @@ final class PropertiesTest {
                 new LogRetention(Duration.ofSeconds(8), 9 << 20),
                 true,
                 new IdempotencyLimits(11, 12),
-                new HoldLimits(13, Duration.ofSeconds(14)),
-                10,
+                new HoldLimits(100, Duration.ofSeconds(14)),
+                1 << 20,
                 new CommitLogOptions(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20),
                 TemporaryKeys.NONE));
   }
@@ -294,14 +293,12 @@ final class PropertiesTest {
                 "varve.data-dir", "/somewhere",
                 "varve.rocksdb.block-cache", "1MB",
                 "varve.rocksdb.meta-write-buffer", "3MB",
-                "varve.rocksdb.max-background-jobs", "4",
-                "varve.rocksdb.sst-target-size", "5MB"))
+                "varve.rocksdb.max-background-jobs", "4"))
         .isEqualTo(
             RocksDbSettings.defaults(Path.of("/somewhere/db"))
                 .withBlockCacheBytes(1 << 20)
                 .withMetaWriteBufferBytes(3 << 20)
-                .withMaxBackgroundJobs(4)
-                .withSstTargetBytes(5 << 20));
+                .withMaxBackgroundJobs(4));
   }
 
   @Test
@@ -311,72 +308,53 @@ final class PropertiesTest {
       "varve.limits.value-bytes", "2B",
       "varve.transaction.max-operations", "3",
       "varve.transaction.max-bytes", "4B",
-      "varve.transaction.max-active", "5",
-      "varve.transaction.max-attempts", "6",
       "varve.wal.sync-interval", "7ms",
-      "varve.transaction.stall-timeout", "8ms",
-      "varve.transaction.commit-timeout", "9ms",
-      "varve.transaction.default-isolation", "snapshot",
-      "varve.transaction.timeout", "10ms",
-      "varve.transaction.max-timeout", "11ms",
-      "varve.transaction.max-open-bytes", "12B"
+      "varve.transaction.timeout", "10ms"
     };
     assertThat(transactions(set))
         .isEqualTo(
             new TransactionSettings(
-                new TransactionLimits(1, 2, 3, 4, 5),
-                6,
+                new TransactionLimits(1, 2, 3, 4, 10_000),
+                16,
                 Duration.ofMillis(7),
-                Duration.ofMillis(8),
-                Duration.ofMillis(9),
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(30),
                 AdaptiveBatchSettings.DEFAULTS));
     assertThat(
             beans.transactionOptions(bind(TransactionProperties.class, "varve.transaction", set)))
         .isEqualTo(
-            new TransactionOptions(Isolation.SNAPSHOT, Duration.ofMillis(10), null, null, null));
+            new TransactionOptions(
+                Isolation.SERIALIZABLE, Duration.ofMillis(10), null, null, null));
     assertThat(
             bind(TransactionProperties.class, "varve.transaction", set)
-                .toRegistrySettings(Duration.ofMinutes(14)))
+                .toRegistrySettings(Duration.ofMinutes(14), LARGE_MACHINE))
         .isEqualTo(
             new RegistrySettings(
-                Duration.ofMillis(11), 12, Duration.ofMinutes(14), 100_000, Duration.ofMillis(9)));
+                Duration.ofMinutes(5),
+                128 << 20,
+                Duration.ofMinutes(14),
+                100_000,
+                Duration.ofSeconds(30)));
+  }
+
+  @Test
+  void longTimeout_mayBeRequestedByClients() {
+    var transactions =
+        bind(TransactionProperties.class, "varve.transaction", "varve.transaction.timeout", "1h");
+    assertThat(transactions.toRegistrySettings(Duration.ZERO, LARGE_MACHINE).maxTimeout())
+        .hasHours(1);
   }
 
   @Test
   void limits_reachTheWeb() {
-    assertThat(
-            web(
-                "varve.limits.request-bytes", "1B",
-                "varve.limits.result-bytes", "2B",
-                "varve.limits.page-bytes", "3B",
-                "varve.limits.page-entries", "5",
-                "varve.page.lease", "6s",
-                "varve.transaction.max-attempts", "7",
-                "varve.limits.bytes-in-flight", "8B",
-                "varve.idempotency.keep-requests", "9s",
-                "varve.limits.concurrency.reads", "10",
-                "varve.limits.concurrency.writes", "11",
-                "varve.limits.concurrency.scans", "12",
-                "varve.limits.concurrency.streams", "13",
-                "varve.limits.concurrency.bulk-loads", "14",
-                "varve.limits.concurrency.waiting", "15",
-                "varve.limits.concurrency.max-wait", "16s",
-                "varve.limits.threads.work", "17",
-                "varve.limits.threads.writes", "18",
-                "varve.limits.threads.jobs", "19"))
-        .isEqualTo(
-            new WebLimits(
-                1,
-                2,
-                3,
-                5,
-                5,
-                Duration.ofSeconds(6),
-                7,
-                8,
-                Duration.ofSeconds(9),
-                new ConcurrencySettings(10, 11, 12, 13, 14, 15, Duration.ofSeconds(16)),
-                new PoolSettings(17, 18, 19, 15)));
+    assertThat(web("varve.idempotency.keep-requests", "9s").idempotencyTtl()).hasSeconds(9);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"varve.limits.value-bytes", "varve.transaction.max-bytes"})
+  void largerValuesOrTransactions_fitIntoRequestsAndResults(String setting) {
+    assertThat(web(setting, "64MB").requestBytes()).isEqualTo(96 << 20);
+    assertThat(web(setting, "64MB").resultBytes()).isEqualTo(64 << 20);
   }
 
   @Test
@@ -385,13 +363,10 @@ final class PropertiesTest {
         .isEqualTo(
             new FilterSettings(
                 new AllowedHosts(BuiltIn.LOOPBACK, List.of()), List.of(), Duration.ofSeconds(30)));
-    assertThat(
-            filters(
-                "varve.limits.request-body-timeout", "1s",
-                "varve.security.allow-anonymous", "true"))
+    assertThat(filters("varve.security.allow-anonymous", "true"))
         .isEqualTo(
             new FilterSettings(
-                new AllowedHosts(BuiltIn.PRIVATE, List.of()), List.of(), Duration.ofSeconds(1)));
+                new AllowedHosts(BuiltIn.PRIVATE, List.of()), List.of(), Duration.ofSeconds(30)));
     assertThat(filters("varve.security.mode", "token").hosts().builtIn()).isEqualTo(BuiltIn.ALL);
   }
 
@@ -402,7 +377,6 @@ final class PropertiesTest {
             TokenTable.of(Map.of(), 1),
             List.of(),
             InstantSource.system()),
-        bind(LimitsProperties.class, "varve.limits", set),
         new StaticListableBeanFactory().getBeanProvider(ClusterSettings.class));
   }
 
@@ -411,15 +385,13 @@ final class PropertiesTest {
     assertThat(
             intervals(
                 "varve.flush.interval", "1s",
-                "varve.prune.interval", "2s",
-                "varve.testing.expiry-interval", "3s",
-                "varve.testing.monitor-interval", "4s"))
+                "varve.prune.interval", "2s"))
         .isEqualTo(
             new JobIntervals(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
-                Duration.ofSeconds(3),
-                Duration.ofSeconds(4)));
+                Duration.ofSeconds(1),
+                Duration.ofMillis(500)));
   }
 
   @Test
@@ -427,37 +399,8 @@ final class PropertiesTest {
     assertThat(
             writeRules(
                 "varve.disk.reserve", "1MB",
-                "varve.disk.max-store-bytes", "2MB",
-                "varve.stall.level0-slow", "3",
-                "varve.stall.level0-stop", "4",
-                "varve.stall.compaction-slow", "5B",
-                "varve.stall.compaction-stop", "6B"))
-        .isEqualTo(new WriteRules(1 << 20, 2 << 20, 3, 4, 5, 6));
-  }
-
-  @Test
-  void thresholds_inTheWrongOrder_areRefused() {
-    assertThatThrownBy(() -> writeRules("varve.stall.level0-slow", "256"))
-        .hasMessageContaining("varve.stall.level0-stop");
-    assertThatThrownBy(() -> writeRules("varve.stall.compaction-slow", "64GB"))
-        .hasMessageContaining("varve.stall.compaction-stop");
-  }
-
-  @Test
-  void batch_comesFromTheEnvironment() {
-    Map<String, Object> environment = new HashMap<>();
-    environment.put("VARVE_BATCH_MAX_CHUNK", "2");
-    environment.put("VARVE_BATCH_MAX_BYTES", "5B");
-    environment.put("VARVE_BATCH_MAX_DELAY", "3s");
-    MutablePropertySources sources = new MutablePropertySources();
-    sources.addFirst(new SystemEnvironmentPropertySource("systemEnvironment", environment));
-    BatchProperties batch =
-        new Binder(ConfigurationPropertySources.from(sources))
-            .bindOrCreate("varve.batch", Bindable.of(BatchProperties.class));
-    assertThat(batch.toSettings())
-        .isEqualTo(
-            new AdaptiveBatchSettings(
-                2, 2, 2_000, 50_000, 5, 0.08, 0.15, 0.30, 6, Duration.ofSeconds(3)));
+                "varve.disk.max-store-bytes", "2MB"))
+        .isEqualTo(new WriteRules(1 << 20, 2 << 20, 64, 256, 16L << 30, 64L << 30));
   }
 
   private RetentionPolicy retentionOf(Map<String, Object> variables) {
@@ -550,20 +493,11 @@ final class PropertiesTest {
         "varve.prune.keep-versions=0",
         "varve.prune.keep-age=-1s",
         "varve.log.keep-age=-1s",
-        "varve.batch.max-chunk=0",
-        "varve.testing.reopen-delay=2m",
-        "varve.transaction.default-isolation=READ_ONLY",
         "varve.transaction.timeout=0s",
-        "varve.transaction.max-attempts=0",
-        "varve.limits.page-entries=0",
-        "varve.limits.request-body-timeout=0s",
-        "varve.page.lease=0s",
-        "varve.holds.max=0",
         "varve.holds.max-ttl=0s",
         "varve.holds.max-ttl=3651d",
         "varve.wal.sync=sometimes",
         "varve.wal.sync-interval=0s",
-        "varve.testing.revision-block=0",
         "varve.rocksdb.max-background-jobs=0",
         "varve.prune.max-history-bytes=0B",
         "varve.prune.rules[0].keep-versions=0",
@@ -574,7 +508,6 @@ final class PropertiesTest {
         "varve.flush.max-bytes=much",
         "varve.flush.max-bytes=0B",
         "varve.flush.min-bytes=-1B",
-        "varve.limits.page-bytes=0B",
         "varve.rocksdb.meta-write-buffer=1KB",
         "varve.log.segment-bytes=63KB"
       })
@@ -607,7 +540,6 @@ final class PropertiesTest {
   @EnableConfigurationProperties({
     StoreProperties.class,
     LogProperties.class,
-    BatchProperties.class,
     TransactionProperties.class,
     LimitsProperties.class
   })

@@ -99,14 +99,19 @@ final class StartFailureIT {
   }
 
   @Test
-  void badSettingUnderItsOldName_warns_andNamesTheNewOne(CapturedOutput output) {
+  void badSetting_isNamed_afterTheWarningOfARemovedOne(CapturedOutput output) {
     Throwable failure =
         catchThrowable(
-            () -> start(temp.resolve("unused"), "--varve.overlay.max-bytes=32MB").close());
+            () ->
+                start(
+                        temp.resolve("unused"),
+                        "--varve.memtable.max-bytes=32MB",
+                        "--varve.overlay.max-bytes=1GB")
+                    .close());
     assertThat(failure).isNotNull();
     assertThat(output.getAll())
         .contains("APPLICATION FAILED TO START")
-        .containsOnlyOnce("The setting varve.overlay.max-bytes is deprecated")
+        .containsOnlyOnce("The setting varve.overlay.max-bytes no longer exists")
         .contains("'varve.memtable.max-bytes'")
         .contains("It must be above varve.flush.max-bytes");
   }

@@ -113,7 +113,7 @@ final class StoreBeansIT {
 
   @Test
   void beans_followAReopening() {
-    start("--varve.testing.reopen-delay=10ms");
+    start("--override.ReopenSettings.firstPause=10ms");
     put("before the failure");
     String id = storeId();
 

@@ -111,8 +111,8 @@ final class FeatureModelIT {
       "--server.port=" + port,
       "--varve.flush.interval=1d",
       "--varve.prune.interval=1d",
-      "--varve.page.lease=1s",
-      "--varve.testing.expiry-interval=50ms"
+      "--override.WebLimits.pageLease=1s",
+      "--override.JobIntervals.expire=50ms"
     };
     servers.add(ServerProcess.start(next, "store", List.of(), settings));
   }

@@ -3,6 +3,7 @@ package io.varve.store;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.config.DirectoryPreparation;
+import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.StoreProperties;
 import io.varve.log.LogRetention;
 import io.varve.log.file.DiskLogDirectory;
@@ -40,6 +41,7 @@ final class StoreFixture implements AutoCloseable, MvccListener {
   static final String ACCEPT_LOSS = "varve.recovery.accept-data-loss=true";
 
   private static final long SEGMENT_BYTES = 16 << 10;
+  private static final DerivedLimits LARGE_MACHINE = new DerivedLimits(4L << 30, 1L << 40);
   private static final AtomicLong IDS = new AtomicLong();
 
   final Path directory;
@@ -94,7 +96,7 @@ final class StoreFixture implements AutoCloseable, MvccListener {
             .with(
                 new CommitLogOptions(
                     new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES));
-    store = new StoreOpener(bound.toEngineSettings(), mvcc, clock).open(this, null);
+    store = new StoreOpener(bound.toEngineSettings(LARGE_MACHINE), mvcc, clock).open(this, null);
     return store;
   }
 
@@ -103,7 +105,7 @@ final class StoreFixture implements AutoCloseable, MvccListener {
   }
 
   CheckpointService checkpoints() {
-    RocksDbSettings engine = bind().toEngineSettings();
+    RocksDbSettings engine = bind().toEngineSettings(LARGE_MACHINE);
     return new CheckpointService(
         this::store,
         new CheckpointSettings(directory, directory.resolve("checkpoints"), "test"),

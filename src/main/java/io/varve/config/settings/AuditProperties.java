@@ -11,17 +11,19 @@ import org.springframework.util.unit.DataSize;
  * Settings of the audit log.
  *
  * @param file file of the audit log; standard output by default
- * @param maxFileSize size at which the audit log file is rotated and compressed
  * @param maxTotalSize total size of rotated files, above which the oldest are deleted
  */
 @ConfigurationProperties("varve.audit")
-public record AuditProperties(
-    @Nullable Path file,
-    @DefaultValue("64MB") DataSize maxFileSize,
-    @DefaultValue("1GB") DataSize maxTotalSize) {
+public record AuditProperties(@Nullable Path file, @DefaultValue("1GB") DataSize maxTotalSize) {
+  private static final long MAX_FILE_BYTES = 64 << 20;
+
   public AuditProperties {
     var check = new ValueCheck("varve.audit");
-    check.atLeast("max-file-size", maxFileSize, "1MB");
     check.atLeast("max-total-size", maxTotalSize, "1MB");
+  }
+
+  /** Returns the size at which the file is rotated and compressed. */
+  public long maxFileBytes() {
+    return Math.min(MAX_FILE_BYTES, maxTotalSize.toBytes());
   }
 }

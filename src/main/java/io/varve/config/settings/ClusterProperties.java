@@ -37,12 +37,9 @@ import org.springframework.boot.ssl.SslBundles;
  *     HTTP port than the node's own
  * @param membersFile file of members that the leader applies continually; replaces enabled and
  *     members
- * @param port port on which this node listens for members; from members by default
  * @param dir directory of the Raft log; "raft" in varve.data-dir by default
  * @param electionTimeout how long a follower waits for its leader before starting an election
- * @param maxLag lag behind the leader above which a node is not ready
  * @param leaderLease whether the leader serves reads for 100 ms after a majority's confirmation
- * @param compareInterval how often the leader compares the stores of all nodes; 0 for never
  * @param stopTimeout how long a stopping node waits for a majority without it
  * @param sslBundle SSL bundle with which nodes authenticate each other; required beyond loopback
  * @param allowUnencrypted whether nodes may communicate beyond loopback without an SSL bundle
@@ -54,17 +51,20 @@ public record ClusterProperties(
     String nodeId,
     @DefaultValue List<String> members,
     @Nullable Path membersFile,
-    @Nullable Integer port,
     @Nullable Path dir,
     @DefaultValue("1s") Duration electionTimeout,
-    @DefaultValue("10s") Duration maxLag,
     @DefaultValue("true") boolean leaderLease,
-    @DefaultValue("6h") Duration compareInterval,
     @DefaultValue("0s") Duration stopTimeout,
     @Nullable String sslBundle,
     @DefaultValue("false") boolean allowUnencrypted) {
   public static final String ENABLED = "varve.cluster.enabled";
   public static final String MEMBERS_FILE = "varve.cluster.members-file";
+
+  /** Lag behind the leader above which a node is not ready. */
+  private static final Duration MAX_LAG = Duration.ofSeconds(10);
+
+  /** How often the leader compares the stores of all nodes. */
+  private static final Duration COMPARE_INTERVAL = Duration.ofHours(6);
 
   private static final Pattern MEMBER =
       Pattern.compile("([A-Za-z0-9_.-]{1,64})=(.+):([0-9]{1,5})(?:/([0-9]{1,5}))?");
@@ -76,8 +76,6 @@ public record ClusterProperties(
     check.matches(
         "node-id", nodeId, "[A-Za-z0-9_.-]{1,64}", "1 to 64 letters, digits, '_', '.' or '-'");
     check.atLeast("election-timeout", electionTimeout, "50ms");
-    check.atLeast("max-lag", maxLag, "1ms");
-    check.atLeast("compare-interval", compareInterval, "0s");
     check.atLeast("stop-timeout", stopTimeout, "0s");
   }
 
@@ -117,12 +115,12 @@ public record ClusterProperties(
               .findFirst()
               .map(this::bindAddress)
               .orElse(null),
-          port == null ? portOf(nodeId, all) : port,
+          portOf(nodeId, all),
           directory(store),
           electionTimeout,
-          maxLag,
+          MAX_LAG,
           leaderLease,
-          compareInterval,
+          COMPARE_INTERVAL,
           certificates == null ? null : certificates.forClusterPort());
     } catch (IllegalArgumentException e) {
       throw invalidMembers(all, "The members are invalid: " + e.getMessage() + ".");

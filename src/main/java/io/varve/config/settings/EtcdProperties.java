@@ -17,7 +17,6 @@ import org.springframework.util.unit.DataSize;
  * @param prefix prefix of the keys that hold its data, which only this API may write
  * @param advertiseUrl URL of the port in the list of members; by default derived from the address
  *     of this node
- * @param maxTxnOps maximum compares of a transaction, and operations of each branch
  * @param maxRequestBytes maximum size of a write
  * @param progressNotifyInterval time between two progress notifications to an idle watch
  */
@@ -27,9 +26,11 @@ public record EtcdProperties(
     @DefaultValue("2379") int port,
     @DefaultValue("etcd/") String prefix,
     @Nullable URI advertiseUrl,
-    @DefaultValue("128") int maxTxnOps,
     @DefaultValue("1536KB") DataSize maxRequestBytes,
     @DefaultValue("30s") Duration progressNotifyInterval) {
+  /** Maximum compares of a transaction, and operations of each branch: the default of etcd. */
+  public static final int MAX_TXN_OPS = 128;
+
   /** A request must fit a record of the Raft log, with room for its rows. */
   private static final DataSize MAX_REQUEST_BYTES = DataSize.ofMegabytes(16);
 
@@ -41,7 +42,6 @@ public record EtcdProperties(
         prefix,
         "[A-Za-z0-9._/-]{0,31}/",
         "up to 32 letters, digits, '.', '_', '-' or '/', ending with '/'");
-    check.between("max-txn-ops", maxTxnOps, 1, 100_000);
     check.atLeast("max-request-bytes", maxRequestBytes, "1KB");
     check.atLeast("progress-notify-interval", progressNotifyInterval, "100ms");
     if (maxRequestBytes.compareTo(MAX_REQUEST_BYTES) > 0) {

@@ -2,6 +2,8 @@ package io.varve.config.settings;
 
 import io.varve.config.settings.binding.ValueCheck;
 import io.varve.model.capacity.HeapShare;
+import io.varve.txn.TransactionSettings;
+import io.varve.txn.options.TransactionLimits;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
@@ -9,7 +11,6 @@ import io.varve.web.limits.WebLimits;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
@@ -19,29 +20,12 @@ import org.springframework.util.unit.DataSize;
  *
  * @param keyBytes maximum size of a key
  * @param valueBytes maximum size of a value
- * @param requestBytes maximum JSON body or bulk line; by default 24MB, less in a small heap, and
- *     more for larger values
- * @param resultBytes maximum keys and values in a transaction or history response, in bytes
- * @param pageBytes bytes of keys and values at which a page ends
- * @param pageEntries maximum entries of a page
- * @param bytesInFlight heap for all request and response bodies; at most a quarter of it by default
- * @param requestBodyTimeout how long a request body may take to arrive, except in bulk loads
- * @param concurrency how many calls of each kind run at a time
- * @param threads how many threads run long work
  * @param perCaller the rates of each caller
  */
 @ConfigurationProperties("varve.limits")
 public record LimitsProperties(
     @DefaultValue("4KB") DataSize keyBytes,
     @DefaultValue("8MB") DataSize valueBytes,
-    @Nullable DataSize requestBytes,
-    @DefaultValue("16MB") DataSize resultBytes,
-    @DefaultValue("4MB") DataSize pageBytes,
-    @DefaultValue("10000") int pageEntries,
-    @Nullable DataSize bytesInFlight,
-    @DefaultValue("30s") Duration requestBodyTimeout,
-    @DefaultValue @NestedConfigurationProperty ConcurrencySettings concurrency,
-    @DefaultValue Threads threads,
     @DefaultValue PerCaller perCaller) {
   /**
    * The rates of each caller on this node. Without authentication all callers count as one.
@@ -49,56 +33,34 @@ public record LimitsProperties(
    * @param requestsPerSecond maximum API requests per second per caller; unlimited by default
    * @param bytesPerSecond maximum uncompressed body bytes per second per caller; unlimited by
    *     default
-   * @param burst how much time of unused rate a caller may spend at once
    */
-  public record PerCaller(
-      @Nullable Long requestsPerSecond,
-      @Nullable DataSize bytesPerSecond,
-      @DefaultValue("2s") Duration burst) {
+  public record PerCaller(@Nullable Long requestsPerSecond, @Nullable DataSize bytesPerSecond) {
+    /** How much time of unused rate a caller may spend at once. */
+    private static final Duration BURST = Duration.ofSeconds(2);
+
     public PerCaller {
       var check = new ValueCheck("varve.limits.per-caller");
       check.atLeast("requests-per-second", requestsPerSecond, 1);
       check.atLeast("bytes-per-second", bytesPerSecond, "16KB");
-      check.between("burst", burst, "1s", "1h");
     }
 
     /** Returns the limits of the rate limiter. */
     public CallerRateLimits toLimits() {
       return new CallerRateLimits(
-          requestsPerSecond, bytesPerSecond == null ? null : bytesPerSecond.toBytes(), burst);
+          requestsPerSecond, bytesPerSecond == null ? null : bytesPerSecond.toBytes(), BURST);
     }
   }
 
-  /**
-   * Platform threads for long work, which share the processors with the short calls.
-   *
-   * @param work threads for scans and large bodies; one per processor by default
-   * @param writes threads for large transactions; by default one per processor, at least 2
-   * @param jobs threads for maintenance that operators request
-   */
-  public record Threads(
-      @Nullable Integer work, @Nullable Integer writes, @DefaultValue("4") int jobs) {
-    private static final int MAX_THREADS = 1024;
-    private static final int MIN_WRITE_THREADS = 2;
+  /** How long a request body may take to arrive, except in bulk loads. */
+  public static final Duration REQUEST_BODY_TIMEOUT = Duration.ofSeconds(30);
 
-    public Threads {
-      var check = new ValueCheck("varve.limits.threads");
-      check.between("work", work, 1, MAX_THREADS);
-      check.between("writes", writes, 1, MAX_THREADS);
-      check.between("jobs", jobs, 1, MAX_THREADS);
-    }
+  /** How long a scan's revision stays readable for its next page. */
+  private static final Duration PAGE_LEASE = Duration.ofMinutes(1);
 
-    PoolSettings toSettings(int processors, int waiting) {
-      return new PoolSettings(
-          work == null ? processors : work,
-          writes == null ? Math.max(MIN_WRITE_THREADS, processors) : writes,
-          jobs,
-          waiting);
-    }
-  }
-
+  private static final int MAX_PAGE_ENTRIES = 10_000;
   private static final int DEFAULT_PAGE_ENTRIES = 1_000;
-  private static final int HEAP_PART_IN_FLIGHT = 4;
+  private static final int MIN_WRITE_THREADS = 2;
+  private static final int JOB_THREADS = 4;
   private static final long DEFAULT_REQUEST_BYTES = HeapShare.of(8, 24 << 20);
   private static final DataSize MAX_KEY = DataSize.ofKilobytes(64);
   private static final DataSize MAX_VALUE = DataSize.ofMegabytes(512);
@@ -107,24 +69,6 @@ public record LimitsProperties(
     var check = new ValueCheck("varve.limits");
     check.atLeast("key-bytes", keyBytes, "1B");
     check.atLeast("value-bytes", valueBytes, "1B");
-    check.atLeast("request-bytes", requestBytes, "1B");
-    check.atLeast("result-bytes", resultBytes, "1B");
-    check.atLeast("page-bytes", pageBytes, "1B");
-    check.between("page-entries", pageEntries, 1, 1_000_000);
-    check.atLeast("bytes-in-flight", bytesInFlight, "1B");
-    check.atLeast("request-body-timeout", requestBodyTimeout, "1ms");
-    checkConcurrency(concurrency);
-  }
-
-  private static void checkConcurrency(ConcurrencySettings concurrency) {
-    var check = new ValueCheck("varve.limits.concurrency");
-    check.atLeast("reads", concurrency.reads(), 1);
-    check.atLeast("writes", concurrency.writes(), 1);
-    check.atLeast("scans", concurrency.scans(), 1);
-    check.atLeast("streams", concurrency.streams(), 1);
-    check.atLeast("bulk-loads", concurrency.bulkLoads(), 1);
-    check.atLeast("waiting", concurrency.waiting(), 0);
-    check.atLeast("max-wait", concurrency.maxWait(), "0s");
   }
 
   /** Returns the maximum size of a key; throws if it is above 64 KB. */
@@ -136,36 +80,38 @@ public record LimitsProperties(
     return bounded("varve.limits.value-bytes", valueBytes, MAX_VALUE);
   }
 
-  /** By default, a request fits the largest entry, so that an export can be imported. */
-  private long requestBytesOrDefault() {
-    return requestBytes == null
-        ? Math.max(DEFAULT_REQUEST_BYTES, valueBytes.toBytes() * 3 / 2)
-        : requestBytes.toBytes();
-  }
-
-  private long bytesInFlightOrDefault() {
-    return bytesInFlight == null
-        ? Runtime.getRuntime().maxMemory() / HEAP_PART_IN_FLIGHT
-        : bytesInFlight.toBytes();
-  }
-
-  /** Returns the limits that the API enforces and reports. */
-  public WebLimits toLimits(StoreProperties store, TransactionProperties transactions) {
+  /**
+   * Returns the limits that the API enforces and reports. Requests and results grow with values and
+   * transactions that are set above their defaults, so that an export can be imported.
+   */
+  public WebLimits toLimits(
+      StoreProperties store, TransactionSettings transactions, DerivedLimits derived) {
+    long transactionBytes = transactions.limits().maxBytes();
+    long largestBytes =
+        transactionBytes > TransactionLimits.DEFAULTS.maxBytes()
+            ? Math.max(transactionBytes, valueBytes.toBytes())
+            : valueBytes.toBytes();
+    ConcurrencySettings concurrency = derived.concurrency();
+    int processors = Runtime.getRuntime().availableProcessors();
     return new WebLimits(
-        requestBytesOrDefault(),
-        resultBytes.toBytes(),
-        pageBytes.toBytes(),
-        pageEntries,
-        Math.min(pageEntries, DEFAULT_PAGE_ENTRIES),
-        store.page().lease(),
+        Math.max(DEFAULT_REQUEST_BYTES, largestBytes * 3 / 2),
+        Math.max(derived.resultBytes(), largestBytes),
+        derived.pageBytes(),
+        MAX_PAGE_ENTRIES,
+        DEFAULT_PAGE_ENTRIES,
+        PAGE_LEASE,
         transactions.maxAttempts(),
-        bytesInFlightOrDefault(),
+        derived.bytesInFlight(),
         store.idempotency().keepRequests(),
         concurrency,
-        threads.toSettings(Runtime.getRuntime().availableProcessors(), concurrency.waiting()));
+        new PoolSettings(
+            processors,
+            Math.max(MIN_WRITE_THREADS, processors),
+            JOB_THREADS,
+            concurrency.waiting()));
   }
 
-  static int bounded(String name, DataSize size, DataSize max) {
+  private static int bounded(String name, DataSize size, DataSize max) {
     if (size.compareTo(max) > 0) {
       throw new InvalidConfigurationPropertyValueException(
           name, size, "It must be at most " + max + ".");

@@ -3,16 +3,22 @@ package io.varve.config.settings;
 import io.varve.config.settings.binding.KnownSettings;
 import io.varve.config.settings.binding.RawSetting;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.unit.DataSize;
 
-/** Stops the start for a setting below {@code varve} that is unknown, or that lacks a unit. */
+/**
+ * Stops the start for a setting below {@code varve} that is unknown, or that lacks a unit. Warns of
+ * {@link RemovedSettings}.
+ */
 public final class SettingsCheck {
   /** Variables of the command line, the launchers, the chart and the examples. */
   private static final Set<String> TOOL_VARIABLES =
@@ -35,6 +41,8 @@ public final class SettingsCheck {
   /** The settings of the Spring Boot starter, which may share a file with those of a server. */
   private static final String CLIENT_PREFIX = "varve.client";
 
+  private static final Logger log = LoggerFactory.getLogger(SettingsCheck.class);
+
   private final List<Class<? extends Record>> withoutEvm;
   private final Supplier<List<Class<? extends Record>>> allRecords;
   private final Duration maxDuration;
@@ -55,7 +63,8 @@ public final class SettingsCheck {
   }
 
   /**
-   * Throws {@link FailureAnalyzedException} for the first setting that is wrong.
+   * Throws {@link FailureAnalyzedException} for the first setting that is wrong. Logs one line for
+   * each removed setting.
    *
    * @param ownsProcess false in the JVM of another program, whose system properties are left alone
    */
@@ -63,19 +72,37 @@ public final class SettingsCheck {
     List<RawSetting> all = RawSetting.in(environment.getPropertySources());
     boolean namesEvm = all.stream().anyMatch(written -> written.isAtOrBelow("varve.evm"));
     KnownSettings known = new KnownSettings(namesEvm ? allRecords.get() : withoutEvm);
+    Set<String> warnings = new HashSet<>();
     for (RawSetting written : all) {
-      if (!isServerSetting(written, ownsProcess) || DeprecatedSettings.contains(written)) {
+      if (!isServerSetting(written, ownsProcess)) {
         continue;
       }
       Class<?> type = known.typeOf(written);
       if (type == Duration.class || type == DataSize.class) {
         checkAmount(written.name(), environment.resolvePlaceholders(written.text()).strip(), type);
       } else if (!known.contains(written) && !isPlaceholder(written, all)) {
-        throw new FailureAnalyzedException(
-            new KnownSettings(allRecords.get()).describeUnknown(written),
-            "Correct or remove it. All settings are in docs/reference/settings.md.");
+        String warning = RemovedSettings.warning(written);
+        if (warning == null) {
+          throw refusal(written);
+        }
+        if (warnings.add(warning)) {
+          log.warn(warning);
+        }
       }
     }
+  }
+
+  private FailureAnalyzedException refusal(RawSetting unknown) {
+    String newName = RemovedSettings.requiredName(unknown);
+    if (newName != null) {
+      return new FailureAnalyzedException(
+          "The setting %s no longer exists, and it would be unsafe to ignore it."
+              .formatted(unknown.name()),
+          "Rename it to %s.".formatted(newName));
+    }
+    return new FailureAnalyzedException(
+        new KnownSettings(allRecords.get()).describeUnknown(unknown),
+        "Correct or remove it. All settings are in docs/reference/settings.md.");
   }
 
   private static boolean isServerSetting(RawSetting written, boolean ownsProcess) {

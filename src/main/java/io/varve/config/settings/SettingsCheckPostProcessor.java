@@ -15,7 +15,6 @@ final class SettingsCheckPostProcessor implements EnvironmentPostProcessor {
       List.of(
           AuditProperties.class,
           BackupProperties.class,
-          BatchProperties.class,
           CheckpointProperties.class,
           ClusterProperties.class,
           EtcdProperties.class,

@@ -1,5 +1,10 @@
 package io.varve.config.settings;
 
+import static io.varve.config.settings.DerivedLimits.HEAP_BYTES_PER_GAS;
+import static io.varve.config.settings.DerivedLimits.MIB;
+import static io.varve.config.settings.DerivedLimits.REQUEST_BYTES;
+import static io.varve.config.settings.DerivedLimits.SERVICE_HEAP_BYTES;
+
 import io.varve.runtime.MemoryBudget;
 import io.varve.runtime.MemoryLimit;
 import io.varve.store.DataDirectory;
@@ -25,14 +30,7 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   private static final String SOURCE = "varve-small-memory";
-  private static final long MIB = 1 << 20;
   private static final long FIXED_HEAP_BYTES = 176 * MIB;
-
-  /** Heap that the service itself and its smallest caches take. */
-  private static final long SERVICE_HEAP_BYTES = 64 * MIB;
-
-  /** Heap that a request in progress takes, nearly all of it buffers and a stack; measured. */
-  private static final long REQUEST_BYTES = 140 << 10;
 
   /** Native memory that the block cache leaves for the write buffers, also that of a Raft log. */
   private static final long BUFFER_BYTES = 48 * MIB;
@@ -56,26 +54,14 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
       new Setting("varve.memtable.max-bytes", 256 * MIB, 8 * MIB);
   private static final Setting FLUSH = new Setting("varve.flush.max-bytes", 64 * MIB, 5 * MIB);
   private static final Setting CACHE = new Setting("varve.cache.max-bytes", 64 * MIB, MIB);
-  private static final Setting OPEN_TRANSACTIONS =
-      new Setting("varve.transaction.max-open-bytes", 128 * MIB, 8 * MIB);
-  private static final Setting BATCH = new Setting("varve.batch.max-bytes", 8 * MIB, MIB);
   private static final Setting BLOCK_CACHE =
       new Setting("varve.rocksdb.block-cache", 128 * MIB, 8 * MIB);
   private static final Setting META_BUFFER =
       new Setting("varve.rocksdb.meta-write-buffer", 4 * MIB, MIB);
-  private static final Setting SST_FILE =
-      new Setting("varve.rocksdb.sst-target-size", 64 * MIB, MIB);
-  private static final Setting MEMPOOL =
-      new Setting("varve.evm.mempool.max-bytes", 32 * MIB, 2 * MIB);
-  private static final Setting RPC_RESPONSE =
-      new Setting("varve.evm.rpc.max-response-bytes", 32 * MIB, 2 * MIB);
-  private static final Setting LOGS = new Setting("varve.evm.call.max-log-bytes", 8 * MIB, MIB / 2);
 
   private static final Setting VALUE = new Setting("varve.limits.value-bytes", 8 * MIB, MIB);
   private static final Setting TRANSACTION =
       new Setting("varve.transaction.max-bytes", 16 * MIB, 4 * MIB);
-  private static final Setting RESULT = new Setting("varve.limits.result-bytes", 16 * MIB, 4 * MIB);
-  private static final Setting PAGE = new Setting("varve.limits.page-bytes", 4 * MIB, MIB);
 
   /**
    * A number that may be lowered.
@@ -98,14 +84,8 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   /** All numbers that this class may change. */
   static final List<Count> COUNTS =
       List.of(
-          // One execution with its trace then fits the share of EvmMemoryBudget.
-          new Count("varve.evm.call.gas-cap", 50_000_000, 12),
-          new Count("varve.evm.block.gas-limit", 60_000_000, 12),
+          new Count("varve.evm.block.gas-limit", 60_000_000, HEAP_BYTES_PER_GAS),
           WATCHERS,
-          new Count("varve.limits.concurrency.writes", 1024, 4 * REQUEST_BYTES),
-          new Count("varve.limits.concurrency.waiting", 1024, 4 * REQUEST_BYTES),
-          new Count("varve.limits.concurrency.streams", 64, 3 * MIB),
-          new Count("varve.batch.max-chunk", 60_000, 8 << 10),
           // Tomcat keeps the buffers of so many requests after they have ended.
           new Count("server.tomcat.processor-cache", 200, 32 * REQUEST_BYTES),
           new Count("server.tomcat.max-connections", 8192, 64 << 10));
@@ -116,22 +96,7 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
 
   /** All sizes that this class may change. */
   static final List<Setting> SETTINGS =
-      List.of(
-          MEMTABLE,
-          FLUSH,
-          CACHE,
-          OPEN_TRANSACTIONS,
-          BATCH,
-          BLOCK_CACHE,
-          META_BUFFER,
-          SST_FILE,
-          MEMPOOL,
-          RPC_RESPONSE,
-          LOGS,
-          VALUE,
-          TRANSACTION,
-          RESULT,
-          PAGE);
+      List.of(MEMTABLE, FLUSH, CACHE, BLOCK_CACHE, META_BUFFER, VALUE, TRANSACTION);
 
   @Override
   public void postProcessEnvironment(
@@ -157,26 +122,14 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
         Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 3, heapBytes / 10, heapBytes / 4);
     MEMTABLE.put(values, Math.min(memtableBytes, Math.max(16 * MIB, diskBytes / 16)));
     FLUSH.put(values, Math.min(heapBytes / 16, diskBytes / 128));
-    SST_FILE.put(values, diskBytes / 256);
     CACHE.put(values, heapBytes / 16);
-    OPEN_TRANSACTIONS.put(values, heapBytes / 8);
-    BATCH.put(values, heapBytes / 64);
-    MEMPOOL.put(values, heapBytes / 32);
-    RPC_RESPONSE.put(values, heapBytes / 16);
-    LOGS.put(values, heapBytes / 128);
     COUNTS.forEach(count -> count.put(values, heapBytes));
     // Watchers that do not read hold their buffers, beside all that the service itself needs.
     WATCHERS.put(
         values, Math.clamp(2 * (heapBytes - SERVICE_HEAP_BYTES), heapBytes / 4, heapBytes));
-    // Its default is a quarter of the heap.
-    new Setting("varve.limits.bytes-in-flight", heapBytes / 4, 8 * MIB)
-        .put(values, (heapBytes - SERVICE_HEAP_BYTES) / 3);
-    // Clients plan with these limits, so they change in few steps.
-    long valueBytes = Long.highestOneBit(Math.max(0, heapBytes - SERVICE_HEAP_BYTES) / 14);
+    long valueBytes = new DerivedLimits(heapBytes, diskBytes).valueBytes();
     VALUE.put(values, valueBytes);
     TRANSACTION.put(values, 2 * valueBytes);
-    RESULT.put(values, 2 * valueBytes);
-    PAGE.put(values, valueBytes / 2);
     long engineBytes = MemoryBudget.engineBytes(memory);
     // The rest is for pages of the commit log.
     BLOCK_CACHE.put(values, Math.min(engineBytes * 3 / 4, engineBytes - BUFFER_BYTES));

@@ -13,7 +13,6 @@ import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.security.access.KeyPrefixParser;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.DataDirectory;
-import io.varve.store.StoreManager.ReopenSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,11 +37,8 @@ import org.springframework.util.unit.DataSize;
  * @param prune which superseded versions stay
  * @param idempotency limits on idempotency records
  * @param holds limits on holds
- * @param page how long pages can be continued
  * @param disk limits on the disk space of the store
- * @param stall when writes are delayed or rejected because compaction is behind
  * @param recovery what a start does after a crash
- * @param testing values that only tests change
  * @param restore checkpoint, backup file or URL of a backup that replaces the store once, at the
  *     start
  * @param restoreTo time or revision to which the URL in varve.restore is restored; the newest by
@@ -61,11 +57,8 @@ public record StoreProperties(
     @DefaultValue Prune prune,
     @DefaultValue Idempotency idempotency,
     @DefaultValue Holds holds,
-    @DefaultValue Page page,
     @DefaultValue Disk disk,
-    @DefaultValue Stall stall,
     @DefaultValue Recovery recovery,
-    @DefaultValue Testing testing,
     @Nullable String restore,
     @Nullable String restoreTo,
     @DefaultValue("false") boolean restoreIfEmpty) {
@@ -111,19 +104,16 @@ public record StoreProperties(
    * @param blockCache native memory for the block cache of RocksDB
    * @param metaWriteBuffer native memory of one RocksDB memtable for metadata
    * @param maxBackgroundJobs concurrent compactions and flushes of RocksDB
-   * @param sstTargetSize target size of an SST file
    */
   public record RocksDb(
       @DefaultValue("128MB") DataSize blockCache,
       @DefaultValue("4MB") DataSize metaWriteBuffer,
-      @DefaultValue("2") int maxBackgroundJobs,
-      @DefaultValue("64MB") DataSize sstTargetSize) {
+      @DefaultValue("2") int maxBackgroundJobs) {
     public RocksDb {
       var check = new ValueCheck("varve.rocksdb");
       check.atLeast("block-cache", blockCache, "0B");
       check.atLeast("meta-write-buffer", metaWriteBuffer, "64KB");
       check.between("max-background-jobs", maxBackgroundJobs, 1, 64);
-      check.atLeast("sst-target-size", sstTargetSize, "4KB");
     }
   }
 
@@ -185,15 +175,16 @@ public record StoreProperties(
    *     quota or the disk, and only for keys whose keep-age was never set
    * @param rules list of prefix, keep-age and keep-versions, of which the longest matching prefix
    *     decides; an empty list removes all rules
-   * @param budget maximum duration of one prune; the next one resumes its work
    */
   public record Prune(
       @DefaultValue("60s") Duration interval,
       @Nullable Integer keepVersions,
       @Nullable Duration keepAge,
       @Nullable DataSize maxHistoryBytes,
-      @Nullable List<Rule> rules,
-      @DefaultValue("5s") Duration budget) {
+      @Nullable List<Rule> rules) {
+    /** Maximum duration of one prune; the next one resumes its work. */
+    public static final Duration BUDGET = Duration.ofSeconds(5);
+
     private static final String RULES = "varve.prune.rules";
 
     public Prune {
@@ -202,7 +193,6 @@ public record StoreProperties(
       check.atLeast("keep-versions", keepVersions, 1);
       check.atLeast("keep-age", keepAge, "0s");
       check.atLeast("max-history-bytes", maxHistoryBytes, "1B");
-      check.atLeast("budget", budget, "1ms");
       for (int i = 0; rules != null && i < rules.size(); i++) {
         rules.get(i).check(RULES + "[" + i + "]");
       }
@@ -299,26 +289,12 @@ public record StoreProperties(
    * Limits on holds, which protect revisions from pruning. While a revision is held, its data stays
    * on disk. So does the log, from the first commit that changed any of that data.
    *
-   * @param max maximum number of holds
    * @param maxTtl maximum lifetime of a hold without renewal
    */
-  public record Holds(@DefaultValue("100") int max, @DefaultValue("7d") Duration maxTtl) {
+  public record Holds(@DefaultValue("7d") Duration maxTtl) {
     public Holds {
       var check = new ValueCheck("varve.holds");
-      check.atLeast("max", max, 1);
       check.between("max-ttl", maxTtl, "1ms", "3650d");
-    }
-  }
-
-  /**
-   * Settings of paged reads.
-   *
-   * @param lease how long a scan's revision stays readable for its next page
-   */
-  public record Page(@DefaultValue("60s") Duration lease) {
-    public Page {
-      var check = new ValueCheck("varve.page");
-      check.atLeast("lease", lease, "1ms");
     }
   }
 
@@ -335,57 +311,6 @@ public record StoreProperties(
       check.atLeast("reserve", reserve, "0B");
       check.atLeast("max-store-bytes", maxStoreBytes, "0B");
     }
-  }
-
-  /**
-   * When writes are delayed, and then rejected with WRITE_STALL, because compaction is behind.
-   *
-   * @param level0Slow SST files at level 0 at which writes are delayed
-   * @param level0Stop SST files at level 0 at which writes are rejected
-   * @param compactionSlow pending compaction bytes at which writes are delayed
-   * @param compactionStop pending compaction bytes at which writes are rejected
-   */
-  public record Stall(
-      @DefaultValue("64") long level0Slow,
-      @DefaultValue("256") long level0Stop,
-      @DefaultValue("16GB") DataSize compactionSlow,
-      @DefaultValue("64GB") DataSize compactionStop) {
-    public Stall {
-      var check = new ValueCheck("varve.stall");
-      check.atLeast("level0-slow", level0Slow, 1);
-      check.atLeast("level0-stop", level0Stop, 2);
-      check.atLeast("compaction-slow", compactionSlow, "1B");
-      check.atLeast("compaction-stop", compactionStop, "1B");
-    }
-  }
-
-  /**
-   * Values that are constants in production. Tests of a whole server lower them, to reach in
-   * seconds what otherwise takes hours. They are unsupported, and left out of the configuration
-   * metadata.
-   *
-   * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
-   * @param monitorInterval how often the disk and the engine are checked
-   * @param expiryInterval how often expired keys, holds and transactions are removed
-   * @param reopenDelay delay before the first attempt to reopen a failed store
-   */
-  public record Testing(
-      @DefaultValue("1048576") long revisionBlock,
-      @DefaultValue("500ms") Duration monitorInterval,
-      @DefaultValue("1s") Duration expiryInterval,
-      @DefaultValue("1s") Duration reopenDelay) {
-    public Testing {
-      var check = new ValueCheck("varve.testing");
-      check.between("revision-block", revisionBlock, 1, 1L << 32);
-      check.atLeast("monitor-interval", monitorInterval, "10ms");
-      check.atLeast("expiry-interval", expiryInterval, "10ms");
-      check.between("reopen-delay", reopenDelay, "1ms", "1m");
-    }
-  }
-
-  /** Returns the backoff between attempts to reopen a failed store. */
-  public ReopenSettings toReopenSettings() {
-    return new ReopenSettings(testing.reopenDelay(), ReopenSettings.DEFAULTS.longestPause());
   }
 
   /**
@@ -408,35 +333,17 @@ public record StoreProperties(
   }
 
   /** Returns the settings of RocksDB. */
-  public RocksDbSettings toEngineSettings() {
+  public RocksDbSettings toEngineSettings(DerivedLimits derived) {
     return RocksDbSettings.defaults(engineDirectory())
         .withBlockCacheBytes(rocksdb.blockCache().toBytes())
         .withMetaWriteBufferBytes(rocksdb.metaWriteBuffer().toBytes())
         .withMaxBackgroundJobs(rocksdb.maxBackgroundJobs())
-        .withSstTargetBytes(rocksdb.sstTargetSize().toBytes());
+        .withSstTargetBytes(derived.sstTargetBytes());
   }
 
   /** Returns the thresholds at which writes are delayed or rejected. */
   public WriteRules toRules() {
-    if (stall.level0Slow() >= stall.level0Stop()) {
-      throw new InvalidConfigurationPropertyValueException(
-          "varve.stall.level0-stop",
-          stall.level0Stop(),
-          "It must be above varve.stall.level0-slow.");
-    }
-    if (stall.compactionSlow().compareTo(stall.compactionStop()) >= 0) {
-      throw new InvalidConfigurationPropertyValueException(
-          "varve.stall.compaction-stop",
-          stall.compactionStop(),
-          "It must be above varve.stall.compaction-slow.");
-    }
-    return new WriteRules(
-        disk.reserve().toBytes(),
-        disk.maxStoreBytes().toBytes(),
-        stall.level0Slow(),
-        stall.level0Stop(),
-        stall.compactionSlow().toBytes(),
-        stall.compactionStop().toBytes());
+    return WriteRules.of(disk.reserve().toBytes(), disk.maxStoreBytes().toBytes());
   }
 
   /** Returns the settings of the store; throws if the memtable limits are in the wrong order. */
@@ -456,7 +363,7 @@ public record StoreProperties(
             prune.toPolicy(),
             log,
             recovery.acceptDataLoss(),
-            testing.revisionBlock())
-        .with(new HoldLimits(holds.max(), holds.maxTtl()));
+            MvccSettings.REVISION_BLOCK)
+        .with(new HoldLimits(HoldLimits.DEFAULTS.maxCount(), holds.maxTtl()));
   }
 }

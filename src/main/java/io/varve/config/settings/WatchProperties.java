@@ -4,29 +4,27 @@ import io.varve.config.settings.binding.ValueCheck;
 import io.varve.web.watch.WatchSettings;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.util.unit.DataSize;
 
 /**
  * Limits on watchers.
  *
  * @param maxWatchers maximum open watch streams; each takes one of server.tomcat.max-connections
  * @param maxWatchersPerCaller maximum open watch streams per caller
- * @param catchUpBytes bytes per second that all lagging watchers may read from the log
  */
 @ConfigurationProperties("varve.watch")
 public record WatchProperties(
-    @DefaultValue("4096") int maxWatchers,
-    @DefaultValue("4096") int maxWatchersPerCaller,
-    @DefaultValue("64MB") DataSize catchUpBytes) {
+    @DefaultValue("4096") int maxWatchers, @DefaultValue("4096") int maxWatchersPerCaller) {
+  /** Bytes per second that all lagging watchers may read from the log. */
+  private static final long CATCH_UP_BYTES = 64 << 20;
+
   public WatchProperties {
     var check = new ValueCheck("varve.watch");
     check.atLeast("max-watchers", maxWatchers, 0);
     check.atLeast("max-watchers-per-caller", maxWatchersPerCaller, 0);
-    check.atLeast("catch-up-bytes", catchUpBytes, "1KB");
   }
 
   /** Returns the settings of the watch API. */
   public WatchSettings toSettings() {
-    return new WatchSettings(maxWatchers, maxWatchersPerCaller, catchUpBytes.toBytes());
+    return new WatchSettings(maxWatchers, maxWatchersPerCaller, CATCH_UP_BYTES);
   }
 }

@@ -227,9 +227,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
         Thread.sleep(CHECK_INTERVAL); // the store is being opened again
       }
       if (hasOverdueMessage()) {
-        close(
-            CloseStatus.POLICY_VIOLATION,
-            "A message was not finished within varve.evm.rpc.timeout.");
+        close(CloseStatus.POLICY_VIOLATION, "A message was not finished in time.");
       } else if (System.nanoTime() - pingedNanos > PING_INTERVAL.toNanos()) {
         pingedNanos = System.nanoTime();
         send(new PingMessage());

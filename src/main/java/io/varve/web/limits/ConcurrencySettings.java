@@ -1,7 +1,6 @@
 package io.varve.web.limits;
 
 import java.time.Duration;
-import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * Limits on the calls that run at a time, and on those that wait for a permit.
@@ -15,10 +14,4 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxWait how long a request may be queued before it gets 429
  */
 public record ConcurrencySettings(
-    @DefaultValue("256") int reads,
-    @DefaultValue("1024") int writes,
-    @DefaultValue("16") int scans,
-    @DefaultValue("64") int streams,
-    @DefaultValue("4") int bulkLoads,
-    @DefaultValue("1024") int waiting,
-    @DefaultValue("1s") Duration maxWait) {}
+    int reads, int writes, int scans, int streams, int bulkLoads, int waiting, Duration maxWait) {}

@@ -60,10 +60,6 @@ final class SettingsCheckPostProcessorTest {
         "VARVE_PRUNE_RULES_0_KEEP_VERSIONS=1",
         "varve.flush=",
         "varve.mirrors=",
-        "varve.reopen.first-pause=1s",
-        "VARVE_BATCH_TARGET_RSD=0.1",
-        "varve.sync.west.url=http://localhost",
-        "VARVE_OVERLAY_MAX_BYTES=1GB",
         "varve.cluster.members[2]=c=localhost:1",
         "varve.mirrors[eu.west].url[0]=http://localhost",
         "varve.evm.balances.0x00000000000000000000000000000000000000aB=1",
@@ -72,7 +68,7 @@ final class SettingsCheckPostProcessorTest {
         "VARVE_DATA_DIR=data",
         "VARVE_DATADIR=data",
         "VARVE=/opt/varve/bin/varve",
-        "VARVE_STALL_LEVEL0_SLOW=2",
+        "VARVE_TRANSACTION_MAX_ACTIVE_PER_CALLER=2",
         "VARVE_CLUSTER_MEMBERS_0_=a=localhost:1",
         "VARVE_MIRRORS_WEST_TOKEN_FILE=token",
         "VARVE_JAVA_OPTIONS=-Xmx1g",
@@ -92,7 +88,7 @@ final class SettingsCheckPostProcessorTest {
         "varve.prune.max-history-bytes",
         "varve.flush.max-bytes",
         "varve.security.issuers.a.clock-skew",
-        "VARVE_LIMITS_CONCURRENCY_MAX_WAIT"
+        "VARVE_LIMITS_PER_CALLER_BYTES_PER_SECOND"
       })
   void amountWithoutAUnit_isRefused(String name) {
     assertRefused("The setting " + name + " is 30, without a unit.", name + "=30");
@@ -100,17 +96,10 @@ final class SettingsCheckPostProcessorTest {
   }
 
   @Test
-  void renamedSetting_isCheckedUnderItsNewName() {
-    assertRefused(
-        "The setting varve.memtable.max-bytes is 30, without a unit.",
-        "varve.overlay.max-bytes=30");
-  }
-
-  @Test
   void durationThatWouldOverflow_isRefused() {
     assertRefused(
-        "The setting varve.page.lease is 999999d, which is above 100 years.",
-        "varve.page.lease=999999d");
+        "The setting varve.log.keep-age is 999999d, which is above 100 years.",
+        "varve.log.keep-age=999999d");
   }
 
   @Test
@@ -190,7 +179,6 @@ final class SettingsCheckPostProcessorTest {
         .replace(VARIABLES, new SystemEnvironmentPropertySource(VARIABLES, variables));
     environment.getPropertySources().replace(SYSTEM, new MapPropertySource(SYSTEM, properties));
     new KubernetesServiceLinks().postProcessEnvironment(environment, new SpringApplication());
-    new DeprecatedSettings().postProcessEnvironment(environment, new SpringApplication());
     return environment;
   }
 }

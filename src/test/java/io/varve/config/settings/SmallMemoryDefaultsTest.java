@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cluster.raft.RaftOptions;
+import io.varve.evm.ChainSettings;
 import io.varve.evm.EvmMemoryBudget;
 import io.varve.runtime.MemoryBudget;
 import io.varve.runtime.MemoryLimit;
 import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -26,7 +28,7 @@ import org.springframework.core.env.StandardEnvironment;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** Tests for {@link SmallMemoryDefaults}. */
+/** Tests for {@link SmallMemoryDefaults} and {@link DerivedLimits}. */
 final class SmallMemoryDefaultsTest {
   private static final long MIB = 1 << 20;
 
@@ -34,6 +36,11 @@ final class SmallMemoryDefaultsTest {
   @CsvSource({"1750, 4096", "2048, 4096", "16384, 65536"})
   void muchMemory_leavesEveryDefault(long heapMib, long limitMib) {
     assertThat(fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB)).isEmpty();
+    var chain = bind(EvmProperties.class, "varve.evm", Map.of()).toSettings(derived(heapMib), 1);
+    assertThat(chain.mempool()).isEqualTo(ChainSettings.Pool.DEFAULTS);
+    assertThat(chain.calls()).isEqualTo(ChainSettings.Calls.DEFAULTS);
+    assertThat(derived(heapMib).rpcResponseBytes()).isEqualTo(32 * MIB);
+    assertThat(derived(heapMib).batch()).isEqualTo(AdaptiveBatchSettings.DEFAULTS);
   }
 
   /** The service itself takes half of this heap, so a quarter or a third of all would not fit. */
@@ -41,8 +48,8 @@ final class SmallMemoryDefaultsTest {
   void smallestHeap_leavesRoomForTheServiceBesideStalledClients() {
     assertThat(fitting(85 * MIB, 256 * MIB, 16_384 * MIB))
         .containsEntry("varve.watch.max-watchers", 102L)
-        .containsEntry("varve.limits.bytes-in-flight", 8 * MIB + "B")
         .containsEntry("server.tomcat.processor-cache", 19L);
+    assertThat(derived(85).bytesInFlight()).isEqualTo(8 * MIB);
   }
 
   /** A watcher costs as much as any request in progress, and there may be thousands. */
@@ -57,7 +64,8 @@ final class SmallMemoryDefaultsTest {
   @CsvSource({"128, 384", "149, 448", "180, 448", "205, 512", "307, 768", "410, 1024", "614, 1536"})
   void container_getsASumThatFitsANodeOfACluster(long heapMib, long limitMib) {
     Map<String, Object> values = fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB);
-    RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
+    RocksDbSettings engine =
+        bind(StoreProperties.class, "varve", values).toEngineSettings(derived(heapMib));
     var memory = new MemoryLimit(limitMib * MIB, heapMib * MIB);
     MemoryBudget budget = MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES);
     assertThat(budget.check().sum()).isLessThanOrEqualTo(limitMib * MIB);
@@ -78,9 +86,9 @@ final class SmallMemoryDefaultsTest {
   void contracts_getGasAndThreadsByTheHeap(long heapMib, long gas, int calls, int ofBlock) {
     Map<String, Object> values = fitting(heapMib * MIB, 65_536 * MIB, 16_384 * MIB);
     EvmProperties evm = bind(EvmProperties.class, "varve.evm", values);
-    EvmMemoryBudget memory = evm.toMemoryBudget(heapMib * MIB);
+    EvmMemoryBudget memory = evm.toMemoryBudget(derived(heapMib));
 
-    assertThat(evm.call().gasCap()).isEqualTo(gas);
+    assertThat(derived(heapMib).callGas()).isEqualTo(gas);
     assertThat(memory.callThreads(16)).isEqualTo(calls);
     assertThat(memory.blockThreads(16)).isEqualTo(ofBlock);
   }
@@ -89,12 +97,15 @@ final class SmallMemoryDefaultsTest {
   void smallestServer_fitsAndHasSmallerLimits() {
     var memory = new MemoryLimit(256 * MIB, 85 * MIB);
     Map<String, Object> values = SmallMemoryDefaults.fitting(memory, 16_384 * MIB);
-    RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
+    RocksDbSettings engine =
+        bind(StoreProperties.class, "varve", values).toEngineSettings(derived(85));
     LimitsProperties limits = bind(LimitsProperties.class, "varve.limits", values);
 
     assertThat(MemoryBudget.of(engine, memory, 0).check().sum()).isEqualTo(255 * MIB);
     assertThat(limits.valueBytes().toBytes()).isEqualTo(MIB);
-    assertThat(limits.concurrency().writes()).isEqualTo(155);
+    assertThat(derived(85).concurrency().writes()).isEqualTo(155);
+    assertThat(derived(85).resultBytes()).isEqualTo(4 * MIB);
+    assertThat(derived(85).pageBytes()).isEqualTo(MIB);
     assertThat(bind(TransactionProperties.class, "varve.transaction", values).maxBytes().toBytes())
         .isEqualTo(4 * MIB);
     assertThatThrownBy(MemoryBudget.of(engine, memory, RaftOptions.BUFFER_BYTES)::check)
@@ -117,11 +128,9 @@ final class SmallMemoryDefaultsTest {
     assertThat(flush.maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
     assertThat(flush.maxBytes()).isGreaterThan(flush.minBytes());
     assertThat(store.cache().maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
-    TransactionProperties transaction =
-        bind(TransactionProperties.class, "varve.transaction", values);
-    assertThat(transaction.maxOpenBytes().toBytes()).isEqualTo(205 * MIB / 8);
-    assertThat(bind(BatchProperties.class, "varve.batch", values).maxBytes().toBytes())
-        .isEqualTo(205 * MIB / 64);
+
+    assertThat(derived(205).openTransactionBytes()).isEqualTo(205 * MIB / 8);
+    assertThat(derived(205).batch().maxBytes()).isEqualTo(205 * MIB / 64);
   }
 
   /**
@@ -132,7 +141,9 @@ final class SmallMemoryDefaultsTest {
   void smallDisk_hasSpaceForMaintenanceInItsReserve(long diskMib) {
     Map<String, Object> values = fitting(16_384 * MIB, 65_536 * MIB, diskMib * MIB);
     long flush = bind(StoreProperties.class, "varve", values).flush().maxBytes().toBytes();
-    RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
+    RocksDbSettings engine =
+        bind(StoreProperties.class, "varve", values)
+            .toEngineSettings(new DerivedLimits(16_384 * MIB, diskMib * MIB));
     assertThat(2 * flush + 8 * engine.sstTargetBytes()).isLessThanOrEqualTo(diskMib * MIB / 16);
     assertThat(bind(StoreProperties.class, "varve", values).memtable().maxBytes().toBytes())
         .isLessThanOrEqualTo(diskMib * MIB / 16)
@@ -180,6 +191,10 @@ final class SmallMemoryDefaultsTest {
 
   private static Map<String, Object> fitting(long heapBytes, long limitBytes, long diskBytes) {
     return SmallMemoryDefaults.fitting(new MemoryLimit(limitBytes, heapBytes), diskBytes);
+  }
+
+  private static DerivedLimits derived(long heapMib) {
+    return new DerivedLimits(heapMib * MIB, 16_384 * MIB);
   }
 
   private static <T> T bind(Class<T> type, String prefix, Map<String, Object> values) {

@@ -25,9 +25,9 @@ import org.springframework.test.context.TestPropertySource;
 @TestPropertySource(
     properties = {
       "varve.evm.state-root=true",
-      "varve.evm.call.gas-cap=500000",
-      "varve.evm.rpc.max-response-bytes=200KB",
-      "varve.evm.rpc.max-filters-per-caller=512"
+      "override.Calls.gasCap=500000",
+      "override.RpcLimits.maxAnswerBytes=200KB",
+      "override.RpcLimits.maxFiltersPerCaller=512"
     })
 @DirtiesContext
 final class JsonRpcFuzzIT {

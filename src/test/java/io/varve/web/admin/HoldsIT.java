@@ -23,7 +23,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Revisions that are held. */
 @VarveServer
-@TestPropertySource(properties = {"varve.holds.max=2", "varve.testing.expiry-interval=100ms"})
+@TestPropertySource(
+    properties = {"override.HoldLimits.maxCount=2", "override.JobIntervals.expire=100ms"})
 final class HoldsIT {
   private static final String PATH = "/v1/admin/holds";
 

@@ -39,8 +39,8 @@ import org.springframework.test.context.TestPropertySource;
 @TestPropertySource(
     properties = {
       "varve.limits.value-bytes=1MB",
-      "varve.limits.request-bytes=1MB",
-      "varve.batch.max-delay=20ms"
+      "override.WebLimits.requestBytes=1MB",
+      "override.AdaptiveBatchSettings.maxDelay=20ms"
     })
 @Timeout(120)
 final class CompressionIT {

@@ -144,10 +144,10 @@ final class EtcdPortIT {
             new EtcdNode(
                 directory,
                 "--varve.limits.value-bytes=1MB",
-                "--varve.limits.request-bytes=2MB",
-                "--varve.limits.result-bytes=2MB",
-                "--varve.limits.page-bytes=1MB",
-                "--varve.limits.bytes-in-flight=12MB");
+                "--override.WebLimits.requestBytes=2MB",
+                "--override.WebLimits.resultBytes=2MB",
+                "--override.WebLimits.pageBytes=1MB",
+                "--override.WebLimits.bytesInFlight=12MB");
         var watchers = Executors.newVirtualThreadPerTaskExecutor()) {
       String watch =
           "{\"create_request\":{\"key\":\"%s\",\"start_revision\":%s}}"

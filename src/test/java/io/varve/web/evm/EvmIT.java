@@ -51,8 +51,8 @@ import tools.jackson.databind.JsonNode;
 @TestPropertySource(
     properties = {
       "varve.security.mode=token",
-      "varve.evm.rpc.max-request-bytes=100KB",
-      "varve.limits.threads.work=1"
+      "override.RpcLimits.maxRequestBytes=100KB",
+      "override.PoolSettings.work=1"
     })
 @DirtiesContext
 final class EvmIT {

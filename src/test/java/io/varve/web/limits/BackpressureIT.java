@@ -32,12 +32,13 @@ import org.springframework.test.context.TestPropertySource;
 @Import(HeldPermits.class)
 @TestPropertySource(
     properties = {
-      "varve.limits.concurrency.reads=2",
-      "varve.limits.concurrency.writes=2",
-      "varve.limits.concurrency.scans=2",
-      "varve.limits.concurrency.waiting=1",
-      "varve.limits.concurrency.max-wait=1s",
-      "varve.limits.bytes-in-flight=4MB",
+      "override.ConcurrencySettings.reads=2",
+      "override.ConcurrencySettings.writes=2",
+      "override.ConcurrencySettings.scans=2",
+      "override.PoolSettings.waiting=1",
+      "override.ConcurrencySettings.waiting=1",
+      "override.ConcurrencySettings.maxWait=1s",
+      "override.WebLimits.bytesInFlight=4MB",
       "server.tomcat.connection-timeout=2s"
     })
 final class BackpressureIT {

@@ -51,11 +51,11 @@ import tools.jackson.databind.JsonNode;
 @TestPropertySource(
     properties = {
       "varve.transaction.timeout=1s",
-      "varve.transaction.max-timeout=2s",
-      "varve.testing.expiry-interval=100ms",
-      "varve.page.lease=1s",
+      "override.RegistrySettings.maxTimeout=2s",
+      "override.JobIntervals.expire=100ms",
+      "override.WebLimits.pageLease=1s",
       "varve.limits.value-bytes=32KB",
-      "varve.limits.request-bytes=64KB"
+      "override.WebLimits.requestBytes=64KB"
     })
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("seeded")

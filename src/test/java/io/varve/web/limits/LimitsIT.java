@@ -21,13 +21,14 @@ import org.springframework.test.context.TestPropertySource;
     properties = {
       "varve.limits.key-bytes=16B",
       "varve.limits.value-bytes=1KB",
-      "varve.limits.request-bytes=4KB",
-      "varve.limits.result-bytes=2KB",
-      "varve.limits.page-bytes=1KB",
-      "varve.limits.page-entries=5",
+      "override.WebLimits.requestBytes=4KB",
+      "override.WebLimits.resultBytes=2KB",
+      "override.WebLimits.pageBytes=1KB",
+      "override.WebLimits.pageEntriesDefault=5",
+      "override.WebLimits.pageEntries=5",
       "varve.transaction.max-bytes=2KB",
       "varve.transaction.max-operations=4",
-      "varve.page.lease=7s"
+      "override.WebLimits.pageLease=7s"
     })
 final class LimitsIT {
   private static final byte[] TOO_LONG = "x".repeat(1025).getBytes(StandardCharsets.UTF_8);

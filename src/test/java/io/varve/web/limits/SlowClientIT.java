@@ -28,10 +28,10 @@ import org.springframework.test.context.TestPropertySource;
 @VarveServer
 @TestPropertySource(
     properties = {
-      "varve.limits.request-body-timeout=" + SlowClientIT.BODY_MS + "ms",
+      "override.FilterSettings.bodyTimeout=" + SlowClientIT.BODY_MS + "ms",
       "server.tomcat.connection-timeout=2s",
-      "varve.batch.max-delay=50ms",
-      "varve.limits.concurrency.bulk-loads=1"
+      "override.AdaptiveBatchSettings.maxDelay=50ms",
+      "override.ConcurrencySettings.bulkLoads=1"
     })
 final class SlowClientIT {
   static final int BODY_MS = 500;

@@ -33,10 +33,11 @@ import org.springframework.test.context.TestPropertySource;
 @Import(SocketUseMonitor.class)
 @TestPropertySource(
     properties = {
-      "varve.limits.threads.work=1",
-      "varve.limits.threads.writes=1",
-      "varve.limits.threads.jobs=1",
-      "varve.limits.concurrency.waiting=1"
+      "override.PoolSettings.work=1",
+      "override.PoolSettings.writes=1",
+      "override.PoolSettings.jobs=1",
+      "override.PoolSettings.waiting=1",
+      "override.ConcurrencySettings.waiting=1"
     })
 final class WorkPoolsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

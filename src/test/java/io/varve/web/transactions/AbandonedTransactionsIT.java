@@ -28,10 +28,10 @@ import tools.jackson.databind.JsonNode;
 @VarveServer
 @TestPropertySource(
     properties = {
-      "varve.transaction.max-active=" + AbandonedTransactionsIT.MAX_ACTIVE,
-      "varve.transaction.max-open-bytes=" + AbandonedTransactionsIT.MAX_OPEN_BYTES + "B",
+      "override.TransactionLimits.maxActive=" + AbandonedTransactionsIT.MAX_ACTIVE,
+      "override.RegistrySettings.maxOpenBytes=" + AbandonedTransactionsIT.MAX_OPEN_BYTES + "B",
       "varve.transaction.timeout=1m",
-      "varve.testing.expiry-interval=50ms"
+      "override.JobIntervals.expire=50ms"
     })
 final class AbandonedTransactionsIT {
   static final int MAX_ACTIVE = 500;

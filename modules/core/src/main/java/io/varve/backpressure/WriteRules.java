@@ -66,6 +66,11 @@ public record WriteRules(
   private static final long LONGEST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
   private static final long STALL_RETRY_MS = 5_000;
 
+  /** Returns the rules for these bounds on space, with the usual thresholds of the engine. */
+  public static WriteRules of(long reserveBytes, long maxStoreBytes) {
+    return new WriteRules(reserveBytes, maxStoreBytes, 64, 256, 16L << 30, 64L << 30);
+  }
+
   /** Why writes are delayed or refused. */
   public enum Alarm {
     NONE,

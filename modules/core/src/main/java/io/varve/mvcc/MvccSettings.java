@@ -41,6 +41,9 @@ public record MvccSettings(
     long revisionBlock,
     CommitLogOptions logs,
     TemporaryKeys temporaryKeys) {
+  /** The default of {@link #revisionBlock}. */
+  public static final long REVISION_BLOCK = 1L << 20;
+
   private static final long MEBIBYTE = 1L << 20;
 
   /**
@@ -81,7 +84,7 @@ public record MvccSettings(
         RetentionPolicy.DEFAULTS,
         new LogRetention(Duration.ofHours(1), 1L << 30),
         false,
-        1L << 20);
+        REVISION_BLOCK);
   }
 
   /** Whether the store is that of a node in a cluster. */

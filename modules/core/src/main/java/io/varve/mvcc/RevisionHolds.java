@@ -372,7 +372,7 @@ public final class RevisionHolds {
 
   /** Returns the number of holds, with its limit. */
   public TableUsage usage() {
-    return new TableUsage("holds", count(), limits.maxCount(), "varve.holds.max");
+    return new TableUsage("holds", count(), limits.maxCount(), null);
   }
 
   /** The number of holds that are not released yet, expired ones included. */

@@ -395,8 +395,7 @@ public final class ChainView {
     long endMs = clock.millis() + timeoutMs;
     return () -> {
       if (clock.millis() > endMs) {
-        throw LIMIT.because(
-            "The request took longer than %d ms (varve.evm.call.timeout).", timeoutMs);
+        throw LIMIT.because("The request took longer than %d ms.", timeoutMs);
       }
     };
   }

@@ -22,13 +22,13 @@ public record EvmMemoryBudget(
 
   /** Returns how many of the {@code wanted} threads may run the transactions of a block. */
   public int blockThreads(int wanted) {
-    return threads("varve.evm.block.gas-limit", BYTES_PER_GAS * transactionGas(), wanted);
+    return threads(BYTES_PER_GAS * transactionGas(), wanted);
   }
 
   /** Returns how many of the {@code wanted} threads may run calls, each with a trace. */
   public int callThreads(int wanted) {
     long gas = Math.max(gasCap, transactionGas());
-    return threads("varve.evm.call.gas-cap", BYTES_PER_GAS * gas + maxResponseBytes, wanted);
+    return threads(BYTES_PER_GAS * gas + maxResponseBytes, wanted);
   }
 
   private long transactionGas() {
@@ -37,14 +37,14 @@ public record EvmMemoryBudget(
         : blockGasLimit;
   }
 
-  private int threads(String setting, long eachBytes, int wanted) {
+  private int threads(long eachBytes, int wanted) {
     long fitting = heapBytes / 4 / eachBytes;
     if (fitting == 0) {
       log.warn(
-          "A malicious contract can take {} MB of the heap of {} MB. Lower {}, or raise -Xmx.",
+          "A malicious contract can take {} MB of the heap of {} MB. Lower"
+              + " varve.evm.block.gas-limit, or raise -Xmx.",
           eachBytes >> 20,
-          heapBytes >> 20,
-          setting);
+          heapBytes >> 20);
     }
     return Math.clamp(fitting, 1, wanted);
   }

@@ -213,7 +213,7 @@ public final class HistoricalState {
       return "the gas of the request";
     }
     return gas == chain.settings().calls().gasCap()
-        ? "varve.evm.call.gas-cap"
+        ? "the gas cap of a call"
         : "the gas that the balance of the sender pays for";
   }
 }

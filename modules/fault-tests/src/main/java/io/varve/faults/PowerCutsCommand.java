@@ -7,10 +7,12 @@ import io.varve.faults.powercut.PowerCutPlan.FileSystem;
 import io.varve.faults.powercut.PowerCutPlan.Level;
 import io.varve.faults.powercut.PowerCutReport;
 import io.varve.faults.powercut.PowerCutRun;
+import io.varve.testing.OverrideClassPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -96,7 +98,7 @@ final class PowerCutsCommand implements Callable<Integer> {
     return report.isPass() ? 0 : 1;
   }
 
-  private PowerCutPlan plan() {
+  private PowerCutPlan plan() throws IOException {
     require(Files.isRegularFile(jar), "There is no file " + jar + ".");
     require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3.");
     require(cuts > 0 && minutes > 0, "--cuts and --minutes must be at least 1.");
@@ -104,14 +106,19 @@ final class PowerCutsCommand implements Callable<Integer> {
         nodes == 1 || (durability == Level.COMMIT && control != Control.LATE_SYNC),
         "A cluster syncs every commit; use another durability with --nodes 1.");
     return new PowerCutPlan(
-        ClusterFaultsCommand.server(jar, javaOptions),
-        nodes,
-        fileSystem,
-        durability,
-        control,
-        cuts,
-        Duration.ofMinutes(minutes),
-        seed);
+        server(), nodes, fileSystem, durability, control, cuts, Duration.ofMinutes(minutes), seed);
+  }
+
+  /**
+   * Returns the command that starts the service with the class that applies the plan's overrides.
+   */
+  private List<String> server() throws IOException {
+    List<String> options = new ArrayList<>(javaOptions);
+    options.add("-Dloader.path=" + OverrideClassPath.createIn(out.resolve("overrides")));
+    List<String> server = new ArrayList<>(ClusterFaultsCommand.server(jar, options));
+    server.set(server.indexOf("-jar"), "-cp");
+    server.add("org.springframework.boot.loader.launch.PropertiesLauncher");
+    return server;
   }
 
   private void require(boolean holds, String otherwise) {

@@ -12,43 +12,60 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * {@code docs/reference/settings.md} lists every setting, with the default and the description of
- * the configuration metadata. With {@code -Dvarve.documents.write=true} the list is written again.
+ * {@code docs/reference/settings.md} and {@code evm-settings.md} list every setting, with the
+ * default and the description of the configuration metadata. With {@code
+ * -Dvarve.documents.write=true} the list is written again.
  */
 final class SettingsDocumentTest {
-  private static final Path DOCUMENT = Path.of("docs", "reference", "settings.md");
+  /** A new setting has to replace an old one, or be a constant. */
+  private static final int MAX_SETTINGS = 110;
+
   private static final Path METADATA =
       Path.of("target", "classes", "META-INF", "spring-configuration-metadata.json");
   private static final String BEGIN = "<!-- settings -->\n";
   private static final String END = "<!-- end of settings -->\n";
 
   @Test
-  void document_hasEverySetting() throws IOException {
-    String document = Files.readString(DOCUMENT);
+  void settings_areFew() throws IOException {
+    assertThat(settings()).hasSizeBetween(60, MAX_SETTINGS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"settings.md, false", "evm-settings.md, true"})
+  void document_hasEverySetting(String page, boolean isOfEvm) throws IOException {
+    Path path = Path.of("docs", "reference", page);
+    List<JsonNode> settings =
+        settings().stream()
+            .filter(setting -> name(setting).startsWith("varve.evm.") == isOfEvm)
+            .toList();
+    String document = Files.readString(path);
     int begin = document.indexOf(BEGIN) + BEGIN.length();
     int end = document.indexOf(END);
     assertThat(begin).isGreaterThan(BEGIN.length());
     assertThat(end).isGreaterThan(begin);
-    String written = document.substring(0, begin) + sections() + document.substring(end);
+    String written = document.substring(0, begin) + sections(settings) + document.substring(end);
     if (Boolean.getBoolean("varve.documents.write")) {
-      Files.writeString(DOCUMENT, written);
+      Files.writeString(path, written);
       return;
     }
     assertThat(document).isEqualTo(written);
   }
 
-  private static String sections() throws IOException {
+  private static List<JsonNode> settings() throws IOException {
     JsonNode metadata = JsonMapper.builder().build().readTree(Files.readAllBytes(METADATA));
-    List<JsonNode> settings =
-        metadata.get("properties").valueStream().toList().stream()
-            .filter(setting -> name(setting).startsWith("varve.") && !setting.has("deprecation"))
-            .sorted(Comparator.comparing(SettingsDocumentTest::name))
-            .toList();
-    assertThat(settings).hasSizeGreaterThan(60);
+    return metadata.get("properties").valueStream().toList().stream()
+        .filter(setting -> name(setting).startsWith("varve."))
+        .sorted(Comparator.comparing(SettingsDocumentTest::name))
+        .toList();
+  }
+
+  private static String sections(List<JsonNode> settings) {
     Map<String, String> sections = new TreeMap<>();
     settings.forEach(setting -> sections.merge(prefix(setting), line(setting), String::concat));
     return sections.entrySet().stream()

@@ -60,7 +60,7 @@ final class ChainPanels {
               "{{kind}}",
               "histogram_quantile(0.99, sum by (kind, le)"
                   + " (rate(varve_evm_rpc_duration_seconds_bucket{$here}[$rate])))")
-          .whenBad("send: the disk, or long blocks. call, trace: lower `varve.evm.call.gas-cap`."),
+          .whenBad("send: the disk, or long blocks. call, trace: costly contracts."),
     };
   }
 }

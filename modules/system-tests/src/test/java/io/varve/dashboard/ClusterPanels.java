@@ -36,7 +36,7 @@ final class ClusterPanels {
               "{{instance}}", "clamp_max(max by (instance) (varve_cluster_lag_seconds{$here}), 60)")
           .from(1, YELLOW)
           .from(10, RED)
-          .whenBad("Above `varve.cluster.max-lag` the node is not ready: see VarveNodeBehind."),
+          .whenBad("Above 10 s the node is not ready: see VarveNodeBehind."),
       lines("Missing entries", COUNT)
           .shows("Raft log entries that the slowest member has yet to acknowledge.")
           .query("missing", "max(varve_cluster_missing{$here})")

@@ -66,7 +66,7 @@ final class EnginePanels {
           .query("files", "max(varve_rocksdb_l0_files{$here})")
           .from(48, YELLOW)
           .from(64, RED)
-          .whenBad("From `varve.stall.level0-slow` (64) on, writes are delayed: load more slowly."),
+          .whenBad("From 64 files on, writes are delayed: load more slowly."),
       lines("Pending compaction", BYTES)
           .shows("How far compaction is behind.")
           .query("behind", "max(varve_rocksdb_pending_compaction_bytes{$here})")

@@ -26,7 +26,7 @@ final class ProcessPanels {
           .shows("Requests that were refused, by reason.")
           .query(
               "{{reason}}", "sum by (reason) (rate(varve_requests_rejected_total{$here}[$rate]))")
-          .whenBad("too_many_*: raise `varve.limits.concurrency.*`; write_stall: the disk."),
+          .whenBad("too_many_*: clients send too much at once; write_stall: the disk."),
       lines("Requests in flight", "percentunit")
           .shows("Running and queued calls, as a share of their class's limit.")
           .query(
@@ -80,7 +80,7 @@ final class ProcessPanels {
       lines("Watchers", COUNT)
           .shows("Streams of `/v1/watch`; those that are behind read the log.")
           .query("{{state}}", "sum by (state) (varve_watchers{$here})")
-          .whenBad("Many that stay behind: slow clients, or `varve.watch.catch-up-bytes` is low."),
+          .whenBad("Many that stay behind: slow clients, or more than 64 MB a second to read."),
       lines("Watch lag", SECONDS)
           .shows("Age of the oldest commit that a watcher has yet to be sent.")
           .query("lag", "max(varve_watch_lag_seconds{$here})")
@@ -144,7 +144,7 @@ final class ProcessPanels {
                   + ") / clamp_min(sum by (job) ("
                   + named("rate(varve_job_duration_seconds_count{$here}[$rate])")
                   + "), 1e-9)")
-          .whenBad("Prune at its budget does not keep up: raise `varve.prune.budget`."),
+          .whenBad("Prune at its budget of 5 s does not keep up: shorten `varve.prune.interval`."),
       lines("Job runs", "opm")
           .shows("Runs per minute by job and result, without the frequent expire and monitor.")
           .query(

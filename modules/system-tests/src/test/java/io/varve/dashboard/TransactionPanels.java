@@ -73,7 +73,7 @@ final class TransactionPanels {
           .shows("Transactions that have begun and not ended.")
           .query("open", "sum(varve_txn_active{$here})")
           .from(8000, ORANGE)
-          .whenBad("Near `varve.transaction.max-active` clients forget to end them: look for 429."),
+          .whenBad("Near the limit of 10,000, clients forget to end them: look for 429."),
       number("HTTP errors", RATIO)
           .shows("Share of requests to /v1 that failed with 5xx.")
           .query(
@@ -121,7 +121,7 @@ final class TransactionPanels {
               "With `varve.wal.sync: commit` it stays near the number of writers;"
                   + " if it rises, the disk does not sync: look at Log sync p99."),
       lines("Slow transactions", OPS)
-          .shows("Transactions above `varve.transaction.slow-threshold`; each is in the log.")
+          .shows("Transactions that took over a second; each is in the log.")
           .query("slow", "sum(rate(varve_txn_slow_total{$here}[$rate]))")
           .whenBad("The log says which phase took the time."),
     };

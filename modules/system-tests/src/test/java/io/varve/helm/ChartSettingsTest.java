@@ -55,17 +55,13 @@ final class ChartSettingsTest {
         JsonNode properties = JsonMapper.builder().build().readTree(in).get("properties");
         properties
             .valueStream()
-            .filter(property -> property.has("type") && !isDeprecatedByVarve(property))
+            .filter(property -> property.has("type"))
             .forEach(
                 property ->
                     types.put(property.get("name").asString(), property.get("type").asString()));
       }
     }
     known = Map.copyOf(types);
-  }
-
-  private static boolean isDeprecatedByVarve(JsonNode property) {
-    return property.has("deprecation") && property.get("name").asString().startsWith("varve.");
   }
 
   static List<String> valueFiles() {

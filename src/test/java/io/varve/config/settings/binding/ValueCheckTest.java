@@ -25,14 +25,14 @@ final class ValueCheckTest {
   @CsvSource({
     "flush.max-commits, 0, 0, at least 1",
     "flush.interval, 9ms, 0.009s, at least 10ms",
-    "rocksdb.sst-target-size, 4095B, 4095B, at least 4KB",
+    "rocksdb.meta-write-buffer, 65535B, 65535B, at least 64KB",
     "etcd.port, -1, -1, a number from 0 to 65535",
     "etcd.port, 65536, 65536, a number from 0 to 65535",
-    "limits.per-caller.burst, 0s, 0s, a duration from 1s to 1h",
-    "limits.per-caller.burst, 61m, 1h1m, a duration from 1s to 1h",
-    "limits.concurrency.bulk-loads, 0, 0, at least 1",
+    "holds.max-ttl, 0s, 0s, a duration from 1ms to 3650d",
+    "evm.block.interval, 1441m, 24h1m, a duration from 0s to 1d",
+    "limits.per-caller.requests-per-second, 0, 0, at least 1",
     "prune.rules[0].keep-age, -1s, -1s, at least 0s",
-    "evm.client-name, '', '\"\"', 1 to 64 printable ASCII characters",
+    "evm.chain, '', '\"\"', '1 to 32 lowercase letters, digits or ''-'', not starting with ''-'''",
     "security.allowed-origins[0], a.example, '\"a.example\"', an origin such as https://app.example"
   })
   void wrongValue_isReportedWithItsRemedy(String name, String value, String shown, String remedy) {
@@ -58,11 +58,11 @@ final class ValueCheckTest {
     "flush.max-commits, 1",
     "flush.interval, 10ms",
     "flush.interval, ''",
-    "rocksdb.sst-target-size, 4KB",
+    "rocksdb.meta-write-buffer, 64KB",
     "etcd.port, 0",
     "etcd.port, 65535",
-    "limits.per-caller.burst, 1s",
-    "limits.per-caller.burst, 1h"
+    "holds.max-ttl, 1ms",
+    "evm.block.interval, 1d"
   })
   void boundOrEmptyValue_isAccepted(String name, String value) {
     assertThatNoException().isThrownBy(() -> bind(name, value));

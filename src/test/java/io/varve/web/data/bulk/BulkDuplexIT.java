@@ -28,7 +28,8 @@ import tools.jackson.databind.json.JsonMapper;
     properties = {
       "varve.wal.enabled=false",
       "server.tomcat.connection-timeout=1s",
-      "varve.batch.max-chunk=1"
+      "override.AdaptiveBatchSettings.minChunk=1",
+      "override.AdaptiveBatchSettings.maxChunk=1"
     })
 @Timeout(120)
 final class BulkDuplexIT {

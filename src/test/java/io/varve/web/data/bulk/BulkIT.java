@@ -30,10 +30,11 @@ import tools.jackson.databind.json.JsonMapper;
 @VarveServer
 @TestPropertySource(
     properties = {
-      "varve.batch.max-chunk=2",
+      "override.AdaptiveBatchSettings.minChunk=2",
+      "override.AdaptiveBatchSettings.maxChunk=2",
       "varve.limits.key-bytes=16B",
       "varve.limits.value-bytes=100B",
-      "varve.limits.request-bytes=400B"
+      "override.WebLimits.requestBytes=400B"
     })
 final class BulkIT {
   private static final JsonMapper JSON = JsonMapper.builder().build();

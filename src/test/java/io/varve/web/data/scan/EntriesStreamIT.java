@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Ranges as one stream, an entry a line. */
 @VarveServer
-@TestPropertySource(properties = "varve.page.lease=1ms")
+@TestPropertySource(properties = "override.WebLimits.pageLease=1ms")
 final class EntriesStreamIT {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final String[] NDJSON = {"Accept", "application/x-ndjson"};
@@ -288,7 +288,7 @@ final class EntriesStreamIT {
     return api.get("/v1/status").json().get("openSnapshots").asInt();
   }
 
-  /** Pages keep their revision for a moment, see {@code varve.page.lease}. */
+  /** Pages keep their revision for a moment, because their lease is short. */
   private void awaitNoSnapshots() {
     await().until(() -> openSnapshots() == 0);
   }

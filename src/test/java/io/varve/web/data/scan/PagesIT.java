@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 
 /** A page token keeps the options of its scan, and is given only if an entry follows. */
 @VarveServer
-@TestPropertySource(properties = "varve.limits.result-bytes=1KB")
+@TestPropertySource(properties = "override.WebLimits.resultBytes=1KB")
 final class PagesIT {
   private static final String TOKEN = "nextPageToken";
 

@@ -19,7 +19,8 @@ import org.springframework.test.context.TestPropertySource;
 @VarveServer
 @TestPropertySource(
     properties = {
-      "varve.limits.page-entries=3",
+      "override.WebLimits.pageEntriesDefault=3",
+      "override.WebLimits.pageEntries=3",
       "varve.log.keep-age=0s",
       "varve.log.segment-bytes=64KB",
       "varve.prune.keep-age=0s",

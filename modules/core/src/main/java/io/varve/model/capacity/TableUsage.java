@@ -1,6 +1,7 @@
 package io.varve.model.capacity;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How full a table is that the server keeps for its callers.
@@ -8,9 +9,9 @@ import java.util.List;
  * @param table its name in the status, the metrics and the log
  * @param used its entries, or its bytes if the name ends with {@code _bytes}
  * @param limit the value of {@code used} at which the table is full
- * @param setting the setting that raises the limit
+ * @param setting the setting that raises the limit; null if the limit is fixed
  */
-public record TableUsage(String table, long used, long limit, String setting) {
+public record TableUsage(String table, long used, long limit, @Nullable String setting) {
   /** Reports tables: always the same ones, and without reading the disk. Thread-safe. */
   public interface Source {
     List<TableUsage> tables();

@@ -490,12 +490,8 @@ public final class TransactionRegistry {
   public List<TableUsage> usage() {
     int maxActive = transactions.limits().maxActive();
     return List.of(
-        new TableUsage("transactions", open.size(), maxActive, "varve.transaction.max-active"),
-        new TableUsage(
-            "transaction_bytes",
-            openBytes.get(),
-            settings.maxOpenBytes(),
-            "varve.transaction.max-open-bytes"));
+        new TableUsage("transactions", open.size(), maxActive, null),
+        new TableUsage("transaction_bytes", openBytes.get(), settings.maxOpenBytes(), null));
   }
 
   public RegistrySettings settings() {

@@ -77,9 +77,7 @@ public final class FilterRegistry implements TableUsage.Source {
   @Override
   public synchronized List<TableUsage> tables() {
     expire();
-    return List.of(
-        new TableUsage(
-            "evm_filters", filters.size(), limits.maxFilters(), "varve.evm.rpc.max-filters"));
+    return List.of(new TableUsage("evm_filters", filters.size(), limits.maxFilters(), null));
   }
 
   @GuardedBy("this")

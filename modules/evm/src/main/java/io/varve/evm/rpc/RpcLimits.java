@@ -20,4 +20,10 @@ public record RpcLimits(
     Duration timeout,
     int maxFilters,
     int maxFiltersPerCaller,
-    Duration filterExpiry) {}
+    Duration filterExpiry) {
+  /** Returns the limits of the service, of which only the size of a response follows the heap. */
+  public static RpcLimits withMaxAnswerBytes(long maxAnswerBytes) {
+    return new RpcLimits(
+        1000, 5 << 20, maxAnswerBytes, Duration.ofSeconds(30), 512, 128, Duration.ofMinutes(5));
+  }
+}

@@ -61,7 +61,7 @@ public record PowerCutPlan(
         "--varve.prune.keep-versions=1",
         "--varve.log.segment-bytes=256KB",
         "--varve.log.keep-age=1s",
-        "--varve.rocksdb.sst-target-size=1MB",
-        "--varve.testing.revision-block=256");
+        "--override.RocksDbSettings.sstTargetBytes=1MB",
+        "--override.MvccSettings.revisionBlock=256");
   }
 }

@@ -1,0 +1,104 @@
+package io.varve.config.settings;
+
+import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.web.limits.ConcurrencySettings;
+import java.time.Duration;
+
+/**
+ * The limits that follow from the heap and the disk, and are not settings. Each is a constant on a
+ * large machine, and a share of a small one. {@link SmallMemoryDefaults} fits the settings.
+ *
+ * @param heapBytes the heap for which caches and limits are sized
+ * @param diskBytes the size of the disk of the data directory
+ */
+public record DerivedLimits(long heapBytes, long diskBytes) {
+  static final long MIB = 1 << 20;
+
+  /** Heap that the service itself and its smallest caches take. */
+  static final long SERVICE_HEAP_BYTES = 64 * MIB;
+
+  /** Heap that a request in progress takes, nearly all of it buffers and a stack; measured. */
+  static final long REQUEST_BYTES = 140 << 10;
+
+  /** With this much heap for each unit of gas, one execution and its trace fit their budget. */
+  static final long HEAP_BYTES_PER_GAS = 12;
+
+  private static final int MAX_READS = 256;
+  private static final int MAX_SCANS = 16;
+  private static final int MAX_BULK_LOADS = 4;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(1);
+
+  /** Returns the largest value that fits. Clients plan with it, so it changes in few steps. */
+  long valueBytes() {
+    return Long.highestOneBit(Math.max(0, heapBytes - SERVICE_HEAP_BYTES) / 14);
+  }
+
+  long resultBytes() {
+    return Math.clamp(2 * valueBytes(), 4 * MIB, 16 * MIB);
+  }
+
+  long pageBytes() {
+    return Math.clamp(valueBytes() / 2, MIB, 4 * MIB);
+  }
+
+  /** Returns the heap for all bodies of requests and responses. */
+  long bytesInFlight() {
+    return Math.min(heapBytes / 4, Math.max(8 * MIB, (heapBytes - SERVICE_HEAP_BYTES) / 3));
+  }
+
+  /** Returns the heap for the reads and writes of all open transactions. */
+  long openTransactionBytes() {
+    return Math.clamp(heapBytes / 8, 8 * MIB, 128 * MIB);
+  }
+
+  /** Returns the target size of an SST file; a compaction must fit into the disk's reserve. */
+  long sstTargetBytes() {
+    return Math.clamp(diskBytes / 256, MIB, 64 * MIB);
+  }
+
+  ConcurrencySettings concurrency() {
+    int requests = count(4 * REQUEST_BYTES, 1024);
+    int streams = count(3 * MIB, 64);
+    return new ConcurrencySettings(
+        MAX_READS, requests, MAX_SCANS, streams, MAX_BULK_LOADS, requests, MAX_WAIT);
+  }
+
+  /** Returns the bounds within which the chunks of a bulk load follow the throughput. */
+  AdaptiveBatchSettings batch() {
+    AdaptiveBatchSettings large = AdaptiveBatchSettings.DEFAULTS;
+    int maxChunk = count(8 << 10, large.maxChunk());
+    return new AdaptiveBatchSettings(
+        Math.min(large.minChunk(), maxChunk),
+        maxChunk,
+        large.initialMin(),
+        large.initialMax(),
+        Math.clamp(heapBytes / 64, MIB, large.maxBytes()),
+        large.targetRsd(),
+        large.adjustUp(),
+        large.adjustDown(),
+        large.window(),
+        large.maxDelay());
+  }
+
+  long mempoolBytes() {
+    return Math.clamp(heapBytes / 32, 2 * MIB, 32 * MIB);
+  }
+
+  long rpcResponseBytes() {
+    return Math.clamp(heapBytes / 16, 2 * MIB, 32 * MIB);
+  }
+
+  /** Returns the most bytes of the logs in one result, whose JSON must fit into a response. */
+  long evmLogBytes() {
+    return Math.clamp(heapBytes / 128, MIB / 2, 8 * MIB);
+  }
+
+  /** Returns the most gas of one call, estimate or trace. */
+  long callGas() {
+    return count(HEAP_BYTES_PER_GAS, 50_000_000);
+  }
+
+  private int count(long heapBytesEach, int max) {
+    return Math.clamp(heapBytes / heapBytesEach, 1, max);
+  }
+}
