@@ -142,7 +142,6 @@ final class CheckpointRestorer {
     Revision revision = staged.revision();
     long above = RevisionJump.ceiling(Math.max(lastAssigned, staged.ceiling()), clock.instant());
     Revision ceiling;
-    disk.announce("prepare", staging);
     try (StorageService copy = engine.open(staging)) {
       ceiling =
           RestorePreparer.prepare(

@@ -151,14 +151,12 @@ public final class CheckpointService {
   private CheckpointManifest build(Path building, Instant createdAt, CheckpointOrigin origin) {
     disk.createDirectories(building);
     Path database = building.resolve(CheckpointVerifier.DATABASE);
-    disk.announce("checkpoint", database);
     CheckpointDescriptor created = store.get().checkpoint(database);
-    StateDigest digest =
-        LowPriorityRunner.call(() -> verifyAndDigest(database, created.revision()));
+    StateDigest digest = verifyAndDigest(database, created.revision());
     SortedMap<String, String> sums = new TreeMap<>();
     long bytes = 0;
     for (var file : ChecksumFile.files(building).entrySet()) {
-      sums.put(file.getKey(), LowPriorityRunner.call(() -> FileOperations.sha256(file.getValue())));
+      sums.put(file.getKey(), FileOperations.sha256(file.getValue()));
       bytes += FileOperations.size(file.getValue());
     }
     CheckpointManifest manifest =
@@ -250,7 +248,7 @@ public final class CheckpointService {
   }
 
   private CheckpointVerification verify(CheckpointId id) {
-    CheckpointVerification found = LowPriorityRunner.call(() -> verifier.verify(id, pathOf(id)));
+    CheckpointVerification found = verifier.verify(id, pathOf(id));
     if (found.ok()) {
       lastValid = id;
       corrupt.remove(id);
@@ -323,7 +321,7 @@ public final class CheckpointService {
           // it.
           Predicate<Path> unchanged = CheckpointVerifier.unchanged();
           Predicate<CheckpointId> isIntact =
-              id -> !hasOtherFormat(id) && LowPriorityRunner.call(() -> unchanged.test(pathOf(id)));
+              id -> !hasOtherFormat(id) && unchanged.test(pathOf(id));
           CheckpointId newestValid = newestValid(isIntact);
           if (newestValid == null) {
             return 0;

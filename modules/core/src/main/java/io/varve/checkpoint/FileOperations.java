@@ -48,11 +48,6 @@ final class FileOperations {
     this.listener = listener;
   }
 
-  /** Announces a step that is not performed by this class. */
-  void announce(String what, Path path) {
-    listener.before(what, path);
-  }
-
   /** Creates a directory and its parents unless they exist. */
   void createDirectories(Path directory) {
     run("create", directory, () -> Files.createDirectories(directory));

@@ -77,7 +77,7 @@ final class CheckpointCrashTest {
     fixture.work(new Random(1), 30);
     int whole = 0;
     for (int step = 0; ; step++) {
-      CheckpointService crashing = fixture.service(new FileOperations(new CrashingListener(step)));
+      CheckpointService crashing = fixture.service(new CrashingListener(step));
       Throwable thrown = catchThrowable(() -> crashing.create(CheckpointOrigin.MANUAL));
       CheckpointService next = fixture.start();
       assertOnlyWholeCheckpoints(next, step);
@@ -99,7 +99,7 @@ final class CheckpointCrashTest {
     fixture.open();
     fixture.work(new Random(1), 30);
     for (int step = 0; ; step++) {
-      CheckpointService failing = fixture.service(new FileOperations(new FailingListener(step)));
+      CheckpointService failing = fixture.service(new FailingListener(step));
       Throwable thrown = catchThrowable(() -> failing.create(CheckpointOrigin.MANUAL));
       assertOnlyWholeCheckpoints(fixture.service(), step);
       if (thrown == null) {
@@ -117,7 +117,7 @@ final class CheckpointCrashTest {
     fixture.put("a", "1");
     for (int step = 0; ; step++) {
       CheckpointManifest made = fixture.service().create(CheckpointOrigin.MANUAL);
-      CheckpointService crashing = fixture.service(new FileOperations(new CrashingListener(step)));
+      CheckpointService crashing = fixture.service(new CrashingListener(step));
       Throwable thrown = catchThrowable(() -> crashing.delete(made.id()));
       CheckpointService next = fixture.start();
       assertOnlyWholeCheckpoints(next, step);
@@ -177,7 +177,7 @@ final class CheckpointCrashTest {
     boolean wasNew = false;
     for (int step = 0; ; step++) {
       openCopy(template, step);
-      CheckpointService crashing = fixture.service(new FileOperations(new CrashingListener(step)));
+      CheckpointService crashing = fixture.service(new CrashingListener(step));
       Throwable thrown =
           catchThrowable(() -> crashing.restore(template.checkpoint().id(), () -> {}, fixture));
       fixture.close();
@@ -202,7 +202,7 @@ final class CheckpointCrashTest {
     Template template = template();
     for (int step = 0; ; step++) {
       openCopy(template, step);
-      CheckpointService failing = fixture.service(new FileOperations(new FailingListener(step)));
+      CheckpointService failing = fixture.service(new FailingListener(step));
       Throwable thrown =
           catchThrowable(() -> failing.restore(template.checkpoint().id(), () -> {}, fixture));
       boolean isNew = assertOldOrNew(template, step);

@@ -128,17 +128,31 @@ public final class CheckpointFixture implements StoreRestarter {
   }
 
   CheckpointService service() {
-    return service(FileOperations.REAL);
+    return service((_, _) -> {});
   }
 
-  CheckpointService service(FileOperations disk) {
+  /**
+   * Returns a service that reports its steps: those on files, and those of the store and engine.
+   */
+  CheckpointService service(FileOperations.StepListener listener) {
+    Engine engine =
+        new Engine() {
+          @Override
+          public StorageService open(Path database) {
+            listener.before("prepare", database);
+            return super.open(database);
+          }
+        };
     return new CheckpointService(
-        this::store,
+        () -> {
+          listener.before("checkpoint", dataDirectory);
+          return store();
+        },
         new CheckpointSettings(dataDirectory, checkpoints(), "1.2.3"),
-        new Engine(),
+        engine,
         clock,
         () -> StoreId.of(ids.incrementAndGet()),
-        disk);
+        new FileOperations(listener));
   }
 
   /** What a start does before it opens the store. */
@@ -210,7 +224,7 @@ public final class CheckpointFixture implements StoreRestarter {
   }
 
   /** The engine as the service opens it, with small buffers. */
-  public static final class Engine implements CheckpointEngine {
+  public static class Engine implements CheckpointEngine {
     private static RocksDbSettings settings(Path directory) {
       return RocksDbSettings.defaults(directory)
           .withBlockCacheBytes(4 << 20)

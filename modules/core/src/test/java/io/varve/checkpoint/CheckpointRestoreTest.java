@@ -151,17 +151,16 @@ final class CheckpointRestoreTest {
     CheckpointManifest made = open(Durability.SYNC_ON_COMMIT).create(CheckpointOrigin.MANUAL);
     Path database = fixture.dataDirectory().resolve("db");
     List<String> renamed = new ArrayList<>();
-    FileOperations disk =
-        new FileOperations(
-            (what, path) -> {
-              if (what.equals("rename")) {
-                renamed.add(FileOperations.name(path));
-                StoreFailure.expect(
-                    ErrorCode.STORE_LOCKED, () -> new CheckpointFixture.Engine().lock(database));
-              }
-            });
+    FileOperations.StepListener listener =
+        (what, path) -> {
+          if (what.equals("rename")) {
+            renamed.add(FileOperations.name(path));
+            StoreFailure.expect(
+                ErrorCode.STORE_LOCKED, () -> new CheckpointFixture.Engine().lock(database));
+          }
+        };
 
-    fixture.service(disk).restore(made.id(), () -> {}, fixture);
+    fixture.service(listener).restore(made.id(), () -> {}, fixture);
 
     assertThat(renamed).containsExactly("restore.tmp", "db", "restore.ready");
   }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,13 +134,12 @@ final class CheckpointServiceTest {
   @Test
   void create_whileAnotherRuns() {
     List<StoreException> refused = new ArrayList<>();
-    FileOperations observed =
-        new FileOperations(
-            (what, _) -> {
-              if (what.equals("checkpoint")) {
-                refused.add(LowPriorityRunner.call(this::refusal));
-              }
-            });
+    FileOperations.StepListener observed =
+        (what, _) -> {
+          if (what.equals("checkpoint")) {
+            refused.add(CompletableFuture.supplyAsync(this::refusal).join());
+          }
+        };
     service = fixture.service(observed);
     create(CheckpointOrigin.MANUAL);
     assertThat(refused).hasSize(1);
