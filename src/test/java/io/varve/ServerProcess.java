@@ -178,13 +178,8 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Returns once it serves; fails if it ends instead. */
   public ServerProcess awaitStarted() {
-    return awaitStarted(PATIENCE);
-  }
-
-  /** Returns once it serves; fails if it ends instead, or takes longer than {@code patience}. */
-  ServerProcess awaitStarted(Duration patience) {
     await()
-        .atMost(patience)
+        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(50))
         .failFast(() -> !process.isAlive())
         .until(() -> log().contains(STARTED));

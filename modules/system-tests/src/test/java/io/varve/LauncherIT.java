@@ -3,7 +3,6 @@ package io.varve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.FilenameFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -30,10 +30,9 @@ final class LauncherIT {
   private static final Path SCRIPT = Path.of("packaging", "varve").toAbsolutePath();
   private static final String THIS_JAVA = "JAVA_HOME=" + System.getProperty("java.home");
 
-  private static final String QUICK_START = "VARVE_JAVA_OPTIONS=-XX:TieredStopAtLevel=1";
-
   /** With this mode, the JVM refuses to start without a cache that fits. */
-  private static final String REQUIRE_CACHE = QUICK_START + " -XX:AOTMode=on";
+  private static final String REQUIRE_CACHE =
+      "VARVE_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 -XX:AOTMode=on";
 
   /** A training is a start, a load, and a second JVM that writes the cache. */
   private static final Duration TRAINING_PATIENCE = ServerProcess.PATIENCE.multipliedBy(4);
@@ -45,16 +44,15 @@ final class LauncherIT {
     Path home = unpackArchive();
     assertThat(home.resolve("bin/varve")).hasSameBinaryContentAs(SCRIPT);
     shortenTraining(home.resolve("bin/varve"));
+    assertThatVarvesClusterPrecedesRatis(home);
     Path commitLog = directory.resolve("log of the configuration");
     replace(home.resolve("conf/application.yml"), "#varve.log.dir:", "varve.log.dir: " + commitLog);
     Path onPath = Files.createDirectory(directory.resolve("on the path"));
     Path link = onPath.resolve("varve");
     Files.createSymbolicLink(link, onPath.relativize(home.resolve("bin/varve")));
     String cache = "XDG_CACHE_HOME=" + Files.createDirectory(directory.resolve("the caches"));
-    for (String kind : List.of("commands", "server")) {
-      assertThat(run(THIS_JAVA, cache, link.toString(), "--prepare-cache", kind))
-          .isEqualTo(new Result(0, ""));
-    }
+    assertThat(run(THIS_JAVA, cache, link.toString(), "--prepare-cache"))
+        .isEqualTo(new Result(0, ""));
     assertThat(commitLog).doesNotExist();
     Path temporary = Files.createDirectory(directory.resolve("tmp"));
     String options = REQUIRE_CACHE + " -Djava.io.tmpdir=" + temporary;
@@ -68,7 +66,7 @@ final class LauncherIT {
       String url = "VARVE_URL=http://127.0.0.1:" + server.awaitStarted().port();
       assertThat(run(THIS_JAVA, cache, url, link.toString(), "put", "a key", "a value").status())
           .isZero();
-      assertThat(run(THIS_JAVA, cache, REQUIRE_CACHE, url, link.toString(), "get", "a key"))
+      assertThat(run(THIS_JAVA, cache, url, link.toString(), "get", "a key"))
           .isEqualTo(new Result(0, "a value"));
       // This one needs more than the jars of the client.
       assertThat(run(THIS_JAVA, cache, url, link.toString(), "backup", "file.tar").status())
@@ -76,13 +74,21 @@ final class LauncherIT {
       assertThatRocksDbIsLoadedInPlace(home, temporary);
       server.terminate();
       assertThat(server.awaitExit()).isZero();
-      assertThat(server.log()).contains("[other]").doesNotContain("Preparing ", "WARNING");
+      assertThat(server.log()).contains("[other]").doesNotContain("WARNING");
     }
     assertThat(commitLog).isNotEmptyDirectory();
     assertThat(home.resolve("LICENSE")).hasSameBinaryContentAs(Path.of("LICENSE"));
     assertThat(home.resolve("systemd/varve.service"))
         .content()
         .contains("ExecStart=/opt/varve/bin/varve serve\n");
+  }
+
+  /** The jar of the cluster shadows a class of Ratis. */
+  private static void assertThatVarvesClusterPrecedesRatis(Path home) throws IOException {
+    try (var jar = new JarFile(home.resolve("lib/varve.jar").toFile())) {
+      assertThat(jar.getManifest().getMainAttributes().getValue("Class-Path"))
+          .containsSubsequence("varve-cluster-", "ratis-common-");
+    }
   }
 
   /** The archive has the library for each of five platforms once, and unpacks none on Linux. */
@@ -106,37 +112,6 @@ final class LauncherIT {
     }
   }
 
-  @Test
-  void commandCache_isMadeInTheBackground_andAgainIfItIsCorrupt() throws Exception {
-    String script = unpackArchive().resolve("bin/varve").toString();
-    Path caches = directory.resolve("the caches");
-    String cache = "VARVE_CACHE_DIR=" + caches;
-    String path = pathWith("nice", "shift 2; exec \"$@\"");
-    String logLoads = "VARVE_JAVA_OPTIONS=-Xlog:class+load";
-    String cached = "picocli.CommandLine source: shared objects file";
-
-    assertThat(run(THIS_JAVA, cache, path, script, "version"))
-        .isEqualTo(new Result(0, "varve " + VERSION));
-    Path file = awaitCache(caches).resolve("varve.aot");
-    assertThat(run(THIS_JAVA, cache, path, logLoads, script, "version").output()).contains(cached);
-
-    Files.delete(file);
-    Files.writeString(file, "corrupt");
-    assertThat(run(THIS_JAVA, cache, path, script, "version"))
-        .isEqualTo(new Result(0, "varve " + VERSION));
-    await().atMost(ServerProcess.PATIENCE).until(() -> file.toFile().length() > 1000);
-    assertThat(awaitCache(caches)).isEqualTo(file.getParent());
-  }
-
-  /** Returns the directory of a cache, once its draft and its log are gone. */
-  private static Path awaitCache(Path caches) {
-    FilenameFilter notItsJar = (_, name) -> !name.endsWith(".jar");
-    await()
-        .atMost(ServerProcess.PATIENCE)
-        .until(() -> hasCache(caches) && caches.toFile().list(notItsJar).length == 1);
-    return caches.resolve(caches.toFile().list(notItsJar)[0]);
-  }
-
   @ParameterizedTest
   @CsvSource({"'', Usage: varve", "--server.port=0, varve serve", "--verison, --version"})
   void anythingButServe_startsNoServer(String argument, String message) throws Exception {
@@ -151,7 +126,7 @@ final class LauncherIT {
   }
 
   @Test
-  void cache_isPreparedInTheBackgroundWithoutTheUsersSettings() throws Exception {
+  void cache_isPreparedWithoutTheUsersSettings() throws Exception {
     Path script = copyOfScript();
     shortenTraining(script);
     Path usersStore = directory.resolve("store of the environment");
@@ -159,14 +134,13 @@ final class LauncherIT {
     List<String> environment =
         List.of(
             THIS_JAVA,
-            // With a low priority, the training would wait for the other tests.
-            pathWith("nice", "shift 2; exec \"$@\""),
-            "VARVE_JAR=target/varve-" + VERSION + ".jar",
+            "VARVE_JAR=" + Path.of("target", "varve-" + VERSION + ".jar").toAbsolutePath(),
             "VARVE_CACHE_DIR=" + caches,
             "VARVE_LOG_DIR=" + usersStore);
 
-    assertThat(serve("first", environment, QUICK_START, script)).contains("Preparing ");
-    await().atMost(TRAINING_PATIENCE).until(() -> hasCache(caches));
+    List<String> prepare = new ArrayList<>(environment);
+    prepare.addAll(List.of(script.toString(), "--prepare-cache"));
+    assertThat(run(prepare.toArray(String[]::new))).isEqualTo(new Result(0, ""));
 
     // The settings of the Helm chart add classes, and leave the cache valid.
     List<String> settings = new ArrayList<>(List.of(ServerProcess.clusterOfOne()));
@@ -175,8 +149,7 @@ final class LauncherIT {
             "--management.server.port=0",
             "--management.server.address=127.0.0.1",
             "--varve.evm.enabled=true"));
-    assertThat(serve("second", environment, REQUIRE_CACHE, script, settings.toArray(String[]::new)))
-        .doesNotContain("Preparing ");
+    serveFromCache(environment, script, settings.toArray(String[]::new));
     assertThat(usersStore).doesNotExist();
   }
 
@@ -193,7 +166,7 @@ final class LauncherIT {
             "serve");
 
     assertThat(result.status()).isZero();
-    assertThat(result.output()).endsWith("started").doesNotContain("Preparing ");
+    assertThat(result.output()).endsWith("started");
   }
 
   @Test
@@ -215,7 +188,7 @@ final class LauncherIT {
   }
 
   @Test
-  void cacheThatWouldStopTheJvm_isNotUsed() throws Exception {
+  void cacheThatWouldStopTheJvm_isNotUsedUntilItIsPreparedAgain() throws Exception {
     Path cache = prepareFakeCache();
     assertThat(withFakeCache("", "serve").output()).contains("-XX:AOTCache=");
 
@@ -225,21 +198,25 @@ final class LauncherIT {
     assertThat(withFakeCache("", "serve").output())
         .contains("-jar")
         .doesNotContain("-XX:AOTCache=");
+
+    assertThat(withFakeCache("", "--prepare-cache")).isEqualTo(new Result(0, ""));
+    assertThat(withFakeCache("", "serve").output()).contains("-XX:AOTCache=");
+    assertThat(directory.resolve("caches").toFile().list()).hasSize(1);
   }
 
   @Test
-  void draftOfACache_blocksOnlyWhileItsProcessLives() throws Exception {
-    Path cache = prepareFakeCache();
-    Path draft = Files.move(cache, Path.of(cache + ".draft"));
-    String ended = Files.readString(draft.resolve("owner"));
-    String living = ended.replaceAll(" [0-9]+", " " + ProcessHandle.current().pid());
+  void serve_withoutACache_makesNone() throws Exception {
+    copyOfScript();
+    fakeJava("fake", "99");
 
-    Files.writeString(draft.resolve("owner"), living);
-    assertFailsInOneLine(withFakeCache("", "--prepare-cache"), "Another process is making");
+    assertThat(withFakeCache("", "serve")).isEqualTo(new Result(0, "fake"));
+    assertThat(directory.resolve("caches")).doesNotExist();
+  }
 
-    Files.writeString(draft.resolve("owner"), ended);
-    assertThat(withFakeCache("", "--prepare-cache")).isEqualTo(new Result(0, ""));
-    assertThat(draft).doesNotExist();
+  @Test
+  void prepareCache_withAnArgument_isRefusedInOneLine() throws Exception {
+    assertFailsInOneLine(
+        run(THIS_JAVA, SCRIPT.toString(), "--prepare-cache", "commands"), "takes no argument");
   }
 
   /** Returns the directory of a cache made by a Java that otherwise prints its arguments. */
@@ -427,41 +404,24 @@ final class LauncherIT {
     assertThat(result.output()).hasLineCount(1).contains(message);
   }
 
-  /** Returns the variable {@code PATH}, with a script in place of a tool. */
-  private String pathWith(String tool, String script) throws IOException {
-    Path tools = Files.createDirectory(directory.resolve("tools"));
-    Path file = Files.writeString(tools.resolve(tool), "#!/bin/sh\n" + script + "\n");
-    assertThat(file.toFile().setExecutable(true)).isTrue();
-    return "PATH=" + tools + ":" + System.getenv("PATH");
-  }
-
   private static void shortenTraining(Path script) throws IOException {
     replace(script, "training_rounds=20000\n", "training_rounds=100\n");
   }
 
-  private static boolean hasCache(Path caches) throws IOException {
-    try (Stream<Path> entries = Files.list(caches)) {
-      return entries.anyMatch(
-          entry ->
-              !entry.toString().endsWith(".draft") && Files.exists(entry.resolve("varve.aot")));
-    }
-  }
-
-  /** Starts a server, writes a key, and returns its log. */
-  private String serve(
-      String name, List<String> environment, String javaOptions, Path script, String... settings)
+  /** Starts a server that requires its cache, and writes a key. */
+  private void serveFromCache(List<String> environment, Path script, String... settings)
       throws IOException {
-    Path home = Files.createDirectory(directory.resolve(name));
+    Path home = Files.createDirectory(directory.resolve("server"));
     List<String> command = new ArrayList<>(List.of("env"));
     command.addAll(environment);
     command.addAll(
-        List.of(javaOptions, script.toString(), "serve", "--varve.log.dir=" + home.resolve("log")));
-    try (ServerProcess server = ServerProcess.run(home, name, command, settings)) {
-      server.awaitStarted(TRAINING_PATIENCE); // without a cache, it starts beside a training
+        List.of(
+            REQUIRE_CACHE, script.toString(), "serve", "--varve.log.dir=" + home.resolve("log")));
+    try (ServerProcess server = ServerProcess.run(home, "server", command, settings)) {
+      server.awaitStarted();
       await()
           .atMost(ServerProcess.PATIENCE)
           .until(() -> server.api().put("/v1/kv/key", "value").status() < 300);
-      return server.log();
     }
   }
 

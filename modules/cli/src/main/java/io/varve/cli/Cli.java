@@ -139,19 +139,7 @@ public final class Cli {
         commandLine(context, check, commandMethods().toList()).usage(shell.err());
         return ExitCode.USAGE.code;
       }
-      boolean isPlainGet =
-          arguments.length == 2 && arguments[0].equals("get") && !arguments[1].startsWith("-");
-      return isPlainGet ? plainGet(context, arguments[1]) : parseAndRun(context, check, arguments);
-    }
-  }
-
-  /** Runs the most frequent command without the parser, which would take a quarter of its time. */
-  private static int plainGet(CommandContext context, String key) {
-    try {
-      KeyCommands.get(context, new AsOfOptions(), VarveKey.of(KeyEscaping.read(key)));
-      return ExitCode.OK.code;
-    } catch (RuntimeException e) {
-      return failed(e, context);
+      return parseAndRun(context, check, arguments);
     }
   }
 

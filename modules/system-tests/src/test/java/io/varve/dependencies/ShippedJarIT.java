@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,21 @@ final class ShippedJarIT {
       assertThat(libraries(jar))
           .extracting(JarEntry::getName)
           .containsExactlyInAnyOrderElementsOf(expected);
+    }
+  }
+
+  /**
+   * The jar of the cluster shadows a class of Ratis. {@code java -jar} follows the order of the
+   * entries, and the image follows the index.
+   */
+  @Test
+  void classPath_hasVarvesClusterBeforeRatis() throws IOException {
+    try (var jar = new JarFile(JAR.toFile());
+        InputStream index = jar.getInputStream(jar.getEntry("BOOT-INF/classpath.idx"))) {
+      String entries = libraries(jar).stream().map(JarEntry::getName).toList().toString();
+      assertThat(entries).containsSubsequence("varve-cluster-", "ratis-common-");
+      assertThat(new String(index.readAllBytes(), StandardCharsets.UTF_8))
+          .containsSubsequence("varve-cluster-", "ratis-common-");
     }
   }
 
