@@ -9,6 +9,7 @@
   <property name="work" location="${target}/packaging"/>
   <property name="repackaged" location="${work}/${name}.jar"/>
   <property name="home" location="${work}/archive/${name}"/>
+  <property name="index" location="${work}/classpath.idx"/>
   <property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar"/>
   <property name="codemirror" value="codemirror-${codemirror.version}.jar"/>
   <property name="lit-html" value="lit-html-${lit-html.version}.jar"/>
@@ -19,7 +20,7 @@
     <filterchain><replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 AM"/></filterchain>
   </loadresource>
 
-  <target name="all" depends="clean, rocksdb, codemirror, lit-html, jar, archive">
+  <target name="all" depends="clean, rocksdb, codemirror, lit-html, index, jar, archive">
     <delete dir="${work}"/>
   </target>
 
@@ -81,12 +82,34 @@
     </zip>
   </target>
 
-  <!-- The repackaged jar with these three. Spring Boot reads nested jars in place, so they are not compressed. -->
+  <!--
+    The class path of the archive and the image. Spring Boot sorts the libraries by name, but varve-cluster must precede
+    ratis-common, because it shadows a class of Ratis.
+  -->
+  <target name="index">
+    <concat destfile="${index}">
+      <zipentry zipfile="${repackaged}" name="BOOT-INF/classpath.idx"/>
+      <filterchain><linecontains><contains value="/varve-cluster-"/></linecontains></filterchain>
+    </concat>
+    <concat destfile="${index}" append="true">
+      <zipentry zipfile="${repackaged}" name="BOOT-INF/classpath.idx"/>
+      <filterchain><linecontains negate="true"><contains value="/varve-cluster-"/></linecontains></filterchain>
+    </concat>
+  </target>
+
+  <!--
+    The repackaged jar with the three smaller libraries and the index. `java -jar` follows the order of the entries, so
+    varve-cluster is the first library here too. Spring Boot reads nested jars in place, so they are not compressed.
+  -->
   <target name="jar">
     <zip destfile="${target}/${name}.jar" compress="false" keepcompression="true" zip64Mode="never"
          modificationtime="${zip.time}">
       <zipfileset src="${repackaged}" includes="META-INF/MANIFEST.MF"/>
-      <zipfileset src="${repackaged}" excludes="META-INF/MANIFEST.MF **/${rocksdb} **/${codemirror} **/${lit-html}"/>
+      <zipfileset src="${repackaged}" includes="BOOT-INF/lib/varve-cluster-*"/>
+      <zipfileset src="${repackaged}"
+                  excludes="META-INF/MANIFEST.MF BOOT-INF/classpath.idx BOOT-INF/lib/varve-cluster-*
+                            **/${rocksdb} **/${codemirror} **/${lit-html}"/>
+      <zipfileset file="${index}" prefix="BOOT-INF"/>
       <zipfileset file="${work}/${rocksdb}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${codemirror}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${lit-html}" prefix="BOOT-INF/lib"/>
@@ -101,7 +124,7 @@
       <flattenmapper/>
     </unzip>
     <loadresource property="class.path">
-      <zipentry zipfile="${repackaged}" name="BOOT-INF/classpath.idx"/>
+      <file file="${index}"/>
       <filterchain>
         <linecontains negate="true"><contains value="spring-boot-jarmode-tools-"/></linecontains>
         <replaceregex pattern='- "BOOT-INF/lib/(.*)"' replace="\1 "/>

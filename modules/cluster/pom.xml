@@ -27,7 +27,7 @@
     </dependency>
     <!--
       This jar must precede ratis-common on every class path, because it shadows one class; RatisVersionCheck verifies that.
-      So no other module may declare Ratis.
+      So no other module may declare Ratis, and packaging/build.xml puts this jar first.
     -->
     <!-- Raft. Its gRPC, Netty and protobuf have package names of their own. -->
     <dependency>
