@@ -64,6 +64,11 @@
       <!-- The tests of other modules use the fixtures of these tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries><Automatic-Module-Name>io.varve.core</Automatic-Module-Name></manifestEntries>
+          </archive>
+        </configuration>
         <executions>
           <execution>
             <id>test-jar</id>

@@ -105,6 +105,7 @@ final class ArchitectureTest {
                   "jobs",
                   "backup",
                   "cluster")),
+          Map.entry("embedded", Set.of("model", "clock", "storage.rocksdb", "log", "memtable", "mvcc", "feed", "backpressure", "txn", "checkpoint", "store", "jobs")),
           Map.entry("schedules", Set.of("mvcc", "backpressure", "jobs")),
           Map.entry("tracing", Set.of()),
           Map.entry("security.access", Set.of("model")),
@@ -314,9 +315,8 @@ final class ArchitectureTest {
                   "store",
                   "security.access",
                   "security",
-                  "etcd.backend",
-                  "etcd.server",
-                  "etcd.store",
+                  "etcd.model",
+                  "etcd.server", "etcd.node", "etcd.store",
                   "web.limits",
                   "web.http",
                   "web.request",
@@ -335,14 +335,13 @@ final class ArchitectureTest {
                   "storage",
                   "store",
                   "etcd.api",
-                  "etcd.backend")),
-          Map.entry("etcd.node", Set.of("model", "cluster", "etcd.backend")),
-          // The module of the etcd API knows the service only through "etcd.backend".
+                  "etcd.model")),
+          Map.entry("etcd.node", Set.of("model", "cluster", "etcd.model", "etcd.store")),
           Map.entry("etcd.api", Set.of()),
-          Map.entry("etcd.backend", Set.of("etcd.api")),
-          Map.entry("etcd.kv", Set.of("etcd.api", "etcd.backend")),
-          Map.entry("etcd.watch", Set.of("etcd.api", "etcd.backend")),
-          Map.entry("etcd.server", Set.of("etcd.api", "etcd.backend", "etcd.kv", "etcd.watch")),
+          Map.entry("etcd.model", Set.of("etcd.api")),
+          Map.entry("etcd.kv", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node")),
+          Map.entry("etcd.watch", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node")),
+          Map.entry("etcd.server", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node", "etcd.kv", "etcd.watch")),
           // The machine and the packages below it know nothing of the store.
           Map.entry("evm.crypto", Set.of()),
           Map.entry("evm.model", Set.of("evm.crypto")),
@@ -516,7 +515,7 @@ final class ArchitectureTest {
         noClasses()
             .that(
                 inLayers(
-                    "model",
+                    "model", "embedded", "jobs",
                     "storage",
                     "storage.rocksdb",
                     "log",
@@ -578,7 +577,7 @@ final class ArchitectureTest {
   void time_isInjected() {
     check(
         noClasses()
-            .that(not(inLayers(CONFIG)))
+            .that(not(inLayers(CONFIG, "embedded")))
             .should()
             .accessTargetWhere(isPlain(System.class, "currentTimeMillis"))
             .orShould()

@@ -1,13 +1,10 @@
 package io.varve.config;
 
 import io.varve.checkpoint.CheckpointService;
-import io.varve.checkpoint.DataDirectoryRestore;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.ForceStandalone;
 import io.varve.log.LogReplication;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.schema.StoreFormat;
-import io.varve.storage.rocksdb.OfflineMetaReader;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.store.DataDirectory;
 import java.nio.file.Files;
@@ -51,7 +48,7 @@ public record DirectoryPreparation(
     try (RocksDbLock _ = RocksDbLock.take(DataDirectory.database(dataDirectory))) {
       restores = willRestore();
       if (!restores) {
-        requireKnownFormat();
+        DataDirectory.requireKnownFormat(dataDirectory);
       }
       checkpoints.clearUnfinished();
       if (replication != null) {
@@ -74,17 +71,5 @@ public record DirectoryPreparation(
     return checkpointToRestore != null
         ? checkpoints.willRestoreAtStart(checkpointToRestore)
         : backupToRestore != null && checkpoints.willRestoreAtStart(backupToRestore);
-  }
-
-  /**
-   * Refuses a store of another format while its directory is still untouched. Opening it would
-   * refuse it too, but only after RocksDB has rewritten files.
-   */
-  private void requireKnownFormat() {
-    Path database = DataDirectoryRestore.nextDatabase(dataDirectory);
-    byte[] row = OfflineMetaReader.find(database, StoreFormat.key());
-    if (row != null) {
-      StoreFormat.require(row);
-    }
   }
 }

@@ -19,15 +19,12 @@ import io.varve.mvcc.gc.PruneResult;
 import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
 import io.varve.store.StoreManager;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.task.TaskRejectedException;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
@@ -39,16 +36,13 @@ final class JobsConfiguration {
   /** Jobs stop after the web server has drained and before the store closes. */
   private static final int PHASE = 0;
 
-  /** How often expired keys, holds and transactions are removed. */
-  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
-
-  /** How often the disk and the engine are checked. */
-  private static final Duration MONITOR_INTERVAL = Duration.ofMillis(500);
-
   @Bean
   JobIntervals jobIntervals(StoreProperties store) {
     return new JobIntervals(
-        store.flush().interval(), store.prune().interval(), EXPIRY_INTERVAL, MONITOR_INTERVAL);
+        store.flush().interval(),
+        store.prune().interval(),
+        ExpiryJob.INTERVAL,
+        WriteMonitor.INTERVAL);
   }
 
   @Bean
@@ -63,7 +57,7 @@ final class JobsConfiguration {
 
   @Bean
   PruneJob pruneJob(StoreManager storeManager) {
-    PruneJob job = new PruneJob(storeManager::store, StoreProperties.Prune.BUDGET);
+    PruneJob job = new PruneJob(storeManager::store, PruneJob.BUDGET);
     job.logRetention(storeManager.latest().store().retention().policy());
     return job;
   }
@@ -124,7 +118,7 @@ final class JobsConfiguration {
       @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
     return new PruneThenCompactTask(
         () -> storeManager.latest().store(),
-        () -> monitor.stats().reading().freeBytes() - monitor.stats().reserveBytes(),
+        monitor::spareBytes,
         pruneJob,
         prune,
         compact,
@@ -163,28 +157,7 @@ final class JobsConfiguration {
       FlushSignal signal,
       JobRunner<FlushResult> runner,
       @Qualifier(JobSchedules.FLUSH_SCHEDULER) ThreadPoolTaskScheduler scheduler) {
-    AtomicBoolean isQueued = new AtomicBoolean(); // a thousand writers may ask for one flush
-    return _ -> {
-      signal.connect(
-          () -> {
-            if (!isQueued.getAndSet(true)) {
-              wake(
-                  scheduler,
-                  () -> {
-                    isQueued.set(false);
-                    runner.runNext();
-                  });
-            }
-          });
-    };
-  }
-
-  private static void wake(ThreadPoolTaskScheduler scheduler, Runnable run) {
-    try {
-      scheduler.execute(run);
-    } catch (TaskRejectedException _) {
-      // The service is stopping, and closing the store flushes it.
-    }
+    return _ -> signal.connect(scheduler, runner);
   }
 
   /**

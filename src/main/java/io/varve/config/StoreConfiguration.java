@@ -9,7 +9,6 @@ import io.varve.config.settings.LimitsProperties;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
 import io.varve.config.settings.TransactionProperties;
-import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.FlushSignal;
 import io.varve.log.BackupPin;
@@ -20,29 +19,21 @@ import io.varve.model.history.TemporaryKeys;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.runtime.MemoryBudget;
 import io.varve.runtime.MemoryLimit;
 import io.varve.security.AccessRules;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.DataDirectory;
+import io.varve.store.SessionFactory;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreManager.ReopenSettings;
 import io.varve.store.StoreOpener;
-import io.varve.store.StoreSession;
-import io.varve.txn.IdempotentRequests;
-import io.varve.txn.PageSnapshots;
-import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.interactive.RegistrySettings;
-import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.limits.WebLimits;
-import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.SplittableRandom;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
@@ -61,10 +52,6 @@ import org.springframework.context.annotation.Import;
 })
 @Import({FlushSignal.class, WriteAdmission.class, StoreLifecycle.class})
 final class StoreConfiguration {
-  private static final int SECRET_BYTES = 32;
-
-  /** Revisions that stay readable for further pages; above this the oldest is released early. */
-  private static final int MAX_PAGE_SNAPSHOTS = 10_000;
 
   /** The only {@link InstantSource} among the beans, so that no deadline sees a step by mistake. */
   @Bean
@@ -137,10 +124,9 @@ final class StoreConfiguration {
       ReopenSettings reopen,
       InstantSource clock,
       CommitLogMeters events,
-      Function<MvccStore, StoreSession> factory,
+      SessionFactory sessions,
       StoreProperties store,
       LogProperties log,
-      WriteAdmission admission,
       MemoryBudget memory,
       AccessRules access,
       DirectoryPreparation preparation,
@@ -151,12 +137,7 @@ final class StoreConfiguration {
     DataDirectory.prepare(settings.directory());
     StoreOpener opener = new StoreOpener(engine, settings, clock);
     preparation.run(replication -> opener.with(replication).open(MvccListener.NONE, null));
-    return new StoreManager(
-        opener::openOrPlaceholder,
-        factory,
-        events,
-        reopen,
-        () -> StoreOpener.mayReopen(admission, store.dataDir(), log.directory(store.dataDir())));
+    return opener.start(sessions, events, reopen, log.directory(store.dataDir()));
   }
 
   @Bean
@@ -167,31 +148,19 @@ final class StoreConfiguration {
   }
 
   @Bean
-  Function<MvccStore, StoreSession> sessionFactory(
+  SessionFactory sessionFactory(
       TransactionSettings settings,
       RegistrySettings registry,
       WebLimits limits,
       WriteAdmission admission,
       TransactionMeters listener,
-      MemoryBudget memory,
-      InstantSource clock) {
-    SecureRandom random = new SecureRandom();
-    return store -> {
-      var manager =
-          StoreTransactionManager.start(store, settings, System::nanoTime, admission, listener);
-      byte[] secret = new byte[SECRET_BYTES];
-      random.nextBytes(secret);
-      return new StoreSession(
-          store,
-          manager,
-          new TransactionRegistry(store, manager, registry, random, clock),
-          new IdempotentRequests(store, settings.commitTimeout()),
-          new PageSnapshots(store, limits.pageLease(), MAX_PAGE_SNAPSHOTS, System::nanoTime),
-          new ChangeFeed(
-              store.commitReader(),
-              FeedLimits.ofHeap(memory.heapBytes()),
-              new SplittableRandom(random.nextLong())),
-          secret);
-    };
+      MemoryBudget memory) {
+    return new SessionFactory(
+        settings,
+        registry,
+        limits.pageLease(),
+        FeedLimits.ofHeap(memory.heapBytes()),
+        admission,
+        listener);
   }
 }

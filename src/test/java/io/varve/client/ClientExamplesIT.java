@@ -342,7 +342,9 @@ final class ClientExamplesIT {
             + Files.readString(tests.resolve("NodeSelectorTest.java"))
             + Files.readString(containerTests.resolve("TestClientIT.java"));
     List<String> shown = new ArrayList<>();
-    Matcher blocks = JAVA.matcher(Files.readString(document));
+    // EmbeddedProjectIT runs the example of that section.
+    String text = Files.readString(document).replaceFirst("(?s)## As a library.*?\n## ", "## ");
+    Matcher blocks = JAVA.matcher(text);
     while (blocks.find()) {
       shown.add(blocks.group(1));
     }

@@ -4,6 +4,7 @@ import io.varve.backup.BackupLocation;
 import io.varve.backup.BackupSettings;
 import io.varve.config.settings.binding.ValueCheck;
 import io.varve.log.BackupPin;
+import io.varve.log.segment.LogSizes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -81,7 +82,7 @@ public record BackupProperties(
   public BackupPin toPin(long diskBytes, long maxStoreBytes) {
     return new BackupPin(
         maxLogBytes == null
-            ? LogProperties.affordable(MAX_DEFAULT_LOG_BYTES, diskBytes, maxStoreBytes)
+            ? new LogSizes(diskBytes, maxStoreBytes).affordable(MAX_DEFAULT_LOG_BYTES)
             : maxLogBytes.toBytes());
   }
 }

@@ -3,7 +3,7 @@ package io.varve.config.settings;
 import io.varve.config.settings.binding.ValueCheck;
 import io.varve.log.LogRetention;
 import io.varve.log.file.DiskLogDirectory;
-import io.varve.log.segment.LogSettings;
+import io.varve.log.segment.LogSizes;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,12 +28,6 @@ public record LogProperties(
     @Nullable DataSize segmentBytes,
     @DefaultValue("1h") Duration keepAge,
     @Nullable DataSize keepBytes) {
-  private static final long MAX_DEFAULT_KEEP_BYTES = DataSize.ofGigabytes(1).toBytes();
-  private static final int SHARE_OF_DISK = 10;
-  private static final int SHARE_OF_STORE = 4;
-  private static final long MIN_SEGMENT_BYTES = DataSize.ofMegabytes(1).toBytes();
-  private static final int SEGMENTS_ON_DISK = 64;
-  private static final int SEGMENTS_IN_STORE = 16;
 
   public LogProperties {
     var check = new ValueCheck("varve.log");
@@ -52,18 +46,8 @@ public record LogProperties(
     return new LogRetention(
         keepAge,
         keepBytes == null
-            ? affordable(MAX_DEFAULT_KEEP_BYTES, diskBytes, maxStoreBytes)
+            ? new LogSizes(diskBytes, maxStoreBytes).keepBytes()
             : keepBytes.toBytes());
-  }
-
-  /** Returns {@code maxBytes} of log, or less if the disk or the quota is small. */
-  static long affordable(long maxBytes, long diskBytes, long maxStoreBytes) {
-    return share(maxBytes, diskBytes / SHARE_OF_DISK, maxStoreBytes, SHARE_OF_STORE);
-  }
-
-  private static long share(long max, long ofDisk, long maxStoreBytes, int parts) {
-    long bytes = Math.min(max, ofDisk);
-    return maxStoreBytes == 0 ? bytes : Math.min(bytes, maxStoreBytes / parts);
   }
 
   /** Returns the directory of the log, for a store in {@code dataDir}. */
@@ -76,18 +60,8 @@ public record LogProperties(
     return new CommitLogOptions(
         new DiskLogDirectory(directory(dataDir)),
         segmentBytes == null
-            ? defaultSegmentBytes(diskBytes, maxStoreBytes)
+            ? new LogSizes(diskBytes, maxStoreBytes).segmentBytes()
             : checked(segmentBytes).toBytes());
-  }
-
-  private static long defaultSegmentBytes(long diskBytes, long maxStoreBytes) {
-    return Math.max(
-        MIN_SEGMENT_BYTES,
-        share(
-            LogSettings.DEFAULT_SEGMENT_BYTES,
-            diskBytes / SEGMENTS_ON_DISK,
-            maxStoreBytes,
-            SEGMENTS_IN_STORE));
   }
 
   private static DataSize checked(DataSize segmentBytes) {

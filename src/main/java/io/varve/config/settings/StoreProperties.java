@@ -182,8 +182,6 @@ public record StoreProperties(
       @Nullable Duration keepAge,
       @Nullable DataSize maxHistoryBytes,
       @Nullable List<Rule> rules) {
-    /** Maximum duration of one prune; the next one resumes its work. */
-    public static final Duration BUDGET = Duration.ofSeconds(5);
 
     private static final String RULES = "varve.prune.rules";
 

@@ -4,6 +4,7 @@ import io.varve.model.StoreException;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreSession;
 import io.varve.txn.ExpiredKeyDeleter;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -12,6 +13,9 @@ import java.util.function.IntSupplier;
  * and keys.
  */
 public final class ExpiryJob implements Job<Integer> {
+  /** How often the job runs. */
+  public static final Duration INTERVAL = Duration.ofSeconds(1);
+
   /** How often a run starts again while expired keys are left; each time takes about a second. */
   private static final int MAX_ROUNDS = 10;
 

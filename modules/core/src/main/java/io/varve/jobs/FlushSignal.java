@@ -3,6 +3,9 @@ package io.varve.jobs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Revision;
 import io.varve.mvcc.MvccListener;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +25,30 @@ public final class FlushSignal implements MvccListener {
   @GuardedBy("lock")
   private boolean isPending;
 
+  /**
+   * Makes each call start {@code flush} on {@code thread}, unless a run is queued there already.
+   */
+  public void connect(Executor thread, JobRunner<?> flush) {
+    AtomicBoolean isQueued = new AtomicBoolean(); // a thousand writers may ask for one flush
+    Runnable run =
+        () -> {
+          isQueued.set(false);
+          flush.runNext();
+        };
+    connect(
+        () -> {
+          try {
+            if (!isQueued.getAndSet(true)) {
+              thread.execute(run);
+            }
+          } catch (RejectedExecutionException _) {
+            // The store is being closed, and closing flushes it.
+          }
+        });
+  }
+
   /** Makes each call run {@code target}, which must return at once. */
-  public void connect(Runnable target) {
+  void connect(Runnable target) {
     synchronized (lock) {
       wake = target;
       if (isPending) {

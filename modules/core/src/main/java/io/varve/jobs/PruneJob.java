@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class PruneJob implements Job<PruneResult> {
   private static final Logger log = LoggerFactory.getLogger(PruneJob.class);
 
+  /** The usual time for one prune; the next prune resumes its work. */
+  public static final Duration BUDGET = Duration.ofSeconds(5);
+
   private final AtomicReference<@Nullable RetentionPolicy> announced = new AtomicReference<>();
   private final Supplier<MvccStore> store;
   private final Duration budget;

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class WriteMonitor implements Job<WriteMonitorStats> {
   private static final Logger log = LoggerFactory.getLogger(WriteMonitor.class);
+
+  /** How often the disk and the engine are checked. */
+  public static final Duration INTERVAL = Duration.ofMillis(500);
 
   private final StoreManager sessions;
   private final WriteAdmission admission;
@@ -209,6 +213,12 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   /** Whether the store was read-only because of a corrupt file when it was last seen open. */
   public boolean isDamaged() {
     return isDamaged;
+  }
+
+  /** The free bytes of the disk above its reserve, as of the last run. */
+  public long spareBytes() {
+    WriteMonitorStats last = stats;
+    return last.reading().freeBytes() - last.reserveBytes();
   }
 
   public WriteMonitorStats stats() {

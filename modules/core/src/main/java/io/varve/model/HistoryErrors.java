@@ -10,6 +10,14 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryErrors {
   private HistoryErrors() {}
 
+  /** A restore has replaced the store that an embedded watch has followed. */
+  public static StoreException watchAcrossRestore() {
+    return StoreErrors.of(
+        ErrorCode.REVISION_LOST,
+        "A checkpoint was restored, so this watch has ended. Read the range again, and watch from"
+            + " the revision of that read.");
+  }
+
   /** A period ends before it begins; both ends are revisions or times. */
   public static StoreException invertedPeriod(Object from, Object to) {
     return StoreErrors.malformed(

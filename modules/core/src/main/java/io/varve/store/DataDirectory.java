@@ -7,6 +7,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.checkpoint.DataDirectoryRestore;
 import io.varve.model.StoreErrors;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.storage.rocksdb.OfflineMetaReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -80,6 +82,18 @@ public final class DataDirectory {
       return Files.exists(database) && !Set.of("LOCK").containsAll(names(database));
     } catch (IOException e) {
       throw StoreErrors.io("list the files in " + database, e.toString(), e);
+    }
+  }
+
+  /**
+   * Refuses a store of another format while its directory is still untouched. Opening it would
+   * refuse it too, but only after RocksDB has rewritten files.
+   */
+  public static void requireKnownFormat(Path directory) {
+    Path database = DataDirectoryRestore.nextDatabase(directory);
+    byte[] row = OfflineMetaReader.find(database, StoreFormat.key());
+    if (row != null) {
+      StoreFormat.require(row);
     }
   }
 

@@ -29,6 +29,38 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource clock) {
   /**
+   * Opens the store with its session, and keeps it open: the manager reopens the store after a
+   * failure. This is how the server and the library open a store. Throws what {@link #open} throws.
+   *
+   * @param logDirectory the directory of the commit log, whose disk is tested before a reopening
+   */
+  public StoreManager start(
+      SessionFactory sessions,
+      MvccListener listener,
+      StoreManager.ReopenSettings reopen,
+      Path logDirectory) {
+    return new StoreManager(
+        this::openOrPlaceholder,
+        sessions::create,
+        listener,
+        reopen,
+        () -> mayReopen(sessions.admission(), settings.directory(), logDirectory));
+  }
+
+  /**
+   * Returns false if the disk is full, and throws if it fails a test write. Without a disk that
+   * takes the writes of a recovery, reopening would fail and end the reads.
+   */
+  public static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
+    if (admission.policy().isDiskFull()) {
+      return false;
+    }
+    DataDirectory.requireWritable(data);
+    DataDirectory.requireWritable(DataDirectory.nearestExisting(logs));
+    return true;
+  }
+
+  /**
    * Opens the store. Throws what {@link RocksDbStorageService#open} and {@link
    * MvccStoreFactory#open} throw.
    */
@@ -81,19 +113,6 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
   /** Returns an opener of the same store as a member of a cluster, or standalone for null. */
   public StoreOpener with(@Nullable LogReplication replication) {
     return new StoreOpener(engine, settings.with(settings.logs().with(replication)), clock);
-  }
-
-  /**
-   * Returns false if the disk is full, and throws if it fails a test write. Without a disk that
-   * takes the writes of a recovery, reopening would fail and end the reads.
-   */
-  public static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
-    if (admission.policy().isDiskFull()) {
-      return false;
-    }
-    DataDirectory.requireWritable(data);
-    DataDirectory.requireWritable(DataDirectory.nearestExisting(logs));
-    return true;
   }
 
   private boolean hasLostWrites() {

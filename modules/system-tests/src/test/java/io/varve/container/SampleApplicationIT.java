@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.libraries.Java17Project;
+import io.varve.libraries.UserProject;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -60,7 +60,7 @@ final class SampleApplicationIT {
   private final Map<String, Transfer> acknowledged = new ConcurrentHashMap<>();
   private final AtomicInteger repeatedRequests = new AtomicInteger();
   private final Path directory;
-  private final Java17Project project;
+  private final UserProject project;
   private final String buildOutput;
   private ServerProcess server;
 
@@ -68,7 +68,7 @@ final class SampleApplicationIT {
 
   SampleApplicationIT(@TempDir Path directory) throws Exception {
     this.directory = directory;
-    project = new Java17Project(SOURCES, directory, UnaryOperator.identity());
+    project = new UserProject(SOURCES, directory, UnaryOperator.identity());
     buildOutput =
         project.maven(
             "package", "-Dvarve.image=" + VarveImage.name(), "-DargLine=-XX:TieredStopAtLevel=1");
@@ -134,7 +134,7 @@ final class SampleApplicationIT {
   @Test
   void guide_quotesTheSample() throws IOException {
     StringBuilder sources = new StringBuilder();
-    for (Path file : Java17Project.files(SOURCES)) {
+    for (Path file : UserProject.files(SOURCES)) {
       sources.append(words(Files.readString(file)));
     }
     assertThat(blocks("java|xml|yaml"))

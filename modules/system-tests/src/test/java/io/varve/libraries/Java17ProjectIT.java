@@ -1,6 +1,6 @@
 package io.varve.libraries;
 
-import static io.varve.libraries.Java17Project.jar;
+import static io.varve.libraries.UserProject.jar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,13 +37,13 @@ final class Java17ProjectIT {
       Pattern.compile("(?s)```xml\n(<dependency>.*?<artifactId>(.*?)</artifactId>.*?)```");
 
   private final Path directory;
-  private final Java17Project project;
+  private final UserProject project;
   private final ServerProcess server;
 
   Java17ProjectIT(@TempDir Path directory) throws Exception {
     this.directory = directory;
     String guide = Files.readString(Path.of("docs/use/java-client.md"));
-    project = new Java17Project(SOURCES, directory, text -> withDependencies(text, guide));
+    project = new UserProject(SOURCES, directory, text -> withDependencies(text, guide));
     byte[] hash = MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(UTF_8));
     server =
         ServerProcess.launch(
@@ -136,7 +136,7 @@ final class Java17ProjectIT {
   private static String withDependencies(String template, String guide) {
     String text = template;
     for (Matcher dependency = DEPENDENCY.matcher(guide); dependency.find(); ) {
-      assertThat(dependency.group(1)).contains("<version>" + Java17Project.VERSION + "</version>");
+      assertThat(dependency.group(1)).contains("<version>" + UserProject.VERSION + "</version>");
       text = text.replace("{{" + dependency.group(2) + "}}", dependency.group(1));
     }
     return text;

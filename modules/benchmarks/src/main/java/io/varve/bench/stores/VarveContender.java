@@ -1,5 +1,9 @@
 package io.varve.bench.stores;
 
+import io.varve.embedded.Options;
+import io.varve.embedded.TunedVarve;
+import io.varve.embedded.Varve;
+import io.varve.jobs.JobListener;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
@@ -7,19 +11,16 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
-import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.status.StorageStats;
-import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
-import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.store.StoreOpener;
 import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
@@ -33,18 +34,14 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Varve without its HTTP layer, and the only class of the benchmarks that opens a store. Flushes
- * run when the store asks for them and prune runs every five seconds, both beside the work that is
- * measured. One version of a key is kept, as the others do.
+ * run when the store asks for them, and flush and prune run every five seconds, all beside the work
+ * that is measured. One version of a key is kept, as the others do.
  *
  * <p>The defaults of the service, but for the cache: three quarters of what all contenders have are
  * the read cache, in the heap, and one quarter is the block cache.
@@ -58,12 +55,8 @@ public final class VarveContender implements Contender {
   private static final int PAGE_ENTRIES = 10_000;
   private static final long POLL_MS = 20;
 
-  private final ExecutorService flusher =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("bench-flush").daemon().factory());
-  private final ScheduledExecutorService pruner =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("bench-prune").daemon().factory());
-  private final AtomicReference<@Nullable Throwable> maintenanceFailure = new AtomicReference<>();
+  private final AtomicReference<@Nullable String> failedJob = new AtomicReference<>();
+  private final Varve varve;
   private final StorageService storage;
   private final MvccStore store;
   private final StoreTransactionManager manager;
@@ -73,21 +66,24 @@ public final class VarveContender implements Contender {
   public VarveContender(
       RocksDbSettings engine, MvccSettings settings, AdaptiveBatchSettings batch) {
     this.durability = settings.durability();
-    this.storage = RocksDbStorageService.open(engine);
-    MvccListener flushWhenAsked =
-        new MvccListener() {
+    JobListener failures =
+        new JobListener() {
           @Override
-          public void flushNeeded() {
-            flusher.execute(() -> runMaintenance(VarveContender.this::flush));
+          public void ended(String job, Duration took, boolean ok) {
+            if (!ok) {
+              failedJob.set(job);
+            }
           }
         };
-    this.store =
-        MvccStoreFactory.open(
-            storage, settings, InstantSource.system(), StoreId.of(1), flushWhenAsked);
-    this.manager = StoreTransactionManager.start(store, patient(batch), System::nanoTime);
-    var _ =
-        pruner.scheduleWithFixedDelay(
-            () -> runMaintenance(this::prune), PRUNE_SECONDS, PRUNE_SECONDS, TimeUnit.SECONDS);
+    this.varve =
+        TunedVarve.open(
+            new StoreOpener(engine, settings, InstantSource.system()),
+            patient(batch),
+            Options.defaults().withMaintenanceInterval(Duration.ofSeconds(PRUNE_SECONDS)),
+            failures);
+    this.store = TunedVarve.engineOf(varve).store();
+    this.storage = store.storage();
+    this.manager = TunedVarve.engineOf(varve).transactions();
   }
 
   static VarveContender open(Path directory, Durability durability) {
@@ -132,24 +128,12 @@ public final class VarveContender implements Contender {
         batch);
   }
 
-  /** The executor would swallow it, and what is measured would be a store without maintenance. */
-  private void runMaintenance(Runnable work) {
-    try {
-      work.run();
-    } catch (RuntimeException | Error e) {
-      maintenanceFailure.compareAndSet(null, e);
-    }
-  }
-
   private void requireMaintenance() {
-    Throwable failure = maintenanceFailure.get();
-    if (failure != null) {
-      throw new IllegalStateException("flush or prune failed", failure);
+    String job = failedJob.get();
+    if (job != null) {
+      throw new IllegalStateException(
+          "The " + job + " job has failed, so the measurement is void.");
     }
-  }
-
-  private void prune() {
-    store.prune(PruneRequest.scheduled(PRUNE_BUDGET));
   }
 
   /** Of a load, every entry is a candidate, which is no part of what is measured next. */
@@ -253,8 +237,6 @@ public final class VarveContender implements Contender {
 
   @Override
   public void close() {
-    flusher.shutdownNow();
-    pruner.shutdownNow();
-    manager.close();
+    varve.close();
   }
 }

@@ -12,23 +12,28 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A copy of a user's Maven project, on a JDK 17 and with the libraries of this build. */
-public final class Java17Project {
+/** A copy of a user's Maven project, with the libraries of this build. */
+public final class UserProject {
   static final String VERSION = System.getProperty("varve.version");
 
-  private final Path jdk = Jdk17.require();
+  private final Path jdk;
   private final Path directory;
   private final Path repository;
 
-  /** Copies {@code sources} into {@code directory}, and passes each file through {@code filter}. */
-  public Java17Project(Path sources, Path directory, UnaryOperator<String> filter)
+  /** Copies {@code sources} into {@code directory} for a JDK 17, and passes each file through {@code filter}. */
+  public UserProject(Path sources, Path directory, UnaryOperator<String> filter)
       throws IOException {
+    this(Jdk17.require(), sources, directory, filter);
+  }
+
+  UserProject(Path jdk, Path sources, Path directory, UnaryOperator<String> filter) throws IOException {
+    this.jdk = jdk;
     this.directory = directory;
     this.repository =
         Path.of("modules/system-tests/target", sources.getFileName() + "-repository")
             .toAbsolutePath();
     install(Path.of("pom.xml"), "varve-parent", "pom");
-    for (String module : List.of("client", "spring-boot-starter", "testcontainers")) {
+    for (String module : List.of("core", "client", "spring-boot-starter", "testcontainers")) {
       install(Path.of("modules", module, "pom.xml"), "varve-" + module, "pom");
       install(jar(module, ""), "varve-" + module, "jar");
     }
@@ -78,7 +83,7 @@ public final class Java17Project {
     return run(Duration.ofMinutes(10), command);
   }
 
-  /** Returns the program {@code java} of the JDK 17. */
+  /** Returns the program {@code java} of the project's JDK. */
   public String java() {
     return jdk + "/bin/java";
   }

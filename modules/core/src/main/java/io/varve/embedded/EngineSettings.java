@@ -1,0 +1,67 @@
+package io.varve.embedded;
+
+import io.varve.backpressure.WriteAdmission;
+import io.varve.feed.FeedLimits;
+import io.varve.log.LogRetention;
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.log.segment.LogSizes;
+import io.varve.memtable.MemTableLimits;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.store.DataDirectory;
+import io.varve.store.SessionFactory;
+import io.varve.store.StoreOpener;
+import io.varve.txn.TransactionSettings;
+import io.varve.txn.event.TransactionListener;
+import io.varve.txn.interactive.RegistrySettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+
+/** Derives the settings of the engine from the options, the heap and the disk. */
+final class EngineSettings {
+  private static final long MEBIBYTE = 1L << 20;
+
+  /** Limits of interactive transactions, which only the server has. */
+  private static final RegistrySettings REGISTRY =
+      new RegistrySettings(
+          Duration.ofMinutes(5),
+          128 * MEBIBYTE,
+          Duration.ofHours(1),
+          1,
+          TransactionSettings.DEFAULTS.commitTimeout());
+
+  private EngineSettings() {}
+
+  static StoreOpener opener(Path directory, Options options, InstantSource clock) {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    long memTableBytes = Math.clamp(heapBytes / 8, 4 * MEBIBYTE, 256 * MEBIBYTE);
+    var sizes = new LogSizes(DataDirectory.diskBytes(directory), options.maxStoreBytes);
+    MvccSettings settings =
+        new MvccSettings(
+                directory,
+                options.durability,
+                new MemTableLimits(memTableBytes / 4, 1_000_000, memTableBytes),
+                Math.min(heapBytes / 16, 64 * MEBIBYTE),
+                options.retention,
+                new LogRetention(Duration.ofHours(1), sizes.keepBytes()),
+                false,
+                MvccSettings.REVISION_BLOCK)
+            .with(
+                new CommitLogOptions(
+                    new DiskLogDirectory(directory.resolve("log")), sizes.segmentBytes()));
+    return new StoreOpener(
+        RocksDbSettings.defaults(DataDirectory.database(directory)), settings, clock);
+  }
+
+  static SessionFactory sessions(TransactionSettings transactions, WriteAdmission admission) {
+    return new SessionFactory(
+        transactions,
+        REGISTRY,
+        Duration.ofMinutes(1),
+        FeedLimits.ofHeap(Runtime.getRuntime().maxMemory()),
+        admission,
+        TransactionListener.NONE);
+  }
+}
