@@ -156,8 +156,6 @@ perCaller:
 # -- Mirrors of ranges of other stores, by name. Each has `url` and `prefix`, and optionally `into`, `overwrite: true`, and
 # `tokenSecret`, a Secret whose key `token` holds a token for the source.
 mirrors: {}
-# -- Deprecated: the old name of `mirrors`. It will be removed in the next release.
-followers: {}
 evm:
   # -- Runs Ethereum contracts on the store, with JSON-RPC at `/v1/evm/<chain>`. See "Contracts".
   enabled: false

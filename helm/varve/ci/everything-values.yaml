@@ -63,7 +63,6 @@ mirrors:
     into: shared/settings/
     overwrite: true
     tokenSecret: varve-a-reader
-followers:
   rates:
     url: http://varve-b:8080
     prefix: rates/

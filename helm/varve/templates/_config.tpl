@@ -168,7 +168,7 @@ checkpoint:
   {{- if .Values.checkpoints.volume.enabled }}
   dir: /var/lib/varve-checkpoints
   {{- end }}
-{{- with include "varve.mirrors" . | fromYaml }}
+{{- with .Values.mirrors }}
 mirrors:
   {{- range $name, $mirror := . }}
   {{ $name | quote }}:

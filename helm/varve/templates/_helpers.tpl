@@ -308,10 +308,3 @@ httpGet:
 {{- $url := urlParse . -}}
 {{- regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) | default (ternary "443" "80" (eq $url.scheme "https")) -}}
 {{- end -}}
-
-{{/* The mirrors by name, as YAML, with those under the deprecated value `followers`. For one name, `mirrors` wins as a whole. */}}
-{{- define "varve.mirrors" -}}
-{{- $all := deepCopy (.Values.followers | default dict) -}}
-{{- range $name, $mirror := .Values.mirrors }}{{ $_ := set $all $name $mirror }}{{ end -}}
-{{- toYaml $all -}}
-{{- end -}}

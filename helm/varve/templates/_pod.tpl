@@ -163,7 +163,7 @@ containers:
       - name: ca
         mountPath: /etc/varve-ca
         readOnly: true
-      {{- range $name, $mirror := include "varve.mirrors" . | fromYaml }}
+      {{- range $name, $mirror := .Values.mirrors }}
       {{- if $mirror.tokenSecret }}
       - name: mirror-{{ $name }}
         mountPath: /etc/varve-mirrors/{{ $name }}
@@ -218,7 +218,7 @@ volumes:
       secretName: {{ include "varve.tlsSecret" . }}
       defaultMode: 0440
   {{- include "varve.caVolume" . | nindent 2 }}
-  {{- range $name, $mirror := include "varve.mirrors" . | fromYaml }}
+  {{- range $name, $mirror := .Values.mirrors }}
   {{- with $mirror.tokenSecret }}
   - name: mirror-{{ $name }}
     secret:

@@ -74,7 +74,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
-    {{- range include "varve.mirrors" . | fromYaml }}
+    {{- range .Values.mirrors }}
     - ports:
         - port: {{ include "varve.port" .url }}
           protocol: TCP

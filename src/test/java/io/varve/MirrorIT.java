@@ -262,10 +262,8 @@ final class MirrorIT {
       assertThat(mirror.api().get("/v1/entries?prefix=a/&whole=true").status()).isEqualTo(200);
       var refusal = mirror.api().put("/v1/kv/a/x", "mine").json();
       assertThat(refusal.get("mirror").asString()).isEqualTo("all");
-      assertThat(refusal.get("follower").asString()).as("the deprecated field").isEqualTo("all");
       tell(mirror.api(), "detach");
       assertThat(mirror.api().put("/v1/kv/a/x", "mine").status()).isEqualTo(200);
-      assertDeprecatedPathWorks(mirror.api());
     }
   }
 
@@ -325,16 +323,6 @@ final class MirrorIT {
   private static void tell(Api mirror, String what) {
     Response response = mirror.post("/v1/admin/mirrors/all/" + what, "");
     assertThat(response.status()).as(what).isEqualTo(204);
-  }
-
-  private static void assertDeprecatedPathWorks(Api mirror) {
-    var list = mirror.get("/v1/admin/sync");
-    assertThat(list.json().get("followers").get(0).get("state").asString()).isEqualTo("PAUSED");
-    assertThat(list.header("Deprecation")).matches("@[0-9]+");
-    var resumed = mirror.post("/v1/admin/sync/all/resume", "");
-    assertThat(resumed.status()).isEqualTo(204);
-    assertThat(resumed.header("Deprecation")).matches("@[0-9]+");
-    assertThat(status(mirror).get("state").asString()).isNotEqualTo("PAUSED");
   }
 
   private static void awaitState(Api mirror, String state) {

@@ -169,15 +169,6 @@ final class CommandsIT {
   }
 
   @Test
-  void sync_isMirrors_withAWarning() {
-    Ended ended = shell.run("sync", "ls", "--output", "json");
-    assertThat(ended.code()).as(ended.err()).isZero();
-    assertThat(ended.out()).isEqualTo(shell.run("mirrors", "ls", "--output", "json").out());
-    assertThat(ended.err()).contains("deprecated", "varve mirrors");
-    assertThat(shell.run("--help").out()).contains("  mirrors ").doesNotContain("  sync ");
-  }
-
-  @Test
   void access_isRefusedWithFour_andNoTokenIsShown() throws IOException {
     String read = "{\"success\":[{\"get\":{\"key\":\"users/1\"}}]}";
     for (String wrong : List.of(ADMIN, "unknown-token", "not a\ntoken")) {

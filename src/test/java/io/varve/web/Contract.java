@@ -100,9 +100,6 @@ final class Contract {
       return; // of the actuator or the Swagger UI
     }
     checkProblem(response);
-    if (path.startsWith("/v1/admin/sync")) {
-      return; // the deprecated path of the mirrors, which the document does not list
-    }
     if (path.equals("/v1/clients")) {
       return; // for client libraries; see docs/reference/client-protocol.md
     }

@@ -220,8 +220,6 @@ final class OpenApiIT {
             info ->
                 info.getPatternValues().stream()
                     .filter(pattern -> pattern.startsWith("/v1/"))
-                    // The deprecated path of the mirrors is served, and no longer offered.
-                    .filter(pattern -> !pattern.startsWith("/v1/admin/sync"))
                     // It is for client libraries; see docs/reference/client-protocol.md.
                     .filter(pattern -> !pattern.equals("/v1/clients"))
                     // It is there to refuse an empty key.

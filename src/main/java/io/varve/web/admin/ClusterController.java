@@ -73,7 +73,7 @@ final class ClusterController {
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
   ClusterJson getCluster() {
     return member == null
-        ? new ClusterJson(null, null, null, null, null, null, null, List.of(), null)
+        ? new ClusterJson(null, null, null, null, null, null, List.of(), null)
         : ClusterJson.of(member.status(), member.failoverProblems());
   }
 
@@ -165,11 +165,6 @@ final class ClusterController {
               description = "The name of the cluster; omitted for a standalone store.",
               example = "varve")
           @Nullable String name,
-      @Schema(
-              description = "The same as `name`. The next release removes it.",
-              example = "varve",
-              deprecated = true)
-          @Nullable String group,
       @Schema(description = "The node that responds.", example = "n1") @Nullable String node,
       @Schema(description = "The state of the node that responds.", example = "FOLLOWER")
           @Nullable MemberState state,
@@ -194,7 +189,6 @@ final class ClusterController {
           @Nullable List<String> failoverProblems) {
     static ClusterJson of(ClusterStatus status, List<String> failoverProblems) {
       return new ClusterJson(
-          status.clusterName(),
           status.clusterName(),
           status.nodeId(),
           status.state(),

@@ -83,11 +83,6 @@ record LimitsJson(
                     + " minutes only.",
             example = "65536")
         int idempotencyResponseBytes,
-    @Schema(
-            description = "The same as `idempotencyResponseBytes`. The next release removes it.",
-            example = "65536",
-            deprecated = true)
-        int idempotencyAnswerBytes,
     @Schema(description = "The maximum length of a label, in characters.", example = "128")
         int labelLength,
     @Schema(
@@ -174,7 +169,6 @@ record LimitsJson(
         registry.maxOpenBytes(),
         IdempotencyKey.MAX_LENGTH,
         web.idempotencyTtl(),
-        StoredResponse.MAX_BODY_BYTES,
         StoredResponse.MAX_BODY_BYTES,
         FieldValidation.MAX_LABEL_LENGTH,
         web.bytesInFlight(),

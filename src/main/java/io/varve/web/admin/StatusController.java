@@ -130,8 +130,6 @@ final class StatusController {
             oldestMs == 0 ? 0 : Math.max(0, (now.toEpochMilli() - oldestMs) / 1000)),
         store.unflushed().bytes(),
         store.unflushed().versions(),
-        store.unflushed().bytes(),
-        store.unflushed().versions(),
         store.engine().totalSstBytes(),
         store.logBytes(),
         store.engine().diskFreeBytes(),
@@ -256,16 +254,6 @@ final class StatusController {
           long memtableBytes,
       @Schema(description = "The number of versions in the memtables.", example = "40")
           long memtableVersions,
-      @Schema(
-              description = "The same as `memtableBytes`. The next release removes it.",
-              example = "52000",
-              deprecated = true)
-          long overlayBytes,
-      @Schema(
-              description = "The same as `memtableVersions`. The next release removes it.",
-              example = "40",
-              deprecated = true)
-          long overlayVersions,
       @Schema(description = "The size of the SST files, in bytes.", example = "1048576")
           long sstBytes,
       @Schema(description = "The size of the commit log on disk, in bytes.", example = "1310720")

@@ -128,16 +128,6 @@ public record ProblemJson(
     @Schema(description = "The size of the idempotency records, in bytes.", example = "1073741824")
         @Nullable Long idempotencyBytes,
     @Schema(
-            description = "The same as `idempotencyRecords`. The next release removes it.",
-            example = "5000000",
-            deprecated = true)
-        @Nullable Long outcomes,
-    @Schema(
-            description = "The same as `idempotencyBytes`. The next release removes it.",
-            example = "1073741824",
-            deprecated = true)
-        @Nullable Long outcomeBytes,
-    @Schema(
             description = "How long to wait before the next attempt, in milliseconds.",
             example = "1000")
         @Nullable Long retryAfterMs,
@@ -146,8 +136,6 @@ public record ProblemJson(
     @Schema(description = "The job that is running.", example = "flush") @Nullable String job,
     @Schema(description = "The mirror that owns the range.", example = "settings")
         @Nullable String mirror,
-    @Schema(description = "The former name of `mirror`.", example = "settings", deprecated = true)
-        @Nullable String follower,
     @Schema(description = "The checkpoint that is corrupt.", example = "20261124T104500Z-r913")
         @Nullable String checkpoint,
     @Schema(description = "The writes that conflict with the transaction.")

@@ -127,7 +127,7 @@ final class WatchController {
   @Parameter(
       name = "follower",
       deprecated = true,
-      description = "The former name of `mirror`.",
+      description = "The name of `mirror` that mirrors of version 0.3 send.",
       example = "3f2a9c01d4e5b678")
   @Parameter(
       name = "Last-Event-ID",

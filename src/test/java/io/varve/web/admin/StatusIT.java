@@ -44,7 +44,7 @@ final class StatusIT {
             + "\"transactionMaxTimeout\":\"PT5M\",\"openTransactionBytes\":"
             + Runtime.getRuntime().maxMemory() / 8
             + ",\"idempotencyKeyLength\":128,\"idempotencyKeep\":\"PT24H\","
-            + "\"idempotencyResponseBytes\":65536,\"idempotencyAnswerBytes\":65536,\"labelLength\":128,\"bytesInFlight\":"
+            + "\"idempotencyResponseBytes\":65536,\"labelLength\":128,\"bytesInFlight\":"
             + Runtime.getRuntime().maxMemory() / 4
             + ",\"holds\":100,\"holdMaxTtl\":\"PT168H\",\"watchers\":"
             + watchers()

@@ -162,8 +162,7 @@ final class AccessMatrixIT {
             many(),
             transactions(),
             service(),
-            mirrors("/v1/admin/mirrors"),
-            mirrors("/v1/admin/sync"),
+            mirrors(),
             cluster(),
             actuator(),
             documents())
@@ -277,7 +276,8 @@ final class AccessMatrixIT {
         new Endpoint("DELETE", holds + "/{id}", holds + "/unknown", "", OPERATE));
   }
 
-  private static List<Endpoint> mirrors(String path) {
+  private static List<Endpoint> mirrors() {
+    String path = "/v1/admin/mirrors";
     List<Endpoint> all = new ArrayList<>();
 
     all.add(Endpoint.of("GET", path, "", OPERATE));

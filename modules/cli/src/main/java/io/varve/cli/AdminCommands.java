@@ -324,21 +324,6 @@ final class AdminCommands {
     }
   }
 
-  /** The name of {@link #mirrors} in 0.2.0. */
-  @Command(name = "sync", hidden = true, description = "Deprecated: use mirrors.")
-  static void sync(
-      @Mixin CommandContext context,
-      @Parameters(arity = "0..1", paramLabel = "ACTION", defaultValue = "ls") MirrorAction action,
-      @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name) {
-    context
-        .shell()
-        .err()
-        .println(
-            "Warning: 'varve sync' is deprecated and will be removed in the next release. Use"
-                + " 'varve mirrors'.");
-    mirrors(context, action, name);
-  }
-
   private static void print(CommandContext context, String json) {
     context.printer().one(CommandOutput.of(parse(json)));
   }

@@ -33,7 +33,7 @@ record WatchParameters(
             .addFlag("snapshot", asksForSnapshot(position))
             .addFlag("previous", previous)
             .add("progress", progress)
-            .add("follower", mirror) // the deprecated name, since a 0.2.0 source knows no other
+            .add("mirror", mirror)
             .add("values", values ? null : false);
     return Call.of("GET", "/v1/watch" + query, Call.Kind.ONCE)
         .header("Accept", "application/x-ndjson");

@@ -108,13 +108,10 @@ public final class MirrorErrors {
         ("The range of the mirror %s is complete from revision %s on. Read that revision or a"
                 + " newer one, or read without `whole`.")
             .formatted(range.mirror(), since),
-        StoreErrors.context(
-            "follower", range.mirror(), "mirror", range.mirror(), "oldestRevision", since.value()));
+        StoreErrors.context("mirror", range.mirror(), "oldestRevision", since.value()));
   }
 
   private static StoreException error(ErrorCode code, String detail, String mirror) {
-    // "follower" is the deprecated name of the field.
-    return StoreErrors.error(
-        code, detail, StoreErrors.context("follower", mirror, "mirror", mirror));
+    return StoreErrors.error(code, detail, StoreErrors.context("mirror", mirror));
   }
 }

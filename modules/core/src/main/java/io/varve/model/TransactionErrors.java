@@ -165,18 +165,8 @@ public final class TransactionErrors {
             + " bytes), and this caller may add no more. Until records expire, send writes without"
             + " an Idempotency-Key and transactions as one request to /v1/txn, or raise"
             + " varve.idempotency.max-count and .max-bytes.",
-        // "outcomes" and "outcomeBytes" are the deprecated names.
         context(
-            "idempotencyRecords",
-            count,
-            "idempotencyBytes",
-            bytes,
-            "outcomes",
-            count,
-            "outcomeBytes",
-            bytes,
-            "retryAfterMs",
-            retryAfterMs));
+            "idempotencyRecords", count, "idempotencyBytes", bytes, "retryAfterMs", retryAfterMs));
   }
 
   /** A commit that is not tried again has conflicted. */

@@ -527,8 +527,6 @@ abstract class IdempotencyTableContract extends CrashFixture {
     assertThat(full.context())
         .containsEntry("idempotencyRecords", 3L)
         .containsEntry("idempotencyBytes", 3L * (ROW_HEAD + 1))
-        .containsEntry("outcomes", 3L)
-        .containsEntry("outcomeBytes", 3L * (ROW_HEAD + 1))
         .containsEntry("retryAfterMs", flushed ? 1_000L : 1L);
     clock.advance(SECOND);
     store().flush();

@@ -65,13 +65,6 @@ final class ChartNotesTest {
   }
 
   @Test
-  void deprecatedFollowers_getAWarning() {
-    assertThat(Chart.notes("ci/everything-values.yaml"))
-        .contains("WARNING: the value \"followers\" is deprecated");
-    assertThat(Chart.notes("ci/minimal-values.yaml")).doesNotContain("is deprecated");
-  }
-
-  @Test
   void others_areToldWhatIsSpecial() {
     assertThat(Chart.notes("ci/diagnostic-values.yaml")).contains("DIAGNOSTIC MODE");
     assertThat(Chart.notes("ci/minimal-values.yaml"))

@@ -210,22 +210,16 @@ final class ChartSettingsTest {
   }
 
   @Test
-  void deprecatedFollowers_giveTheSettingsOfMirrors() {
-    assertThat(settingsOfAMirror("followers"))
-        .containsValue("http://a:8080")
-        .isEqualTo(settingsOfAMirror("mirrors"));
-  }
-
-  private static Map<String, String> settingsOfAMirror(String value) {
+  void mirror_getsItsSettings() {
     Map<String, String> set =
         Map.of(
-            value + ".a.url",
+            "mirrors.a.url",
             "http://a:8080",
-            value + ".a.prefix",
+            "mirrors.a.prefix",
             "p/",
-            value + ".a.tokenSecret",
+            "mirrors.a.tokenSecret",
             "reader");
-    return settings(Chart.render(MINIMAL, set));
+    assertThat(settings(Chart.render(MINIMAL, set))).containsValue("http://a:8080");
   }
 
   @Test

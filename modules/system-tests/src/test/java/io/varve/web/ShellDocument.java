@@ -212,7 +212,7 @@ public final class ShellDocument {
         .replaceAll("(\"nextPageToken\":\")[^\"]+", "$1<token>")
         .replaceAll(
             "(\"(?:opsPerSecond|averageOpsPerSecond|bestOpsPerSecond|rsd|lastDurationMs"
-                + "|uptimeSeconds|sstBytes|diskFreeBytes|bytesInFlight|memtableBytes|overlayBytes|bytes|seconds"
+                + "|uptimeSeconds|sstBytes|diskFreeBytes|bytesInFlight|memtableBytes|bytes|seconds"
                 + "|expectedBytes|durationMs|ceiling|files|windowSeconds|perSecond|committedPerSecond"
                 + "|p50Ms|p90Ms|p99Ms|lastBytes|watchers|openTransactionBytes|maxHistoryBytes)\":)[0-9.Ee+-]+",
             "$1<n>");
