@@ -1,6 +1,7 @@
 package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
@@ -10,6 +11,8 @@ import io.swagger.v3.parser.core.models.ParseOptions;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
 import io.varve.model.ErrorCode;
 import java.io.IOException;
+import java.net.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -136,8 +139,13 @@ final class OpenApiIT {
   }
 
   private static void assertResponse(
-      JsonNode document, Operation operation, String status, JsonNode response) {
+      JsonNode document, Operation operation, String status, JsonNode written) {
     String where = operation + " responding with " + status;
+    assertThat(written.has("$ref"))
+        .as(where + " refers to its error")
+        .isEqualTo(Integer.parseInt(status) >= 400);
+    JsonNode response =
+        written.has("$ref") ? document.at(written.get("$ref").asString().substring(1)) : written;
     assertThat(response.path("description").asString("")).as(where).isNotBlank();
     assertThat(response.path("headers").propertyNames())
         .as(where)
@@ -161,6 +169,29 @@ final class OpenApiIT {
               assertThat(value.path("status").asInt()).as(where).hasToString(status);
               assertThat(response.get("description").asString()).contains(example.getKey());
             });
+  }
+
+  /** The validator must follow references, or it would accept any error. */
+  @Test
+  void contract_checksTheErrorsThatTheDocumentRefersTo() {
+    Api.Response error = new Api(port).get("/v1/kv/missing");
+    var withoutHeader =
+        HttpHeaders.of(
+            error.headers().map(), (name, _) -> !name.equalsIgnoreCase("Varve-Store-Id"));
+    byte[] wrongBody =
+        error
+            .body()
+            .replaceFirst("\\{", "{\"retryAfterMs\":\"soon\",")
+            .getBytes(StandardCharsets.UTF_8);
+
+    assertThatThrownBy(() -> check(new Api.Response(404, withoutHeader, error.bytes())))
+        .hasMessageContaining("Varve-Store-Id");
+    assertThatThrownBy(() -> check(new Api.Response(404, error.headers(), wrongBody)))
+        .hasMessageContaining("integer expected");
+  }
+
+  private static void check(Api.Response response) {
+    Contract.check("GET", "/v1/kv/missing", new String[0], response);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.varve.web.openapi;
 
+import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.examples.Example;
 import io.swagger.v3.oas.models.media.Content;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springdoc.core.customizers.OperationCustomizer;
@@ -30,6 +32,9 @@ final class ErrorResponses implements OperationCustomizer {
 
   private static final String FIRST_ERROR = "400";
   private static final String PROBLEM = "#/components/schemas/Problem";
+
+  /** An error code in a description that {@link #describe} has written. */
+  private static final Pattern CODE = Pattern.compile("`([A-Z_]+)`: ");
 
   /** Errors that every operation may return. */
   static final Set<ErrorCode> COMMON =
@@ -75,6 +80,38 @@ final class ErrorResponses implements OperationCustomizer {
     return Map.of(
         "NotFound", toResponse(List.of(ErrorCode.NOT_FOUND)),
         "MethodNotAllowed", toResponse(List.of(ErrorCode.METHOD_NOT_ALLOWED)));
+  }
+
+  /**
+   * Replaces the error responses of {@code operation} with references, so that each is stated once.
+   */
+  static void moveToComponents(Operation operation, Components components) {
+    operation
+        .getResponses()
+        .replaceAll(
+            (status, response) -> {
+              if (status.compareTo(FIRST_ERROR) < 0) {
+                return response;
+              }
+              String name = componentName(status, response);
+              ApiResponse earlier = components.getResponses().putIfAbsent(name, response);
+              if (earlier != null && !earlier.equals(response)) {
+                throw new IllegalStateException(
+                    "Two different error responses have the name " + name + ".");
+              }
+              return new ApiResponse().$ref("#/components/responses/" + name);
+            });
+  }
+
+  /** Returns a name such as {@code Error404-KEY_NOT_FOUND}, with the codes that are not common. */
+  private static String componentName(String status, ApiResponse response) {
+    String prefix = (response.getContent() == null ? "HeadError" : "Error") + status;
+    return CODE.matcher(response.getDescription())
+        .results()
+        .map(code -> ErrorCode.valueOf(code.group(1)))
+        .filter(code -> !COMMON.contains(code))
+        .map(code -> "-" + code.name())
+        .collect(Collectors.joining("", prefix, ""));
   }
 
   private static Set<ErrorCode> codes(Method method) {

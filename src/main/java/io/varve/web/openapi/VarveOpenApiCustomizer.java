@@ -86,6 +86,9 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     document.setPaths(paths(document.getPaths()));
     document.getPaths().forEach(VarveOpenApiCustomizer::finish);
     addComponents(document);
+    document.getPaths().values().stream()
+        .flatMap(item -> item.readOperations().stream())
+        .forEach(operation -> ErrorResponses.moveToComponents(operation, document.getComponents()));
     document.getTags().sort(Comparator.comparing(Tag::getName));
   }
 
