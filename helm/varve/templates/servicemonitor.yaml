@@ -25,7 +25,7 @@ spec:
           {{- include "varve.metricsToken" . | nindent 10 }}
       {{- end }}
       relabelings:
-        # The name of the pod survives a restart, its address does not. So the series continue, and VarveRestarted works.
+        # The name of the pod survives a restart, its address does not. So the series continue.
         - sourceLabels:
             - __meta_kubernetes_pod_name
           targetLabel: instance

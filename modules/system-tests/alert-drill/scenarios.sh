@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The scenarios of the drill. They run at the same time, each on its own servers. The file "run" has their functions and variables.
-scenarios=(engine disk quota cluster readers small slow mirror watchers clients checkpoint damage prune compaction tokens jwt clock healthy)
+scenarios=(engine disk quota cluster small slow mirror history_bound holds backup checkpoint damage prune tokens jwt clock healthy)
 
 # No alert may fire here.
 healthy() {
@@ -27,13 +27,11 @@ engine() {
   fault 'hang sync:rocksdb:low:*'
   for _ in {1..6}; do flush_one; done
   sleep 2
-  cause 'The disk fails each sync during a compaction' BackgroundError.critical EngineNotOpen.critical
-  cause 'Two writes a second to a store whose disk has failed' {ErrorRatio,MultiBurnSlo}.{warning,critical}
+  cause 'The disk fails each sync during a compaction' EngineNotOpen.critical
+  cause 'Two writes a second to a store whose disk has failed' ErrorRatio.{warning,critical}
   fault 'fail sync:*/db*'
   remedy 'The disk works again'
-  cause 'The store is reopened after its disk failed' BackgroundError.warning
   fault
-  remedy None
 }
 
 slow() {
@@ -41,12 +39,9 @@ slow() {
   start
   writes 1 load
   settle
-  cause 'Each sync of the log takes 1.5 s' {WalSyncSlow,CommitSlow}.{warning,critical} RequestsSlow.critical
+  cause 'Each sync of the log takes 1.5 s' RequestsSlow.critical
   fault 'delay sync:*/log/*'
-  cause 'Each sync takes 1.5 s; three clients write 1 MiB at once, every 20 s' LockWait.critical
-  every $((20 / faster)) curl -s --parallel --parallel-immediate -X PUT --data-binary @data/megabyte "$url/v1/kv/large/[1-3]"
   remedy 'The disk is fast again'
-  kill $!
   fault
   cleared
   cause 'A sync of the log hangs' WritesStuck.critical
@@ -55,31 +50,19 @@ slow() {
   fault
 }
 
-compaction() {
-  use compaction 8003
-  start
-  settle
-  cause 'A compaction hangs; a flush every 2 s' CompactionBehind.warning WriteStall.{warning,critical}
-  fault 'hang sync:rocksdb:low:*'
-  every "$((faster > 1 ? 0 : 1)).$((faster > 1 ? 2 : 9))" flush_one
-  remedy 'The compaction continues'
-  fault
-  kill $!
-}
-
 disk() {
   use disk 8004
   mount -t tmpfs -o size=256m tmpfs data/disk
   start
   writes 1 load
   settle
-  cause 'Another file takes 8 MiB more of a disk of 256 MiB every 15 s' DiskLow.{warning,critical} {WritesRefused.critical.disk,GrowthForecast.critical}
+  cause 'Another file takes 8 MiB more of a disk of 256 MiB every 15 s' DiskLow.{warning,critical} WritesRefused.critical.disk
   while (($(df --output=avail -m data/disk | tail -1) > 16)); do
     head -c 8M /dev/zero >> data/disk/other
     sleep $((15 / faster))
   done
   fired WritesRefused.critical.disk@disk
-  kill $! # The errors of the writer would keep VarveMultiBurnSlo firing for half an hour after the remedy.
+  kill $!
   remedy 'The file is deleted'
   rm data/disk/other
 }
@@ -89,11 +72,11 @@ quota() {
   start --varve.disk.max-store-bytes=64MB --varve.log.{segment-bytes=256KB,keep-age=1s} --varve.prune.keep-age=1s
   settle
   head -c 256K data/megabyte > data/quarter
-  cause 'Writes fill 96 % of a quota of 64 MiB' QuotaNearlyFull.critical GrowthForecast.warning
+  cause 'Writes fill 96 % of a quota of 64 MiB' QuotaNearlyFull.critical
   local key
   for key in {1..14}; do put "large/$key/[1-4]" @data/megabyte && reclaim && sleep 1; done
   sleep 5
-  until [[ -e firing/GrowthForecast.warning@quota && -e firing/QuotaNearlyFull.critical@quota ]] || ((SECONDS > deadline)); do
+  until [[ -e firing/QuotaNearlyFull.critical@quota ]] || ((SECONDS > deadline)); do
     if (($(metric varve_db_bytes) < 64 * 1048576 * 96 / 100)); then
       put "large/$((key += 1))" @data/quarter && admin flush && admin prune && sleep 3
     else
@@ -110,81 +93,42 @@ quota() {
 
 reclaim() { admin flush && admin prune '{"keepVersions":1,"keepAge":"PT0S"}' && admin compact; }
 
-readers() {
-  use readers 8006
-  start --server.tomcat.connection-timeout=1h
+history_bound() {
+  use history 8006
+  start --varve.prune.{interval=10s,keep-age=1d,keep-versions=1,max-history-bytes=4MB}
   settle
-  for _ in 1 2 3; do put 'large/[1-50]' @data/megabyte && admin flush; done
-  cause 'A client reads a stream of 50 MiB at 1 kB a second' OldSnapshot.warning
-  curl -s --limit-rate 1k -H 'Accept: application/x-ndjson' "$url/v1/entries?prefix=large/" > /dev/null &
-  local stream=$! slow=("${raised[@]}")
-  raised=()
-  pause 60
-  cause 'A read hangs on the disk, while prune and compaction replace its files' Reclaimable.warning
-  fault 'hang read:varve-scans*.sst'
-  curl -s -o /dev/null "$url/v1/entries?prefix=large/3" &
-  sleep 2
-  reclaim
-  remedy 'The read returns'
-  fault
-  raised=("${slow[@]}")
-  remedy 'The client disconnects'
-  kill $stream
+  cause 'A key of 1 MiB is overwritten every 5 s, with 4 MiB for history' HistoryShortened.warning
+  every 5 overwrite
+  remedy 'A restart with a retention of a second'
+  kill $!
+  crash && start --varve.prune.{interval=10s,keep-age=1s,max-history-bytes=1GB}
 }
 
-# Eight transactions add to one counter, so seven of them conflict.
-contend() {
+overwrite() { put large @data/megabyte && admin flush; }
+
+holds() {
+  use holds 8007
+  start
+  put key
+  settle
   local ids
-  ids=$(curl -s --json '{}' "$url/v1/transactions#[1-8]" | grep -oP '"id":"\K[^"]+' | paste -sd,)
-  post "transactions/{$ids}/operations" '{"operations":[{"add":{"key":"counter","delta":1}}]}'
-  curl -s -X POST "$url/v1/transactions/{$ids}/commit"
+  cause '90 of 100 holds are taken' TableNearlyFull.warning
+  ids=$(post 'admin/holds#[1-90]' '{"ttl":"P1D"}' | jq -r .id | paste -sd,)
+  remedy 'They are released'
+  curl -s -X DELETE "$url/v1/admin/holds/{$ids}"
 }
 
-clients() {
-  use clients 8007
-  start --varve.transaction.timeout=1h
+backup() {
+  use backup 8008
+  mkdir data/bucket
+  mount -t tmpfs -o size=64m tmpfs data/bucket
+  start --varve.backup.url="file:$out/data/bucket"
   writes 1 load
   settle
-  local transaction hold
-  hold=$(post admin/holds '{"ttl":"P2D"}' | jq -r .id)
-  note cause 'A hold is forgotten' OldHold.warning@clients
-  # shellcheck disable=SC2016
-  cause 'A transaction stays open, with `timeout` at 1 h' OldTxn.warning
-  transaction=$(post transactions '{"timeout":"PT1H"}' | jq -r .id)
-  cause 'Eight transactions add to one key, every 3 s' ConflictsHigh.warning
-  every 3 contend
-  remedy 'The clients finish'
-  kill $!
-  curl -s -o /dev/null -X POST "$url/v1/transactions/$transaction/rollback"
-  raised=(OldHold.warning@clients)
-  remedy 'The hold is released'
-  curl -s -X DELETE "$url/v1/admin/holds/$hold"
-}
-
-# Opens a watch whose client is suspended, and writes more than the buffers in between take.
-stalled_watcher() {
-  curl -sN "$url/v1/watch?prefix=large/" > /dev/null &
-  watcher=$!
-  sleep 2
-  kill -STOP $watcher
-  put 'large/[1-40]' @data/megabyte
-}
-
-watchers() {
-  use watchers 8008
-  start --server.tomcat.connection-timeout=1h --varve.log.segment-bytes=4MB
-  writes 1 large/small
-  settle
-  cause 'A watcher stops reading' WatchLag.warning
-  stalled_watcher
-  remedy 'It reads again'
-  kill -CONT $watcher
-  cleared
-  stalled_watcher
-  reclaim
-  cause 'A watcher reads on after the log was trimmed' WatchFailed.warning
-  kill -CONT $watcher
-  remedy None
+  cause 'The disk of the backup becomes read-only' BackupStale.{warning,critical}
+  until mount -o remount,ro data/bucket; do sleep 1; done
+  remedy 'It is writable again'
+  mount -o remount,rw data/bucket
 }
 
 prune() {
@@ -192,7 +136,7 @@ prune() {
   start --varve.prune.{interval=10s,keep-age=1s,keep-versions=1} --varve.flush.{interval=5s,min-bytes=0B}
   every 1 curl -s --rate 1/s -X PUT -d value "$url/v1/kv/key/[1-8]"
   settle
-  cause 'Prune hangs on the disk, while writes continue' PruneStuck.critical JobFailing.warning.prune
+  cause 'Prune hangs on the disk, while writes continue' JobFailing.warning.prune
   fault 'hang *:varve-prune*'
   remedy 'The disk responds'
   fault
@@ -229,7 +173,7 @@ checkpoint() {
   admin "checkpoints/$id/verify"
   remedy 'The checkpoint is deleted'
   curl -s -X DELETE "$url/v1/admin/checkpoints/$id"
-  cause 'The disk of the checkpoints becomes read-only; one is due each minute' JobFailing.warning.checkpoint CheckpointStale.warning
+  cause 'The disk of the checkpoints becomes read-only; one is due each minute' JobFailing.warning.checkpoint
   until mount -o remount,ro data/backup; do sleep 1; done
   remedy 'It is writable again'
   mount -o remount,rw data/backup
@@ -246,12 +190,10 @@ mirror() {
   use mirror 8012
   settle
   cause 'A mirror is configured for a range that has keys' MirrorBlocked.warning
-  note cause 'The process is killed and started again' Restarted.warning@mirror
   crash && start "${follow[@]}"
   # shellcheck disable=SC2016
   remedy 'A restart with `overwrite`'
   crash && start "${follow[@]}" --varve.mirrors.copy.overwrite=true
-  note remedy 'None; counted from a second restart' Restarted.warning@mirror
   pause 120
   use source 8011
   cause 'The process is killed' Down.critical
@@ -336,15 +278,9 @@ small() {
   start
   put key
   settle
-  note cause 'Native memory leaks, up to 96 % of a limit of 640 MiB' MemoryHigh.{warning,critical}@small
+  cause 'Native memory leaks, up to 96 % of a limit of 640 MiB' MemoryHigh.{warning,critical}
   fault leak $((640 * 96 / 100 - $(metric varve_process_rss_bytes) / 1048576))
   put key
-  cause 'A client reads at full speed; the quota is 5 % of a processor' CpuHigh.warning
-  echo 5000 > "$(compgen -G "$DRILL_CGROUP/cpu.cfs_quota_us" || echo "$DRILL_CGROUP/cpu.max")"
-  curl -s "$url/v1/kv/key#[1-99999999]" > /dev/null &
-  remedy 'The client stops'
-  kill $!
-  raised=(MemoryHigh.{warning,critical}@small)
   remedy 'The memory is released'
   fault
   put key
@@ -370,19 +306,7 @@ cluster() {
   [[ $first == n1 ]] || admin cluster/transfer '{"to":"n1"}'
   writes 1 load
   settle
-  use n1 8021
-  cause 'The disk of the leader hangs' NodeStalled.warning
-  fault 'hang sync:*'
-  remedy 'The disk responds'
-  fault
-  cleared
-  admin cluster/transfer '{"to":"n1"}'
   use n3 8023
-  cause 'The disk of a node that follows hangs' NodeBehind.warning
-  fault 'hang sync:*'
-  remedy 'The disk responds'
-  fault
-  cleared
   cause 'One of three nodes is killed' NoMargin.warning@$job
   crash
   remedy 'It is started'
@@ -408,10 +332,4 @@ cluster() {
   cause 'A node starts with a damaged file' NodeRepair.warning@n3
   crash && echo damaged > data/n3/db/CURRENT && node 3
   remedy 'None; it takes a copy'
-  cause 'The leader is suspended for 5 s, four times' LeaderChanges.warning@$job
-  for _ in {1..4}; do
-    first=$(leader)
-    signal STOP "$first" && sleep 5 && signal CONT "$first" && sleep 5
-  done
-  remedy None
 }

@@ -46,7 +46,6 @@ public final class MaintenanceMeters implements MeterBinder {
         .register(registry);
     flushed("varve.flush.keys", FlushResult::keys, "Keys written").register(registry);
     flushed("varve.flush.versions", FlushResult::versions, "Versions written").register(registry);
-    flushed("varve.flush.commits", FlushResult::commits, "Commits written").register(registry);
     flushed("varve.flush.collapsed", FlushResult::collapsed, "Obsolete versions dropped")
         .register(registry);
     pruned("varve.prune", PruneResult::bytes, "Bytes of keys and values removed")

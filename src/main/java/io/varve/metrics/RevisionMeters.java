@@ -1,6 +1,5 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -67,11 +66,6 @@ public final class RevisionMeters implements MeterBinder {
             "The newest revision that can be read")
         .register(registry);
     gauge(
-            "varve.revision.durable",
-            s -> s.store().durable().value(),
-            "The newest revision that survives a power failure")
-        .register(registry);
-    gauge(
             "varve.revision.durability.lag",
             s -> s.store().countUnflushedAbove(s.store().durable()),
             "Revisions that can be read and would not survive a power failure")
@@ -81,20 +75,6 @@ public final class RevisionMeters implements MeterBinder {
             s -> s.revisions().flushed().value(),
             "The newest revision in SST files")
         .register(registry);
-    statusGauge(
-            "varve.revision.compacted",
-            s -> s.revisions().prunedTo().value(),
-            "The highest safe point: the oldest revision at which all keys are readable without a"
-                + " hold")
-        .register(registry);
-    FunctionCounter.builder("varve.clock.steps.back", this, self -> self.stepsBack())
-        .description("How often the clock went back by more than a second")
-        .register(registry);
-  }
-
-  private double stepsBack() {
-    StoreStatus seen = status.get();
-    return seen == null ? 0 : seen.clockStepsBack();
   }
 
   private void bindVersions(MeterRegistry registry) {
@@ -111,11 +91,6 @@ public final class RevisionMeters implements MeterBinder {
             s -> s.store().memTableBytes(),
             "Estimated heap used by the memtables (unflushed data)")
         .baseUnit("bytes")
-        .register(registry);
-    statusGauge(
-            "varve.memtable.versions",
-            s -> s.unflushed().versions(),
-            "Unflushed versions in the memtables")
         .register(registry);
     statusGauge(
             "varve.log",

@@ -1,7 +1,5 @@
 package io.varve.web.filter;
 
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.varve.model.LimitErrors;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.limits.CallerRateLimits;
@@ -35,26 +33,15 @@ public final class RateLimitFilter implements ApiFilter {
   private final CallerTokenBuckets upkeep;
   private final @Nullable CallerTokenBuckets requests;
   private final @Nullable CallerTokenBuckets bytes;
-  private final Counter overRequests;
-  private final Counter overBytes;
 
-  RateLimitFilter(CallerRateLimits limits, MeterRegistry registry) {
+  RateLimitFilter(CallerRateLimits limits) {
     this.requests = rate(limits.requestsPerSecond(), limits.burst());
     this.bytes = rate(limits.bytesPerSecond(), limits.burst());
     this.upkeep = new CallerTokenBuckets(UPKEEP_PER_SECOND, limits.burst(), System::nanoTime);
-    this.overRequests = counter("requests", registry);
-    this.overBytes = counter("bytes", registry);
   }
 
   private static @Nullable CallerTokenBuckets rate(@Nullable Long perSecond, Duration burst) {
     return perSecond == null ? null : new CallerTokenBuckets(perSecond, burst, System::nanoTime);
-  }
-
-  private static Counter counter(String limit, MeterRegistry registry) {
-    return Counter.builder("varve.requests.throttled")
-        .tag("type", limit)
-        .description("Requests refused because their caller was over a rate, by limit")
-        .register(registry);
   }
 
   /** Whether there is a limit. */
@@ -115,26 +102,25 @@ public final class RateLimitFilter implements ApiFilter {
   }
 
   /** The limit that a caller is over, and for how long. */
-  private record Excess(CallerTokenBuckets rate, Counter refusals, long waitNanos) {}
+  private record Excess(CallerTokenBuckets rate, String unit, long waitNanos) {}
 
   /** Counts a request and returns null, unless the caller is over a limit. */
   private @Nullable Excess take(String caller) {
-    Excess excess = take(bytes, caller, 0, overBytes);
-    return excess != null ? excess : take(requests, caller, 1, overRequests);
+    Excess excess = take(bytes, caller, 0, "bytes");
+    return excess != null ? excess : take(requests, caller, 1, "requests");
   }
 
   private static @Nullable Excess take(
-      @Nullable CallerTokenBuckets rate, String caller, long units, Counter refusals) {
+      @Nullable CallerTokenBuckets rate, String caller, long units, String unit) {
     long waitNanos = rate == null ? 0 : rate.tryTake(caller, units);
-    return rate == null || waitNanos == 0 ? null : new Excess(rate, refusals, waitNanos);
+    return rate == null || waitNanos == 0 ? null : new Excess(rate, unit, waitNanos);
   }
 
   private void requireUpkeep(String caller, BooleanSupplier isUpkeep, Excess excess) {
     if (!isUpkeep.getAsBoolean() || upkeep.tryTake(caller, 1) > 0) {
-      excess.refusals().increment();
       throw LimitErrors.tooManyRequests(
           "This caller is over the limit of %s %s per second. Try again later."
-              .formatted(excess.rate().perSecond(), excess.refusals().getId().getTag("type")),
+              .formatted(excess.rate().perSecond(), excess.unit()),
           excess.rate().perSecond(),
           TimeUnit.NANOSECONDS.toMillis(excess.waitNanos()) + 1);
     }

@@ -61,34 +61,31 @@ public final class BudgetedJsonWriter {
   /** Sends this as the whole body of {@code response}. Throws as {@link #sendTo(OutputStream)}. */
   public void sendAsBody(ServletResponse response) throws IOException {
     response.setContentLengthLong(length());
-    var _ = sendTo(response.getOutputStream());
+    sendTo(response.getOutputStream());
   }
 
-  /**
-   * Sends this, once, and frees its buffer. Does not flush. Returns the number of bytes; throws if
-   * the client is gone.
-   */
-  public long sendTo(OutputStream out) throws IOException {
+  /** Sends this, once, and frees its buffer. Does not flush. Throws if the client is gone. */
+  public void sendTo(OutputStream out) throws IOException {
     if (buffer == null) {
-      return sendInSteps(content, out);
+      sendInSteps(content, out);
+      return;
     }
     try {
       if (buffer.length > STEP_BYTES) {
-        return sendInSteps(buffer::writeTo, out);
+        sendInSteps(buffer::writeTo, out);
+      } else {
+        buffer.writeTo(out);
       }
-      buffer.writeTo(out);
-      return buffer.length;
     } finally {
       buffer.release();
     }
   }
 
-  private static long sendInSteps(Content content, OutputStream out) throws IOException {
-    Yielding yielding = new Yielding(out);
-    var steps = new BufferedOutputStream(yielding, STEP_BYTES);
+  private static void sendInSteps(Content content, OutputStream out) throws IOException {
+
+    var steps = new BufferedOutputStream(new Yielding(out), STEP_BYTES);
     write(content, steps);
     steps.flush();
-    return yielding.length;
   }
 
   private static void write(Content content, OutputStream out) throws IOException {
@@ -107,8 +104,6 @@ public final class BudgetedJsonWriter {
 
   /** Lets other virtual threads have the carrier after each write; does not flush. */
   private static final class Yielding extends FilterOutputStream {
-    private long length;
-
     Yielding(OutputStream out) {
       super(out);
     }
@@ -117,7 +112,6 @@ public final class BudgetedJsonWriter {
     @SuppressWarnings("ThreadPriorityCheck") // for a virtual thread this is more than a hint
     public void write(byte[] bytes, int offset, int count) throws IOException {
       out.write(bytes, offset, count);
-      length += count;
       Thread.yield();
     }
 

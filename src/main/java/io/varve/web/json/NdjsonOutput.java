@@ -74,7 +74,7 @@ public final class NdjsonOutput {
 
   /** Adds lines. Throws where the client is gone. */
   public void write(BudgetedJsonWriter lines) throws IOException {
-    var _ = lines.sendTo(out);
+    lines.sendTo(out);
   }
 
   /** Sends the lines so far, or just the headers if there are none. */

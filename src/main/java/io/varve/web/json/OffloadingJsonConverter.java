@@ -67,7 +67,7 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
       if (body.length() >= 0) {
         message.getHeaders().setContentLength(body.length());
       }
-      var _ = body.sendTo(message.getBody());
+      body.sendTo(message.getBody());
     } else {
       super.writeInternal(response, type, message, hints);
     }

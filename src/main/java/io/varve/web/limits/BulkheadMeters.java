@@ -31,8 +31,6 @@ final class BulkheadMeters implements MeterBinder {
     classes.add("varve.inflight.limit", Bulkhead::maxRunning, "Calls that may run at a time");
     var threads = new Gauges<>(registry, "pool", pools.pools());
     threads.add("varve.pool.running", WorkPool::running, "Tasks that run");
-    threads.add("varve.pool.waiting", WorkPool::waiting, "Tasks that wait for a thread");
-    threads.add("varve.pool.threads", WorkPool::threads, "Maximum number of threads");
     gauge("varve.inflight", bytes, ByteBudget::held, "Heap used by request and response bodies")
         .baseUnit("bytes")
         .register(registry);

@@ -151,11 +151,6 @@ public final class WorkPool implements AutoCloseable {
     }
   }
 
-  /** Threads at most. */
-  int threads() {
-    return threads;
-  }
-
   /** Tasks that run now. */
   int running() {
     return executor.getActiveCount();

@@ -19,7 +19,6 @@ final class WatchMeters {
   private final StoreManager stores;
   private final InstantSource clock;
   private final Counter events;
-  private final Counter bytes;
   private final Counter disconnected;
   private final Counter closed;
   private final Counter failed;
@@ -34,11 +33,6 @@ final class WatchMeters {
     this.events =
         Counter.builder("varve.watch.events")
             .description("Commits that were sent to watchers")
-            .register(registry);
-    this.bytes =
-        Counter.builder("varve.watch.sent")
-            .baseUnit("bytes")
-            .description("Bytes of commits that were sent to watchers")
             .register(registry);
     this.disconnected = ended("client", registry);
     this.closed = ended("goaway", registry);
@@ -92,9 +86,8 @@ final class WatchMeters {
   }
 
   /** Counts commits that went to a watcher. */
-  void sent(int commits, long sentBytes) {
+  void sent(int commits) {
     events.increment(commits);
-    bytes.increment((double) sentBytes);
   }
 
   /** Counts a stream that ended with this line. */

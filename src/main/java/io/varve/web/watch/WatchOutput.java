@@ -29,7 +29,6 @@ final class WatchOutput {
   private final ObjectWriter writer;
   private final StoreId storeId;
   private final boolean isSse;
-  private long bytes;
   private long flushedNanos;
 
   /**
@@ -104,7 +103,6 @@ final class WatchOutput {
   void write(byte[] encoded) {
     try {
       response.getOutputStream().write(encoded);
-      bytes += encoded.length;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -113,7 +111,7 @@ final class WatchOutput {
   /** As {@link #write(byte[])}. */
   void write(BudgetedJsonWriter lines) {
     try {
-      bytes += lines.sendTo(response.getOutputStream());
+      lines.sendTo(response.getOutputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -132,12 +130,5 @@ final class WatchOutput {
   /** Returns how long ago something was last sent. */
   long quietNanos() {
     return System.nanoTime() - flushedNanos;
-  }
-
-  /** Returns how many bytes were sent since the last call. */
-  long takeBytes() {
-    long sent = bytes;
-    bytes = 0;
-    return sent;
   }
 }

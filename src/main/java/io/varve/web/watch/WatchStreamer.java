@@ -297,7 +297,7 @@ final class WatchStreamer {
       }
       if (sent > 0) {
         out.flush();
-        meters.sent(sent, out.takeBytes());
+        meters.sent(sent);
       }
     }
   }

@@ -81,6 +81,12 @@ final class AlertRulesTest {
             });
   }
 
+  /** A new alert has to replace an old one. A cause gets a panel instead. */
+  @Test
+  void alerts_areFew() {
+    assertThat(names()).hasSizeLessThanOrEqualTo(25);
+  }
+
   @Test
   void everyRule_hasANameAndSeverityOfItsOwn() {
     assertThat(rules.stream().map(rule -> rule.alert() + " " + rule.severity()))

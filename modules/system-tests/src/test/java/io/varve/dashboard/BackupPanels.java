@@ -22,7 +22,7 @@ final class BackupPanels {
               "Age of the newest checkpoint in the backup. A restore replays the log since then.")
           .query("{{instance}}", "max by (instance) (varve_backup_checkpoint_age_seconds{$here})")
           .query("interval", "max(varve_backup_interval_seconds{kind=\"checkpoint\",$here})")
-          .whenBad("Above twice `varve.backup.interval`: see VarveBackupCheckpointStale."),
+          .whenBad("Above twice `varve.backup.interval`: see VarveBackupStale."),
       lines("Backup uploads", "Bps")
           .wide()
           .shows("Bytes uploaded: the log steadily, and new SST files with each checkpoint.")

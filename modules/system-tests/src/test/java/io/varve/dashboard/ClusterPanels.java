@@ -29,14 +29,14 @@ final class ClusterPanels {
       lines("Stalled nodes", COUNT)
           .shows("Nodes that could not commit as the leader, and have not caught up since: 1.")
           .query("{{instance}}", "max by (instance) (varve_cluster_stalled{$here})")
-          .whenBad("Its disk hangs, or its network drops large packets: see VarveNodeStalled."),
+          .whenBad("Its disk hangs, or its network drops large packets: see VarveNoMargin."),
       lines("Replication lag", "s")
           .shows("Age of the newest state on each node; 0 on the leader. Capped at a minute.")
           .query(
               "{{instance}}", "clamp_max(max by (instance) (varve_cluster_lag_seconds{$here}), 60)")
           .from(1, YELLOW)
           .from(10, RED)
-          .whenBad("Above 10 s the node is not ready: see VarveNodeBehind."),
+          .whenBad("Above 10 s the node is not ready: see VarveNoMargin."),
       lines("Missing entries", COUNT)
           .shows("Raft log entries that the slowest member has yet to acknowledge.")
           .query("missing", "max(varve_cluster_missing{$here})")
@@ -49,7 +49,7 @@ final class ClusterPanels {
       lines("Term", COUNT)
           .shows("The Raft term, which rises with each election.")
           .query("{{instance}}", "max by (instance) (varve_cluster_term{$here})")
-          .whenBad("Steps without a restart: nodes lose their leader; see VarveLeaderChanges."),
+          .whenBad("Steps without a restart: nodes lose their leader; see VarveNoLeader."),
     };
   }
 }

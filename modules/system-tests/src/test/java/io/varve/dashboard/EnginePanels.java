@@ -82,7 +82,7 @@ final class EnginePanels {
                   + " * on (namespace, instance) varve_alarm{type=\"stall\",$here})")
           .query("in RocksDB", "max(rate(varve_rocksdb_stall_seconds_total{$here}[$rate]))")
           .from(0.05, YELLOW)
-          .whenBad("Flush or compaction is behind; see VarveWriteStall."),
+          .whenBad("Flush or compaction is behind; see VarveRequestsSlow."),
       lines("Block cache hit ratio", RATIO)
           .wide()
           .shows("Blocks of SST files found in the cache; none while nothing is read from them.")
@@ -109,7 +109,7 @@ final class EnginePanels {
       lines("SST files", BYTES)
           .shows("Bytes of SST files: live, and total including obsolete ones.")
           .query("{{kind}}", "sum by (kind) (varve_rocksdb_sst_bytes{$here})")
-          .whenBad("Total far above live: a read hangs and pins files. See VarveReclaimable."),
+          .whenBad("Total far above live: a read hangs and pins files. See VarveDiskLow."),
       lines("RocksDB internals", COUNT)
           .shows("Handles, versions of the file list, running compactions, background errors.")
           .query("open handles", "sum(varve_rocksdb_open_handles{$here})")
@@ -138,7 +138,7 @@ final class EnginePanels {
               "in 4 h {{instance}}",
               "max by (instance) (clamp_min("
                   + "predict_linear(varve_disk_free_bytes{$here}[4h], 4 * 3600), 0))")
-          .whenBad("If the forecast reaches the reserve, act now; see VarveGrowthForecast."),
+          .whenBad("If the forecast reaches the reserve, act now; see VarveDiskLow."),
     };
   }
 

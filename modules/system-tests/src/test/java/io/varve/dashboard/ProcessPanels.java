@@ -86,13 +86,14 @@ final class ProcessPanels {
           .query("lag", "max(varve_watch_lag_seconds{$here})")
           .from(60, YELLOW)
           .from(300, RED)
-          .whenBad("If it rises, a client reads slower than others write: see VarveWatchLag."),
+          .whenBad(
+              "If it rises, a client reads slower than others write, and should watch fewer keys."),
       lines("Watch events", "ops")
           .shows("Commits sent to watchers, each as often as it was sent, and watches that ended.")
           .query("sent", "sum(rate(varve_watch_events_total{$here}[$rate]))")
           .query(
               "ended: {{reason}}", "sum by (reason) (rate(varve_watch_ended_total{$here}[$rate]))")
-          .whenBad("Watches that end by errors: see VarveWatchFailed."),
+          .whenBad("If watches end by errors, their clients have received the `code`."),
     };
   }
 
@@ -175,7 +176,7 @@ final class ProcessPanels {
           .shows("Time since the last checkpoint; no data if there is none.")
           .query(
               "age", "max(time() - (varve_checkpoint_last_success_timestamp_seconds{$here} > 0))")
-          .whenBad("Above twice `varve.checkpoint.interval` they fail: see VarveCheckpointStale."),
+          .whenBad("Above twice `varve.checkpoint.interval` they fail: see VarveJobFailing."),
     };
   }
 

@@ -210,9 +210,7 @@ final class PrometheusIT {
   void noAlert_isRaised() {
     List<Sample> raised = prometheus().query("ALERTS{alertstate=\"firing\"}");
     assertThat(raised)
-        .filteredOn(
-            alert ->
-                !alert.labels().getOrDefault("alertname", "").matches("VarveDisk.*|VarveCpu.*"))
+        .filteredOn(alert -> !alert.labels().getOrDefault("alertname", "").matches("VarveDisk.*"))
         .isEmpty();
   }
 

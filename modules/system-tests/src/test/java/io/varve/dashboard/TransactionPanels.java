@@ -169,7 +169,7 @@ final class TransactionPanels {
           .query("p99", quantile("0.99", "varve_wal_sync_duration_seconds_bucket{$here}"))
           .from(0.5, YELLOW)
           .from(1, RED)
-          .whenBad("The disk is slow or shared: see VarveWalSyncSlow."),
+          .whenBad("The disk is slow or shared: see VarveRequestsSlow."),
       lines("Batch size and queue", COUNT)
           .shows("Commits per batch of the commit log, and commits that wait for the log.")
           .query(

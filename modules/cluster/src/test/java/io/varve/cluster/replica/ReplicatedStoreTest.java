@@ -180,7 +180,7 @@ final class ReplicatedStoreTest {
     assertThat(sessions.visible().value()).isEqualTo(entry.records().getLast().revision());
   }
 
-  /** The alert VarveBackgroundError takes each counted reopening for a failure of the disk. */
+  /** An operator takes each counted reopening for a failure of the disk. */
   @Test
   void stepDown_isNotCountedAsAnError() {
     lead(1);
