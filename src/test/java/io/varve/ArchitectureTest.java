@@ -105,7 +105,21 @@ final class ArchitectureTest {
                   "jobs",
                   "backup",
                   "cluster")),
-          Map.entry("embedded", Set.of("model", "clock", "storage.rocksdb", "log", "memtable", "mvcc", "feed", "backpressure", "txn", "checkpoint", "store", "jobs")),
+          Map.entry(
+              "embedded",
+              Set.of(
+                  "model",
+                  "clock",
+                  "storage.rocksdb",
+                  "log",
+                  "memtable",
+                  "mvcc",
+                  "feed",
+                  "backpressure",
+                  "txn",
+                  "checkpoint",
+                  "store",
+                  "jobs")),
           Map.entry("schedules", Set.of("mvcc", "backpressure", "jobs")),
           Map.entry("tracing", Set.of()),
           Map.entry("security.access", Set.of("model")),
@@ -316,7 +330,9 @@ final class ArchitectureTest {
                   "security.access",
                   "security",
                   "etcd.model",
-                  "etcd.server", "etcd.node", "etcd.store",
+                  "etcd.server",
+                  "etcd.node",
+                  "etcd.store",
                   "web.limits",
                   "web.http",
                   "web.request",
@@ -341,7 +357,9 @@ final class ArchitectureTest {
           Map.entry("etcd.model", Set.of("etcd.api")),
           Map.entry("etcd.kv", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node")),
           Map.entry("etcd.watch", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node")),
-          Map.entry("etcd.server", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node", "etcd.kv", "etcd.watch")),
+          Map.entry(
+              "etcd.server",
+              Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node", "etcd.kv", "etcd.watch")),
           // The machine and the packages below it know nothing of the store.
           Map.entry("evm.crypto", Set.of()),
           Map.entry("evm.model", Set.of("evm.crypto")),
@@ -515,7 +533,9 @@ final class ArchitectureTest {
         noClasses()
             .that(
                 inLayers(
-                    "model", "embedded", "jobs",
+                    "model",
+                    "embedded",
+                    "jobs",
                     "storage",
                     "storage.rocksdb",
                     "log",

@@ -1,25 +1,27 @@
 package io.varve.libraries;
 
-import org.junit.jupiter.api.BeforeAll;
-import java.nio.file.Files;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import org.junit.jupiter.api.TestInstance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.ServerProcess;
+import io.varve.client.VarveClient;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.varve.ServerProcess;
-import io.varve.client.VarveClient;
-import org.junit.jupiter.api.Test;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the programs of {@code docs/use/embedded.md} and the README as a project of their own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EmbeddedProjectIT {
-  private static final Path SOURCES = Path.of("modules/system-tests/src/test/resources/embedded-project");
+  private static final Path SOURCES =
+      Path.of("modules/system-tests/src/test/resources/embedded-project");
 
   private final Path directory;
   private final String guide = Files.readString(Path.of("docs/use/embedded.md"));
@@ -29,8 +31,15 @@ final class EmbeddedProjectIT {
     this.directory = directory;
     String readme = Files.readString(Path.of("README.md"));
     String example = block(readme.substring(readme.indexOf("## As a library")), "java");
-    project = new UserProject(Path.of(System.getProperty("java.home")), SOURCES, directory,
-        text -> text.replace("{{dependency}}", block(guide, "xml")).replace("{{guide}}", block(guide, "java")).replace("{{readme}}", example));
+    project =
+        new UserProject(
+            Path.of(System.getProperty("java.home")),
+            SOURCES,
+            directory,
+            text ->
+                text.replace("{{dependency}}", block(guide, "xml"))
+                    .replace("{{guide}}", block(guide, "java"))
+                    .replace("{{readme}}", example));
   }
 
   private static String block(String document, String language) {
@@ -41,14 +50,24 @@ final class EmbeddedProjectIT {
 
   @BeforeAll
   void build() throws Exception {
-    project.maven("compile", "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:build-classpath", "-Dmdep.outputFile=target/class-path");
+    project.maven(
+        "compile",
+        "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:build-classpath",
+        "-Dmdep.outputFile=target/class-path");
   }
 
   @Test
   void core_bringsNoFramework() throws IOException {
     assertThat(libraries().split(File.pathSeparator, -1))
         .extracting(jar -> String.valueOf(Path.of(jar).getFileName()).replaceFirst("-\\d.*", ""))
-        .containsExactlyInAnyOrder("varve-core", "rocksdbjni", "slf4j-api", "jackson-databind", "jackson-core", "jackson-annotations", "jspecify");
+        .containsExactlyInAnyOrder(
+            "varve-core",
+            "rocksdbjni",
+            "slf4j-api",
+            "jackson-databind",
+            "jackson-core",
+            "jackson-annotations",
+            "jspecify");
   }
 
   @Test
@@ -64,7 +83,8 @@ final class EmbeddedProjectIT {
     Files.move(directory.resolve("shop"), home.resolve("data"));
     try (ServerProcess server = ServerProcess.launch(home, "server", List.of("-Xmx256m"))) {
       server.awaitStarted();
-      try (VarveClient client = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()))) {
+      try (VarveClient client =
+          VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()))) {
         assertThat(client.get("stock/tea").orElseThrow().text()).isEqualTo("9");
         assertThat(client.at(3).get("stock/tea").orElseThrow().text()).isEqualTo("900");
       }
@@ -77,6 +97,14 @@ final class EmbeddedProjectIT {
 
   private String run(String mainClass) throws Exception {
     String classPath = "target/classes" + File.pathSeparator + libraries();
-    return project.run(ServerProcess.PATIENCE, List.of(project.java(), "--enable-native-access=ALL-UNNAMED", "-Dslf4j.internal.verbosity=ERROR", "-cp", classPath, mainClass));
+    return project.run(
+        ServerProcess.PATIENCE,
+        List.of(
+            project.java(),
+            "--enable-native-access=ALL-UNNAMED",
+            "-Dslf4j.internal.verbosity=ERROR",
+            "-cp",
+            classPath,
+            mainClass));
   }
 }

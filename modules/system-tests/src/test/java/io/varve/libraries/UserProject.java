@@ -20,13 +20,17 @@ public final class UserProject {
   private final Path directory;
   private final Path repository;
 
-  /** Copies {@code sources} into {@code directory} for a JDK 17, and passes each file through {@code filter}. */
+  /**
+   * Copies {@code sources} into {@code directory} for a JDK 17, and passes each file through {@code
+   * filter}.
+   */
   public UserProject(Path sources, Path directory, UnaryOperator<String> filter)
       throws IOException {
     this(Jdk17.require(), sources, directory, filter);
   }
 
-  UserProject(Path jdk, Path sources, Path directory, UnaryOperator<String> filter) throws IOException {
+  UserProject(Path jdk, Path sources, Path directory, UnaryOperator<String> filter)
+      throws IOException {
     this.jdk = jdk;
     this.directory = directory;
     this.repository =
