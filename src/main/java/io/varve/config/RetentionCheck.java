@@ -1,7 +1,7 @@
 package io.varve.config;
 
-import io.varve.model.ownership.OwnedRange;
 import io.varve.model.history.RetentionPolicy;
+import io.varve.model.ownership.OwnedRange;
 import java.util.List;
 import java.util.Objects;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;

@@ -2,8 +2,8 @@ package io.varve.web.admin;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.ownership.OwnedRange;
 import io.varve.model.StoreErrors;
+import io.varve.model.ownership.OwnedRange;
 import io.varve.web.json.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

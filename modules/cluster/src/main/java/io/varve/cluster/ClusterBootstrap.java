@@ -161,8 +161,8 @@ final class ClusterBootstrap {
     } else if (!inCluster.isEmpty()) {
       logOnce(
           ("Node %s does not bootstrap a cluster, because node %s already belongs to one. If this"
-                  + " node has lost its disk, the leader must add it again. If its store is the right"
-                  + " one, empty the data directories of the other nodes")
+               + " node has lost its disk, the leader must add it again. If its store is the right"
+               + " one, empty the data directories of the other nodes")
               .formatted(settings.nodeId(), inCluster.getFirst()));
     } else {
       bootstrap();

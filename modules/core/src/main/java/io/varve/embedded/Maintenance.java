@@ -51,7 +51,8 @@ final class Maintenance {
       Path directory,
       Options options) {
     var pruneJob = new PruneJob(stores::store, PruneJob.BUDGET);
-    var flush = runner(new FlushJob(stores::store, FlushJob.MIN_BYTES));
+    // However little there is to flush, because prune sees only what is flushed.
+    var flush = runner(new FlushJob(stores::store, 0));
     var prune = runner(pruneJob);
     var compact = runner(new CompactJob(stores::store));
     var monitor =

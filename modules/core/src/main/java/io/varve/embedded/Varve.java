@@ -8,11 +8,11 @@ import io.varve.checkpoint.CheckpointSettings;
 import io.varve.clock.StoreClock;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobListener;
+import io.varve.model.ErrorCode;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
-import io.varve.model.status.StoreState;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.store.DataDirectory;
 import io.varve.store.RocksDbCheckpointEngine;
@@ -31,8 +31,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,16 +60,25 @@ import org.jspecify.annotations.Nullable;
  * <p>Every method can throw a {@link StoreException}, whose {@link StoreException#code code} tells
  * the reason: {@code SHUTTING_DOWN} after {@link #close}, {@code STORE_UNAVAILABLE} while the store
  * is reopened or restored, and {@code STORAGE_IO} or {@code STORAGE_CORRUPTED} for a failure of the
- * disk. A revision below 0 or above 2^53 - 1 is an {@link IllegalArgumentException}.
+ * disk. A call that has to wait throws {@link CancellationException} if its thread is interrupted;
+ * the call has then written nothing, and the thread stays interrupted. A revision below 0 or above
+ * 2^53 - 1 is an {@link IllegalArgumentException}.
  */
 public final class Varve implements AutoCloseable {
   private static final TransactionOptions SERIALIZABLE =
       TransactionOptions.DEFAULTS.with(Duration.ofMinutes(5));
 
+  private static final Instant LAST_TIME = Instant.parse("9999-12-31T00:00:00Z");
+
   private final InstantSource clock;
   private final Maintenance maintenance;
   private final CheckpointService checkpoints;
   private final StoreManager stores;
+
+  /** Held shared while checkpoints are worked on, and exclusively while the store is closed. */
+  private final ReadWriteLock directoryLock = new ReentrantReadWriteLock();
+
+  private volatile boolean isClosed;
 
   /** Opens a store with settings that {@link Options} does not offer, as the benchmarks do. */
   Varve(StoreOpener opener, TransactionSettings transactions, Options options, JobListener jobs) {
@@ -165,15 +177,22 @@ public final class Varve implements AutoCloseable {
    */
   public <T extends @Nullable Object> Committed<T> execute(Function<Transaction, T> work) {
     Executed<Committed<T>> done =
-        stores
-            .transactions()
-            .execute(
-                SERIALIZABLE,
-                view -> new Committed<T>(apply(work, new Transaction(view, clock)), 0));
-    return new Committed<T>(done.result().result(), done.revision().value());
+        call(
+            () ->
+                stores
+                    .transactions()
+                    .execute(
+                        SERIALIZABLE,
+                        view ->
+                            new Committed<T>(apply(work, new Transaction(view, clock)), 0, false)));
+    return new Committed<T>(done.result().result(), done.revision().value(), done.wrote());
   }
 
-  /** Runs {@code work} like {@link #execute}, and returns the revision of the commit. */
+  /**
+   * Runs {@code work} like {@link #execute}, and returns the revision of the commit. If {@code
+   * work} changes nothing, there is no commit, and the result is the revision that was read; {@link
+   * #execute} tells the two cases apart.
+   */
   public long write(Consumer<Transaction> work) {
     return execute(
             transaction -> {
@@ -204,15 +223,19 @@ public final class Varve implements AutoCloseable {
   }
 
   /**
-   * Runs {@code work} once on the state at {@code time}. Throws as {@link #readAt(long, Function)}
-   * does.
+   * Runs {@code work} once on the state at {@code time}. Commits are dated in whole milliseconds,
+   * so that state includes all commits of the same millisecond. Throws as {@link #readAt(long,
+   * Function)} does.
    */
   public <T extends @Nullable Object> T readAt(Instant time, Function<Snapshot, T> work) {
-    return read(new ReadPoint.AtTime(time), work);
+    Instant inRange =
+        time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time.isAfter(LAST_TIME) ? LAST_TIME : time;
+    return read(new ReadPoint.AtTime(inRange), work);
   }
 
   private <T extends @Nullable Object> T read(ReadPoint point, Function<Snapshot, T> work) {
-    return stores.transactions().<T>read(point, view -> apply(work, new Snapshot(view)));
+    return this.<T>call(
+        () -> stores.transactions().<T>read(point, view -> apply(work, new Snapshot(view))));
   }
 
   private static <S extends Snapshot, T extends @Nullable Object> T apply(
@@ -233,7 +256,9 @@ public final class Varve implements AutoCloseable {
     if (limit < 1) {
       throw new IllegalArgumentException("The limit must be 1 or more, not " + limit + ".");
     }
-    return stores.transactions().history(key.toKey(), limit).stream().map(Version::from).toList();
+    return call(() -> stores.transactions().history(key.toKey(), limit)).stream()
+        .map(Version::from)
+        .toList();
   }
 
   /**
@@ -245,7 +270,7 @@ public final class Varve implements AutoCloseable {
    *     far, which is about an hour; {@code REVISION_IN_FUTURE} and {@code REVISION_LOST}
    */
   public Watch watch(Range range, long afterRevision) {
-    return new Watch(stores, range.toKeyRange(), new Revision(afterRevision));
+    return call(() -> new Watch(stores, range.toKeyRange(), new Revision(afterRevision)));
   }
 
   /**
@@ -273,14 +298,18 @@ public final class Varve implements AutoCloseable {
    */
   public Committed<Long> revertCommit(long revision) {
     var commit = new Revision(revision);
-    KeyRanges keys = stores.store().commitReader().keysOf(commit, KeyRanges.ALL);
+    KeyRanges keys = call(() -> stores.store().commitReader().keysOf(commit, KeyRanges.ALL));
     return revert(new RevertRequest.OfCommit(keys, commit, false));
   }
 
   private Committed<Long> revert(RevertRequest request) {
     Executed<Long> done =
-        stores.transactions().execute(SERIALIZABLE, view -> view.revert(request, _ -> {}).keys());
-    return new Committed<>(done.result(), done.revision().value());
+        call(
+            () ->
+                stores
+                    .transactions()
+                    .execute(SERIALIZABLE, view -> view.revert(request, _ -> {}).keys()));
+    return new Committed<>(done.result(), done.revision().value(), done.wrote());
   }
 
   /**
@@ -292,13 +321,12 @@ public final class Varve implements AutoCloseable {
    *     checkpoint
    */
   public String createCheckpoint() {
-    return uninterrupted(() -> checkpoints.create(CheckpointOrigin.MANUAL).id());
+    return inDirectory(() -> checkpoints.create(CheckpointOrigin.MANUAL).id());
   }
 
   /** Returns the ids of all checkpoints, the newest first. */
   public List<String> listCheckpoints() {
-    requireOpen();
-    return checkpoints.list().stream().map(Checkpoint::id).toList();
+    return inDirectory(checkpoints::list).stream().map(Checkpoint::id).toList();
   }
 
   /**
@@ -307,9 +335,8 @@ public final class Varve implements AutoCloseable {
    * @throws StoreException {@code CHECKPOINT_NOT_FOUND} and {@code JOB_RUNNING}
    */
   public void deleteCheckpoint(String id) {
-    requireOpen();
     var _ =
-        uninterrupted(
+        inDirectory(
             () -> {
               checkpoints.delete(id);
               return id;
@@ -324,30 +351,62 @@ public final class Varve implements AutoCloseable {
    *     JOB_RUNNING}, which leave the store unchanged
    */
   public void restoreCheckpoint(String id) {
-    requireOpen();
-    var _ = uninterrupted(() -> checkpoints.restore(id, () -> {}, stores::whileClosed));
+    var _ = inDirectory(() -> checkpoints.restore(id, () -> {}, stores::whileClosed));
   }
 
-  /** After {@link #close}, the directory may belong to another process. */
-  private void requireOpen() {
-    if (stores.state() == StoreState.CLOSED) {
-      throw StoreErrors.shuttingDown();
+  /** Runs work on checkpoints. It ends before {@link #close} gives the directory to others. */
+  private <T> T inDirectory(Supplier<T> work) {
+    directoryLock.readLock().lock();
+    try {
+      return call(() -> uninterrupted(work));
+    } finally {
+      directoryLock.readLock().unlock();
     }
   }
 
   /**
-   * Waits for the commits in progress, flushes, and releases the directory. Idempotent. A store
-   * that is not closed recovers at its next opening, as it does after a crash.
+   * Runs a call. The engine reports an interrupt as a shutdown, and a closed store as unavailable.
+   */
+  private <T extends @Nullable Object> T call(Supplier<T> work) {
+    if (isClosed) {
+      throw StoreErrors.shuttingDown();
+    }
+    try {
+      return work.get();
+    } catch (StoreException e) {
+      if (e.context().containsKey("outcome")) {
+        throw e;
+      } else if (isClosed && e.code() == ErrorCode.STORE_UNAVAILABLE) {
+        throw StoreErrors.shuttingDown();
+      } else if (!isClosed
+          && e.code() == ErrorCode.SHUTTING_DOWN
+          && Thread.currentThread().isInterrupted()) {
+        throw new CancellationException(
+            "The thread was interrupted, so the call has written nothing.");
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Waits for the commits and the checkpoint in progress, flushes, and releases the directory.
+   * Idempotent. A store that is not closed recovers at its next opening, as it does after a crash.
    */
   @Override
   public void close() {
-    maintenance.stop();
-    var _ =
-        uninterrupted(
-            () -> {
-              stores.close();
-              return true;
-            });
+    isClosed = true;
+    directoryLock.writeLock().lock();
+    try {
+      maintenance.stop();
+      var _ =
+          uninterrupted(
+              () -> {
+                stores.close();
+                return true;
+              });
+    } finally {
+      directoryLock.writeLock().unlock();
+    }
   }
 
   /**

@@ -65,6 +65,9 @@ public final class Watch implements AutoCloseable {
       return Optional.empty();
     }
     try {
+      if (!isClosed && watcher.end() != null) {
+        resume(); // first, because a restore may have taken back the commits that were read ahead
+      }
       while (!isClosed && taken.isEmpty()) {
         take();
         long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);

@@ -8,8 +8,6 @@ import java.util.function.Supplier;
 
 /** Writes unflushed data to SST files. */
 public final class FlushJob implements Job<FlushResult> {
-  /** The usual size below which a scheduled flush of logged data waits. */
-  public static final long MIN_BYTES = 4L << 20;
 
   /** Prune sees only flushed commits, and a small one may have deleted much. */
   private static final Duration MAX_AGE = Duration.ofMinutes(2);

@@ -17,8 +17,8 @@ public record MemTableLimits(long flushBytes, long flushCommits, long maxBytes, 
     if (flushBytes < 1 || flushCommits < 1 || maxBytes <= flushBytes || largeCommit < 1) {
       throw new IllegalArgumentException(
           ("The flush thresholds (%s bytes, %s commits) and the size of a large commit (%s writes)"
-                  + " must be positive, and the byte threshold must be below the memtable limit of %s"
-                  + " bytes.")
+               + " must be positive, and the byte threshold must be below the memtable limit of %s"
+               + " bytes.")
               .formatted(flushBytes, flushCommits, largeCommit, maxBytes));
     }
   }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import io.varve.testing.AwaitilityDefaults;
@@ -15,8 +14,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,7 +124,7 @@ final class VarveTest {
 
   @Test
   void flushPruneAndExpiry_runByThemselves() {
-    Options options = QUICK.withDurability(Durability.FLUSH_ONLY).withRetention(1, Duration.ZERO);
+    Options options = QUICK.withRetention(1, Duration.ZERO);
     try (Varve varve = Varve.open(directory, options)) {
       put(varve, "a", "1");
       await().until(() -> varve.stores().store().memTableBytes() == 0);
@@ -172,6 +173,57 @@ final class VarveTest {
       varve.restoreCheckpoint(checkpoint);
       assertRefused(ErrorCode.REVISION_LOST, () -> watch.poll(PATIENCE));
       assertThat(get(varve, "a/1")).contains("1");
+    }
+  }
+
+  @Test
+  void watch_afterARestore_deliversNothingThatItHadReadAhead() throws InterruptedException {
+    try (Varve varve = open()) {
+      put(varve, "a", "kept");
+      String checkpoint = varve.createCheckpoint();
+      put(varve, "a", "lost");
+      try (Watch watch = varve.watch(Range.ALL, 0)) {
+        assertThat(watch.poll(PATIENCE)).isPresent();
+        varve.restoreCheckpoint(checkpoint);
+        assertRefused(ErrorCode.REVISION_LOST, () -> watch.poll(PATIENCE));
+      }
+    }
+  }
+
+  @Test
+  void close_waitsForACheckpointInProgress() {
+    Varve varve = open();
+    put(varve, "a", "1");
+    var checkpoint = CompletableFuture.supplyAsync(varve::createCheckpoint);
+    await()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> Files.exists(directory.resolve("checkpoints")));
+    varve.close();
+    try (Varve reopened = open()) {
+      assertThat(reopened.listCheckpoints()).containsExactly(checkpoint.join());
+    }
+  }
+
+  @Test
+  void call_thatOverlapsTheClose_isToldOfIt() {
+    Varve varve = open();
+    assertRefused(
+        ErrorCode.SHUTTING_DOWN,
+        () ->
+            varve.write(
+                transaction -> {
+                  varve.close();
+                  transaction.put("a", "1");
+                }));
+  }
+
+  @Test
+  void readAt_anyInstant_isAnsweredOrRefused() {
+    try (Varve varve = open()) {
+      put(varve, "a", "1");
+      assertThat(varve.<Long>readAt(Instant.MIN, Snapshot::revision)).isZero();
+      assertRefused(
+          ErrorCode.REVISION_IN_FUTURE, () -> varve.readAt(Instant.MAX, Snapshot::revision));
     }
   }
 

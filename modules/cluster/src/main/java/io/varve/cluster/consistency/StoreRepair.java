@@ -149,8 +149,8 @@ final class StoreRepair {
       if (System.nanoTime() - advancedNanos > COMMIT_TIMEOUT.toNanos()) {
         throw new IOException(
             ("The copy is at Raft entry %s, but the log of this node has stayed at entry %s for %s"
-                    + " s. Check that the leader reaches this node; if it does, remove this node and"
-                    + " add it again with an empty disk.")
+                 + " s. Check that the leader reaches this node; if it does, remove this node and"
+                 + " add it again with an empty disk.")
                 .formatted(index, committed, COMMIT_TIMEOUT.toSeconds()));
       }
       Thread.sleep(POLL);

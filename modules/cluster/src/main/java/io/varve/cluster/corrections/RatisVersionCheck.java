@@ -35,7 +35,7 @@ public final class RatisVersionCheck {
     if (!isShadowed(loader)) {
       throw new StartRefusedException(
           ("The class %s is loaded from Ratis and not from Varve, so a full disk could erase the"
-                  + " vote of this node. Put Varve's classes before ratis-common on the class path.")
+               + " vote of this node. Put Varve's classes before ratis-common on the class path.")
               .formatted(SHADOWED_CLASS));
     }
   }
