@@ -12,6 +12,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.store.DataDirectory;
