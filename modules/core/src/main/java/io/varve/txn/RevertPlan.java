@@ -180,7 +180,7 @@ final class RevertPlan {
   }
 
   private boolean isSame(Key key, @Nullable Value one, @Nullable Value other) {
-    return one == null || other == null
+    return (one == null || other == null)
         ? Objects.equals(one, other)
         : ruleOf(key).isSame(one, other);
   }
