@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.NetUtil;
 import io.varve.etcd.model.Connection;
 import io.varve.etcd.model.Credentials;
+import io.varve.etcd.model.EtcdSettings;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -33,6 +33,7 @@ import io.varve.etcd.model.Allocation;
 import io.varve.etcd.model.Caller;
 import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.EtcdSettings;
 import io.varve.etcd.node.Backend;
 import io.varve.etcd.watch.WatchLimits;
 import io.varve.etcd.watch.WatchStream;

@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.varve.etcd.model.Allocation;
+import io.varve.etcd.model.EtcdSettings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,6 +11,7 @@ import io.varve.etcd.model.Allocation;
 import io.varve.etcd.model.Credentials;
 import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.EtcdSettings;
 import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

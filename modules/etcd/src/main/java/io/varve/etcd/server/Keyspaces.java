@@ -2,6 +2,7 @@ package io.varve.etcd.server;
 
 import io.varve.etcd.kv.Keyspace;
 import io.varve.etcd.model.EtcdError;
+import io.varve.etcd.model.EtcdSettings;
 import io.varve.etcd.node.Backend;
 import org.jspecify.annotations.Nullable;
 

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.varve.etcd.model.EtcdSettings;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -62,7 +63,14 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     idleTimeout =
-        context.executor().schedule(() -> context.close(), IDLE_SECONDS, TimeUnit.SECONDS);
+        context
+            .executor()
+            .schedule(
+                () -> {
+                  var _ = context.close();
+                },
+                IDLE_SECONDS,
+                TimeUnit.SECONDS);
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.varve.etcd.kv.Keyspace;
 import io.varve.etcd.kv.RequestCheck;
 import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.EtcdSettings;
 import io.varve.etcd.node.Backend;
 import io.varve.etcd.node.Node;
 import io.varve.etcd.store.SessionStore;

@@ -14,6 +14,7 @@ import io.varve.etcd.api.StatusResponse;
 import io.varve.etcd.model.Credentials;
 import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.EtcdSettings;
 import io.varve.etcd.node.Backend;
 import io.varve.etcd.node.Node;
 import io.varve.etcd.store.SessionStore;

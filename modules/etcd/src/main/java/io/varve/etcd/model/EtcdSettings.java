@@ -1,4 +1,4 @@
-package io.varve.etcd.server;
+package io.varve.etcd.model;
 
 import java.net.URI;
 import java.time.Duration;
@@ -25,13 +25,13 @@ public record EtcdSettings(
   private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
   /** What the calls of a connection may hold without valid credentials; a token has up to 32 KB. */
-  static final int STRANGER_BYTES = 64 << 10;
+  public static final int STRANGER_BYTES = 64 << 10;
 
   /** As many as on the HTTP port, so that file descriptors are left for the store. */
   private static final int MAX_CONNECTIONS = 8192;
 
   /** With authentication, strangers on all connections may hold a quarter of the heap. */
-  int maxConnections(boolean requiresCredentials) {
+  public int maxConnections(boolean requiresCredentials) {
     return Math.clamp(
         heapBytes / STRANGER_BYTES / (requiresCredentials ? 4 : 1), 1, MAX_CONNECTIONS);
   }
@@ -42,19 +42,19 @@ public record EtcdSettings(
   }
 
   /** The heap of one request; protobuf cannot encode much more. */
-  long maxRequestHeapBytes() {
+  public long maxRequestHeapBytes() {
     return Math.min(heapBytes / 4, 1L << 30);
   }
 
-  long maxWatchHeapBytes() {
+  public long maxWatchHeapBytes() {
     return Math.min(heapBytes / 8, 1L << 30);
   }
 
-  long maxLeaseHeapBytes() {
+  public long maxLeaseHeapBytes() {
     return heapBytes / 8;
   }
 
-  String urlOf(String hostAndPort) {
+  public String urlOf(String hostAndPort) {
     return (isEncrypted ? "https://" : "http://") + hostAndPort;
   }
 }
