@@ -19,6 +19,7 @@ import io.varve.web.Api;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -167,16 +168,17 @@ final class EtcdPortIT {
   /** Reads so many chunks of a stream, each of which must be JSON, and returns the last. */
   private static JsonNode lastOfChunks(int port, String call, String body, int chunks)
       throws IOException {
-    try (Socket socket = new Socket("127.0.0.1", port)) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       String request =
-          "POST http://localhost/v3/%s HTTP/1.1\r\n"
-              + "Host: localhost\r\n"
-              + "Accept-Encoding: gzip\r\n"
-              + "Content-Length: %s\r\n\r\n"
-              + "%s";
-      socket
-          .getOutputStream()
-          .write(request.formatted(call, body.length(), body).getBytes(ISO_8859_1));
+          String.join(
+              "\r\n",
+              "POST http://localhost/v3/" + call + " HTTP/1.1",
+              "Host: localhost",
+              "Accept-Encoding: gzip",
+              "Content-Length: " + body.length(),
+              "",
+              body);
+      socket.getOutputStream().write(request.getBytes(ISO_8859_1));
       var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
       List<String> headers = in.lines().takeWhile(line -> !line.isEmpty()).toList();
       assertThat(String.join("\n", headers)).containsIgnoringCase("chunked").doesNotContain("gzip");

@@ -215,7 +215,7 @@ final class RevertModel {
   }
 
   private static boolean isSame(@Nullable KeyValue one, @Nullable KeyValue other) {
-    return one == null || other == null
+    return (one == null || other == null)
         ? Objects.equals(one, other)
         : one.getValue().equals(other.getValue()) && one.getLease() == other.getLease();
   }
