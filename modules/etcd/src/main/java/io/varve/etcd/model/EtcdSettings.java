@@ -37,7 +37,7 @@ public record EtcdSettings(
   }
 
   /** The largest message that is received. */
-  int maxMessageBytes() {
+  public int maxMessageBytes() {
     return maxRequestBytes + MESSAGE_OVERHEAD_BYTES;
   }
 
