@@ -11,6 +11,7 @@ import io.varve.cluster.replica.ReplicaTestAccess;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import io.varve.testing.LogLines;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +75,19 @@ final class FollowerCatchUpTest {
 
     leader.put("x", "new");
     assertThat(added.getCurrent("x")).isEqualTo("new");
+  }
+
+  @Test
+  void snapshot_thatIsInstalled_deletesWhatABrokenTransferHasLeft() throws IOException {
+    Node added = cluster.startAnother();
+    Path broken = added.raftDirectory().resolveSibling("group-copy.tmp").resolve("snapshot-broken");
+    Path left = Files.writeString(Files.createDirectories(broken).resolve("000001.sst"), "old");
+
+    leader.member().add(added.asMember());
+
+    leader.put("x", "new");
+    assertThat(added.getCurrent("x")).isEqualTo("new");
+    assertThat(left).doesNotExist();
   }
 
   @Test

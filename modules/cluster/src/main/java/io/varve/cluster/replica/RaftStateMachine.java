@@ -124,6 +124,7 @@ public final class RaftStateMachine extends BaseStateMachine {
    */
   @Override
   public void pause() {
+    store.snapshots().noteArrival();
     isPaused = true;
   }
 

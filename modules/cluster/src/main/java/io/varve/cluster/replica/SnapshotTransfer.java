@@ -51,6 +51,7 @@ final class SnapshotTransfer implements StateMachineStorage {
 
   private final Path dataDirectory;
   private final Path directory;
+  private final ArrivingSnapshots arriving;
   private final Function<Path, AppliedIndex> creator;
 
   /** Held while a snapshot is created or deleted. */
@@ -85,6 +86,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     // Ratis 3.3.0 sends files under a relative path in a way that the receiver refuses.
     this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
     this.directory = this.dataDirectory.resolve(DIRECTORY);
+    this.arriving = new ArrivingSnapshots(this.dataDirectory.resolve(ARRIVING), System::nanoTime);
     this.creator = creator;
   }
 
@@ -97,11 +99,17 @@ final class SnapshotTransfer implements StateMachineStorage {
       install();
     }
     DurableFiles.deleteTree(directory);
-    DurableFiles.deleteTree(dataDirectory.resolve(ARRIVING));
+    DurableFiles.deleteTree(arriving.directory());
+  }
+
+  /** Notes that the last chunk of a snapshot has arrived; {@link #install} follows. */
+  void noteArrival() {
+    arriving.noteCompletion();
   }
 
   /** Replaces the store with the snapshot that has arrived, from the next time it is opened. */
   void install() {
+    arriving.deleteEnded();
     Path database = directory.resolve(SENT);
     try (Stream<Path> files = Files.list(database)) {
       for (Path file : files.filter(each -> each.toString().endsWith(CHECKSUM_SUFFIX)).toList()) {
@@ -184,9 +192,7 @@ final class SnapshotTransfer implements StateMachineStorage {
 
   /** Whether files of a snapshot are on the disk, to be sent or received. */
   boolean hasFiles() {
-    return isSending()
-        || DurableFiles.hasFiles(directory)
-        || DurableFiles.hasFiles(dataDirectory.resolve(ARRIVING));
+    return isSending() || DurableFiles.hasFiles(directory) || arriving.hasFiles();
   }
 
   /** Whether a snapshot is being created or deleted. Never waits. */
@@ -228,6 +234,6 @@ final class SnapshotTransfer implements StateMachineStorage {
 
   @Override
   public File getTmpDir() {
-    return dataDirectory.resolve(ARRIVING).toFile();
+    return arriving.directory().toFile();
   }
 }

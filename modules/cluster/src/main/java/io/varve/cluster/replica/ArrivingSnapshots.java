@@ -1,0 +1,88 @@
+package io.varve.cluster.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.raft.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The directory in which Ratis collects snapshots, each transfer in a subdirectory of its own.
+ * Ratis never deletes the files of a transfer that broke. They would take disk space, and keep
+ * erased values. Thread-safe.
+ */
+final class ArrivingSnapshots {
+  /** A transfer that has brought no byte for this long is broken. */
+  static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
+  private final Path directory;
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
+  private List<Path> ended = List.of();
+
+  /** The sizes of the files when {@link #hasFiles} last saw them change. */
+  @GuardedBy("this")
+  private Map<Path, Long> sizes = Map.of();
+
+  @GuardedBy("this")
+  private long changedNanos;
+
+  ArrivingSnapshots(Path directory, LongSupplier nanoTime) {
+    this.directory = directory;
+    this.nanoTime = nanoTime;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /** Notes that a transfer is complete. Ratis continues no transfer that began before it. */
+  synchronized void noteCompletion() {
+    try (Stream<Path> transfers = Files.list(directory)) {
+      ended = transfers.toList();
+    } catch (IOException | UncheckedIOException _) {
+      ended = List.of(); // hasFiles or the next start deletes them
+    }
+  }
+
+  /**
+   * Deletes the transfers that {@link #noteCompletion} saw. Ratis must have moved the complete one
+   * away.
+   */
+  synchronized void deleteEnded() {
+    ended.forEach(DurableFiles::deleteTree);
+    ended = List.of();
+  }
+
+  /**
+   * Whether there are files. Deletes them if its calls have seen no change for {@link
+   * #IDLE_TIMEOUT}.
+   */
+  synchronized boolean hasFiles() {
+    Map<Path, Long> now;
+    try (Stream<Path> entries = Files.exists(directory) ? Files.walk(directory) : Stream.empty()) {
+      now =
+          entries
+              .filter(Files::isRegularFile)
+              .collect(Collectors.toMap(file -> file, file -> file.toFile().length()));
+    } catch (IOException | UncheckedIOException _) {
+      return true; // they are changing
+    }
+    if (!now.equals(sizes)) {
+      sizes = now;
+      changedNanos = nanoTime.getAsLong();
+    } else if (!now.isEmpty() && nanoTime.getAsLong() - changedNanos > IDLE_TIMEOUT.toNanos()) {
+      DurableFiles.deleteTree(directory);
+      return false;
+    }
+    return !now.isEmpty();
+  }
+}
