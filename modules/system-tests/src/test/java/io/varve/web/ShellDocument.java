@@ -205,6 +205,8 @@ public final class ShellDocument {
         .replaceAll("\\b[0-9a-f]{32}\\b", "<id>")
         .replaceAll("\\b[0-9a-f]{16}\\b", "<store>")
         .replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z", "<time>")
+        // After a restore, the revisions follow the clock.
+        .replaceAll("\\b\\d{14,15}\\b", "<revision after a restore>")
         // A continuous backup goes on beside the examples.
         .replaceAll("(fromRevision\":|fromRevision: |toRevision: )\\d+", "$1<n>")
         .replaceAll("(<time>\",\"toRevision\":)\\d+", "$1<n>")
