@@ -362,6 +362,10 @@ final class ConsoleIT {
 
   @Test
   void checkpoint_isMadeAndRestoredOnceItsStoreIsNamed() {
+    // The restore of another test has kept the store that it replaced.
+    for (JsonNode earlier : api.get("/v1/admin/checkpoints").json().get("checkpoints")) {
+      api.delete("/v1/admin/checkpoints/" + earlier.get("id").asString());
+    }
     open("#operate");
     browser.click("Create checkpoint");
     browser.awaitText("Created checkpoint");
