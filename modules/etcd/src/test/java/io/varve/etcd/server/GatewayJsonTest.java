@@ -3,12 +3,15 @@ package io.varve.etcd.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.varve.etcd.api.PutRequest;
 import io.varve.etcd.api.TxnRequest;
 import io.varve.etcd.model.EtcdException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +41,14 @@ final class GatewayJsonTest {
           """)
   void whatEitherEtcdAccepts_isAccepted(String sent, String meant) throws Exception {
     assertThat(compare(sent)).isEqualTo(compare(meant)).isNotEqualTo(compare("\"lease\":1"));
+  }
+
+  @Test
+  void nullBody_andBothNamesOfAField_areAccepted() throws InvalidProtocolBufferException {
+    assertThat(GatewayJson.parse(JsonNull.INSTANCE, PutRequest.newBuilder()))
+        .isEqualTo(PutRequest.getDefaultInstance());
+    assertThat(compare("\"range_end\":\"AA==\",\"rangeEnd\":\"Yg==\""))
+        .isEqualTo(compare("\"range_end\":\"Yg==\""));
   }
 
   @ParameterizedTest
