@@ -28,6 +28,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- Not optional here: without it, javac -Xlint warns in every project that uses Watch. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${error-prone.version}</version>
+    </dependency>
     <!-- For the manifests of checkpoints. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>

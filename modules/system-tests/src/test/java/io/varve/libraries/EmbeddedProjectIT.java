@@ -67,7 +67,8 @@ final class EmbeddedProjectIT {
             "jackson-databind",
             "jackson-core",
             "jackson-annotations",
-            "jspecify");
+            "jspecify",
+            "error_prone_annotations");
   }
 
   @Test
