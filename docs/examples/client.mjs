@@ -88,7 +88,7 @@ async function* watch(keys, after) {
 /** Runs work under the lock that Java's VarveClient.lock(name) uses. It gets the fencing token, and a condition for txn. */
 async function withLock(name, owner, work) {
   const me = `${randomUUID()} ${owner}`, holder = `${name}/_holder`, leases = `${name}/_leases/`;
-  const fence = {key: holder, value: {eq: me}};
+  const fence = {key: holder, value: {eq: me}}, held = {key: holder, value: me, ttl: 'PT15S'};
   let lease, renewals;
   try {
     for (;;) {
@@ -97,11 +97,13 @@ async function withLock(name, owner, work) {
       const ahead = {start: leases, end: lease}, touch = {touch: {key: lease, ttl: 'PT15S'}};
       const claim = await txn({
         compare: [{key: lease, value: {eq: me}}, {range: ahead, count: {eq: 0}}],
-        success: [touch, {put: {key: holder, value: me}}],
+        success: [touch, {put: held}],
         failure: [touch, {scan: {...ahead, reverse: true, limit: 1}}],
       }, {once: false});
       if (claim.succeeded) {
-        renewals = setInterval(() => txn({success: [touch]}, {once: false}).catch(console.error), 5_000);
+        // The holder's key expires with the lease. Once it is rewritten, its content type has the token.
+        const extend = {put: {...held, contentType: `text/plain;token=${claim.revision}`}};
+        renewals = setInterval(() => txn({compare: [fence], success: [touch, extend]}, {once: false}).catch(console.error), 5_000);
         return await work(claim.revision, fence);
       }
       const [{touch: {touched}}, {scan: {entries: [predecessor]}}] = claim.results;

@@ -87,10 +87,12 @@ def lock(name, owner):
     """Waits for the lock that Java's VarveClient.lock(name) uses. Yields its fencing token, and a condition for txn."""
     me, holder, leases = f"{uuid.uuid4()} {owner}", name + "/_holder", name + "/_leases/"
     fence, lease, released = {"key": holder, "value": {"eq": me}}, None, threading.Event()
+    held = {"key": holder, "value": me, "ttl": "PT15S"}
 
     def renew():
         while not released.wait(5):
-            txn(success=[touch], once=False)
+            # The holder's key expires with the lease. Once it is rewritten, its content type has the token.
+            txn([fence], [touch, {"put": {**held, "contentType": f"text/plain;token={claim['revision']}"}}], once=False)
 
     try:
         while True:
@@ -99,7 +101,7 @@ def lock(name, owner):
                 lease = txn(success=[join])["results"][0]["put"]["key"]
             ahead, touch = {"start": leases, "end": lease}, {"touch": {"key": lease, "ttl": "PT15S"}}
             claim = txn([{"key": lease, "value": {"eq": me}}, {"range": ahead, "count": {"eq": 0}}],
-                        [touch, {"put": {"key": holder, "value": me}}],
+                        [touch, {"put": held}],
                         [touch, {"scan": {**ahead, "reverse": True, "limit": 1}}], once=False)
             if claim["succeeded"]:
                 break

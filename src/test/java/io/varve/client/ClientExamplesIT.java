@@ -175,15 +175,31 @@ final class ClientExamplesIT {
 
     try (QueueConsumer consumer = outbox.consumer();
         QueueJob job = consumer.take()) {
-      if (job.deliveries() > 5) {
-        job.acknowledge(varve.queue("queues/failed").addition(job.value()));
-      } else {
+      try {
         send(varve.fromJson(job.value(), Mail.class));
         job.acknowledge();
+      } catch (RuntimeException e) {
+        job.fail(e);
       }
     }
     assertThat(handled).containsExactly(new Mail("ada@example.com", "Welcome").toString());
     assertThat(outbox.size()).isZero();
+  }
+
+  @Test
+  void jobInATransaction() throws InterruptedException {
+    VarveQueue orders = varve.queue("queues/orders");
+    orders.add(VarveValue.text("plum"));
+    try (QueueConsumer consumer = orders.consumer();
+        QueueJob job = consumer.take()) {
+      varve.transact(
+          tx -> {
+            job.acknowledge(tx);
+            return tx.update("sold/" + job.value().text(), Long.class, 0L, sold -> sold + 1);
+          });
+    }
+    assertThat(varve.get("sold/plum", Long.class)).contains(1L);
+    assertThat(orders.size()).isZero();
   }
 
   private void send(Object mail) {
@@ -330,7 +346,7 @@ final class ClientExamplesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 25", "README.md, 1"})
+  @CsvSource({"docs/use/java-client.md, 26", "README.md, 1"})
   void document_showsTheseExamples(Path document, int examples) throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");

@@ -85,6 +85,33 @@ final class LockIT {
   }
 
   @Test
+  void status_namesTheHolderAndTheWaiters_andEveryKeyExpires() throws Exception {
+    VarveLock lock = lock("status");
+    HeldLock held = lock.owner("first").acquire();
+    FutureTask<HeldLock> waiter = new FutureTask<>(lock::acquire);
+    Thread.ofVirtual().start(waiter);
+    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+
+    LockStatus status = lock.status();
+
+    assertThat(status.holder()).isEqualTo(new VarveLock.Holder("first", held.token()));
+    assertThat(status.since()).isNotNull().isBefore(status.expiresAt());
+    assertThat(status.waiters())
+        .singleElement()
+        .asString()
+        .endsWith(" pid " + ProcessHandle.current().pid());
+    assertThat(varve.scan(Scan.prefix(lock.name())))
+        .hasSize(3)
+        .allMatch(entry -> entry.value().expiresAt().isPresent());
+    varve.put(
+        lock.holderKey(), leases(lock).getFirst().value().as("text/plain;token=" + held.token()));
+    assertThat(lock.holder()).as("after an extension").contains(status.holder());
+    assertThat(held.release()).isTrue();
+    assertThat(waiter.get().release()).isTrue();
+    assertThat(lock.status()).isEqualTo(new LockStatus(null, null, null, List.of()));
+  }
+
+  @Test
   void release_wakesOnlyTheNextWaiter() throws Exception {
     HeldLock held = lock("order").acquire();
     List<FutureTask<HeldLock>> waiters = new ArrayList<>();

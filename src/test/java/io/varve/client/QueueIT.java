@@ -2,10 +2,13 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.varve.web.VarveServer;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -85,6 +88,179 @@ final class QueueIT {
       assertThat(varve.get("queue-it/stale")).isEmpty();
       assertThat(last.acknowledge()).isTrue();
       assertThat(consumer.poll(Duration.ZERO)).isEmpty();
+    }
+  }
+
+  @Test
+  void failedJob_waits_andKeepsItsError() throws InterruptedException {
+    VarveQueue queue = varve.queue("queue-it/failed");
+    fill(queue, 4);
+    try (QueueConsumer consumer =
+        queue.consumer(LONG_LEASE, new RedeliveryPolicy(3, LONG_LEASE, LONG_LEASE))) {
+      assertThat(
+              consumer.take().fail(new IllegalStateException("no mail", new IOException("down"))))
+          .isEqualTo(QueueJob.Outcome.DELAYED);
+      consumer.take().close();
+      assertThat(consumer.take().value().text()).isEqualTo("2");
+    }
+    assertThat(queue.jobs(10))
+        .extracting(JobInfo::state, JobInfo::failures)
+        .containsExactly(
+            tuple(JobInfo.State.DELAYED, 1L),
+            tuple(JobInfo.State.DELAYED, 1L),
+            tuple(JobInfo.State.RUNNING, 0L),
+            tuple(JobInfo.State.READY, 0L));
+    assertThat(queue.jobs(1).getFirst().error())
+        .isEqualTo("java.lang.IllegalStateException: no mail; caused by java.io.IOException: down");
+    QueueStatus status = queue.status();
+    assertThat(status).isEqualTo(new QueueStatus(1, 1, 2, 0, status.oldest()));
+    assertThat(status.oldest()).isNotNull();
+    assertThat(
+            varve
+                .scan(Scan.prefix("queue-it/failed/"))
+                .filter(entry -> entry.value().expiresAt().isEmpty()))
+        .as("only the jobs are permanent")
+        .hasSize(4);
+  }
+
+  @Test
+  void defaultPolicy_doublesItsDelays() {
+    assertThat(
+            IntStream.of(1, 2, 9, 10, 1_000)
+                .mapToLong(failures -> RedeliveryPolicy.DEFAULT.delay(failures, 0).toSeconds()))
+        .containsExactly(1L, 2L, 256L, 300L, 300L);
+  }
+
+  @Test
+  void lastFailure_makesADeadLetter_whichIsRequeuedWithAllAttempts() throws InterruptedException {
+    VarveQueue queue = varve.queue("queue-it/letters");
+    VarveValue value = VarveValue.json("{}");
+    String id = queue.add(value);
+    var conflict =
+        new VarveException(
+            Problem.of(409, Problem.TRANSACTION_CONFLICT, "", false), FailureKind.REFUSED, null);
+    try (QueueConsumer consumer =
+        queue.consumer(LONG_LEASE, new RedeliveryPolicy(2, Duration.ZERO, Duration.ZERO))) {
+      for (int i = 0; i < QueueConsumer.MAX_ABANDONED_DELIVERIES + 1; i++) {
+        assertThat(consumer.take().fail(new IllegalStateException(conflict)))
+            .isEqualTo(QueueJob.Outcome.NOT_COUNTED);
+      }
+      assertThat(consumer.take().fail(new IOException("first")))
+          .isEqualTo(QueueJob.Outcome.DELAYED);
+      assertThat(consumer.take().fail(new IOException("last")))
+          .isEqualTo(QueueJob.Outcome.DEAD_LETTER);
+
+      assertThat(queue.status()).isEqualTo(new QueueStatus(0, 0, 0, 1, null));
+      assertThat(queue.deadLetters(10))
+          .extracting(JobInfo::id, JobInfo::value, JobInfo::failures, JobInfo::error)
+          .containsExactly(tuple(id, value, 2L, "java.io.IOException: last"));
+      assertThat(queue.requeue(id)).isTrue();
+      assertThat(queue.requeue(id)).isFalse();
+      QueueJob again = consumer.take();
+      assertThat(List.of(again.id(), again.value(), again.attempt()))
+          .containsExactly(id, value, 1L);
+      assertThat(again.acknowledge()).isTrue();
+    }
+    assertThat(varve.keys(Scan.prefix("queue-it/letters"))).isEmpty();
+  }
+
+  @Test
+  void requeueAll_movesEveryDeadLetter() {
+    VarveQueue queue = varve.queue("queue-it/all");
+    varve.batch(
+        IntStream.range(0, 250)
+            .mapToObj(i -> VarveOperation.put(queue.deadPrefix() + i, "job"))
+            .toList());
+    varve.put(queue.jobPrefix() + 7, "another job with this id");
+
+    assertThat(queue.requeueAll()).isEqualTo(249);
+
+    assertThat(queue.size()).isEqualTo(250);
+    assertThat(queue.deadLetters(10)).extracting(JobInfo::id).containsExactly("7");
+  }
+
+  @Test
+  void jobThatKillsItsConsumers_becomesADeadLetter() throws InterruptedException {
+    VarveQueue queue = varve.queue("queue-it/poison");
+    String id = queue.add(VarveValue.text("poison"));
+    String next = queue.add(VarveValue.text("good"));
+    varve.put(queue.deliveriesPrefix() + id, "" + QueueConsumer.MAX_ABANDONED_DELIVERIES);
+    varve.put(queue.deliveriesPrefix() + next, "" + (QueueConsumer.MAX_ABANDONED_DELIVERIES - 1));
+    try (QueueConsumer consumer = queue.consumer(LONG_LEASE)) {
+      assertThat(consumer.take().id()).isEqualTo(next);
+    }
+    assertThat(queue.deadLetters(10)).extracting(JobInfo::id).containsExactly(id);
+  }
+
+  @Test
+  void canceledJob_commitsNothing_andLeavesNoKey() throws InterruptedException {
+    VarveQueue queue = varve.queue("queue-it/canceled");
+    fill(queue, 3);
+    try (QueueConsumer consumer = queue.consumer(LONG_LEASE);
+        QueueJob one = consumer.take();
+        QueueJob two = consumer.take();
+        QueueJob dead = consumer.take();
+        ClientTransaction early = varve.begin()) {
+      dead.reject("malformed");
+      early.put("queue-it/canceled-result", "x");
+      two.acknowledge(early);
+
+      assertThat(List.of(one, two, dead)).allMatch(job -> queue.cancel(job.id()));
+
+      assertThat(queue.cancel(one.id())).isFalse();
+      assertThat(one.acknowledge(VarveOperation.put("queue-it/canceled-result", "x"))).isFalse();
+      assertThat(early.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
+      assertThatThrownBy(() -> two.acknowledge(varve.begin()))
+          .hasMessageContaining(Problem.JOB_LOST);
+    }
+    assertThat(varve.keys(Scan.prefix("queue-it/canceled"))).isEmpty();
+  }
+
+  @Test
+  void transaction_acknowledgesOnlyTheLatestDelivery_despiteRenewals() throws InterruptedException {
+    VarveQueue queue = varve.queue("queue-it/transaction");
+    String claim = queue.claimPrefix() + queue.add(VarveValue.text("job"));
+    var longest =
+        ClientTransactionOptions.DEFAULT.timeout(ClientTransactionOptions.LONGEST_TIMEOUT);
+    try (QueueConsumer consumer = queue.consumer(LONG_LEASE);
+        QueueJob stale = consumer.take();
+        ClientTransaction late = varve.begin();
+        ClientTransaction work = varve.begin(longest)) {
+      stale.acknowledge(late);
+      varve.delete(claim);
+      try (QueueJob job = consumer.take()) {
+        assertThat(late.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
+        assertThatThrownBy(() -> stale.acknowledge(work)).hasMessageContaining(Problem.JOB_LOST);
+        assertThat(work.expiresAt()).isAfter(Instant.now().plusSeconds(60));
+        varve.run(ConditionalTransaction.of(VarveOperation.touch(claim, LONG_LEASE)));
+        job.acknowledge(work);
+        assertThat(work.commit()).isInstanceOf(CommitOutcome.Committed.class);
+      }
+    }
+    assertThat(varve.keys(Scan.prefix("queue-it/transaction"))).isEmpty();
+  }
+
+  @Test
+  void discover_skipsLargeFolders_butFindsWhatIsBesideThem() throws InterruptedException {
+    int many = 2 * DiscoveryScan.PAGE_KEYS + 100;
+    varve.batch(
+        IntStream.range(0, many).mapToObj(i -> VarveOperation.put("find/data/" + i, "")).toList());
+    fill(varve.queue("find/deep"), many);
+    fill(varve.queue("find/data"), 1);
+    fill(varve.queue("find/data/hidden"), 1);
+    varve.put("find/letters/_dead/1", "job");
+    varve.put("find/idle/_holder", "of a crashed holder");
+    try (HeldLock _ = varve.lock("find/lock").acquire()) {
+      assertThat(varve.discover("find/", false))
+          .isEqualTo(
+              new Discovery(
+                  List.of("find/lock"),
+                  List.of("find/data", "find/deep", "find/letters"),
+                  List.of("find/data/"),
+                  null));
+      assertThat(varve.discover("find/data/", false).queues())
+          .containsExactly("find/data", "find/data/hidden");
+      assertThat(varve.discover("", true).queues()).contains("find/data/hidden");
     }
   }
 

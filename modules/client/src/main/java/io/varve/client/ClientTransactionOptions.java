@@ -22,6 +22,12 @@ public record ClientTransactionOptions(
   public static final ClientTransactionOptions DEFAULT =
       new ClientTransactionOptions(null, false, null, null, null);
 
+  /**
+   * The timeout that stands for the longest one that the server allows, by default 5 minutes.
+   * Unlike other timeouts, it counts from the first request of the transaction.
+   */
+  public static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE);
+
   public ClientTransactionOptions {
     if (revision != null && !readOnly) {
       throw new IllegalArgumentException(

@@ -1,8 +1,10 @@
 package io.varve.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the conditional transactions of locks and queues. Thread-safe. */
 final class ConditionalCalls {
@@ -12,7 +14,8 @@ final class ConditionalCalls {
   private static final int PAUSES_PER_LEASE = 30;
 
   /** The keys of such a name would lie among those of another lock or queue. */
-  private static final Pattern RESERVED = Pattern.compile("/_(leases|jobs|claims|deliveries)(/|$)");
+  private static final Pattern RESERVED =
+      Pattern.compile("/_(leases|jobs|claims|deliveries|dead|errors)(/|$)");
 
   private final HttpTransport transport;
 
@@ -26,14 +29,37 @@ final class ConditionalCalls {
       throw new IllegalArgumentException(
           "Invalid name \""
               + name
-              + "\". It must not be empty, or have a segment _leases, _jobs, _claims or"
-              + " _deliveries.");
+              + "\". It must not be empty, or have a segment _leases, _jobs, _claims,"
+              + " _deliveries, _dead or _errors.");
     }
     return name;
   }
 
   HttpTransport transport() {
     return transport;
+  }
+
+  EntryReader reader() {
+    return new HttpEntryReader(transport, transport::send, "/v1", null);
+  }
+
+  /** Returns when a key was written at {@code revision}; null if that version is pruned. */
+  @Nullable Instant timeOf(VarveKey key, long revision) {
+    RequestPaths.Query query =
+        new RequestPaths.Query()
+            .add("encoding", "base64url")
+            .addKey("key", key)
+            .add("limit", 1)
+            .add("before", revision + 1);
+    return transport
+        .send(Call.read("/v1/history" + query))
+        .read(ResponseJson::history)
+        .versions()
+        .stream()
+        .filter(version -> version.revision() == revision)
+        .map(VarveVersion::time)
+        .findFirst()
+        .orElse(null);
   }
 
   long nanoTime() {

@@ -70,7 +70,8 @@ public final class HeldLock implements AutoCloseable {
 
   /**
    * Makes a transaction commit only while {@link #fence()} holds. If another holder takes over
-   * before the commit, the transaction conflicts. Renewals cause no conflict.
+   * before the commit, the transaction conflicts. Renewals cause no conflict, except for one in 12
+   * hours.
    *
    * @throws VarveException with the code {@link Problem#LOCK_LOST} if the lock is lost or released
    * @throws IllegalArgumentException if the transaction has snapshot isolation, which does not

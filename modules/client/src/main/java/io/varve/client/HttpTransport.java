@@ -34,6 +34,7 @@ final class HttpTransport {
   private final ClientRuntime runtime;
   private final NodeSelector nodes;
   private final ConflictQueues conflictQueues;
+  private final LongestTimeout longestTimeout;
 
   /** The message that commits record, or null. */
   private final @Nullable String message;
@@ -49,6 +50,7 @@ final class HttpTransport {
     this.runtime = runtime;
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
     this.conflictQueues = new ConflictQueues();
+    this.longestTimeout = new LongestTimeout();
     this.message = null;
   }
 
@@ -64,6 +66,7 @@ final class HttpTransport {
     this.runtime = base.runtime;
     this.nodes = base.nodes;
     this.conflictQueues = base.conflictQueues;
+    this.longestTimeout = base.longestTimeout;
     this.message = message;
   }
 
@@ -94,6 +97,10 @@ final class HttpTransport {
     } finally {
       noteRestore(call);
     }
+  }
+
+  LongestTimeout longestTimeout() {
+    return longestTimeout;
   }
 
   private void noteRestore(Call call) {

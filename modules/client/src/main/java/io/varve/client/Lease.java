@@ -18,6 +18,7 @@ final class Lease {
    */
   static final Duration DEFAULT_DURATION = Duration.ofSeconds(15);
   static final int RENEWALS_PER_LEASE = 3;
+  static final Duration EXTENSION_INTERVAL = Duration.ofHours(12);
 
   private static final Duration SHORTEST = Duration.ofSeconds(1);
   private static final Duration LONGEST = Duration.ofDays(365);
@@ -28,6 +29,12 @@ final class Lease {
   private final String key;
   private final String value;
   private final Duration duration;
+
+  /** Rewrites a second key, which must outlast the lease; null if there is none. */
+  private final @Nullable VarveOperation extension;
+
+  /** When the last confirmed write of the second key was sent. Only for the renewing thread. */
+  private long extendedNanos;
 
   /** Wakes the renewing thread, because the lease is ended or the client closed. */
   private final CountDownLatch stop = new CountDownLatch(1);
@@ -43,12 +50,19 @@ final class Lease {
   private boolean isOver;
 
   private Lease(
-      ConditionalCalls calls, String key, String value, Duration duration, long sentNanos) {
+      ConditionalCalls calls,
+      String key,
+      String value,
+      Duration duration,
+      long sentNanos,
+      @Nullable VarveOperation extension) {
     this.calls = calls;
     this.key = key;
     this.value = value;
     this.duration = duration;
     this.renewedNanos = sentNanos;
+    this.extension = extension;
+    this.extendedNanos = sentNanos;
   }
 
   /**
@@ -56,10 +70,16 @@ final class Lease {
    *
    * @param value its value, which no other lease has
    * @param sentNanos a time before the request that set its expiry was first sent
+   * @param extension an operation that a renewal also runs, once in {@link #EXTENSION_INTERVAL}
    */
   static Lease start(
-      ConditionalCalls calls, String key, String value, Duration duration, long sentNanos) {
-    Lease lease = new Lease(calls, key, value, duration, sentNanos);
+      ConditionalCalls calls,
+      String key,
+      String value,
+      Duration duration,
+      long sentNanos,
+      @Nullable VarveOperation extension) {
+    Lease lease = new Lease(calls, key, value, duration, sentNanos, extension);
     calls.transport().onClose(lease.lost, lease.stop::countDown);
     BackgroundThreads.start("varve-lease", lease::keepAlive);
     return lease;
@@ -171,11 +191,15 @@ final class Lease {
   private boolean renew() {
     long sentNanos = calls.nanoTime();
     long timeoutNanos = Math.min(leftNanos(), duration.toNanos() / RENEWALS_PER_LEASE);
-    ConditionalTransaction renewal =
-        ConditionalTransaction.when(isAlive()).then(VarveOperation.touch(key, duration));
+    VarveOperation touch = VarveOperation.touch(key, duration);
+    VarveOperation due =
+        sentNanos - extendedNanos < EXTENSION_INTERVAL.toNanos() ? null : extension;
+    ConditionalTransaction alive = ConditionalTransaction.when(isAlive());
+    ConditionalTransaction renewal = due == null ? alive.then(touch) : alive.then(touch, due);
     boolean isAlive = calls.attempt(renewal, Duration.ofNanos(timeoutNanos)).succeeded();
     if (isAlive) {
       renewed(sentNanos);
+      extendedNanos = due == null ? extendedNanos : sentNanos;
     }
     return isAlive;
   }

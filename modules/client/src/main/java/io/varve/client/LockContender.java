@@ -5,6 +5,8 @@ import static io.varve.client.VarveComparison.EQ;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One acquisition of a {@link VarveLock}. For one thread, and for one call. */
@@ -14,6 +16,8 @@ final class LockContender {
    * is first. So a watch only makes the claim prompt, and a watch that fails costs no safety. A
    * waiter whose lease has expired joins the end of the queue again.
    */
+  private static final Pattern TOKEN = Pattern.compile(";token=(\\d{1,18})");
+
   private final ConditionalCalls calls;
   private final VarveLock lock;
   private final Duration lease;
@@ -46,6 +50,11 @@ final class LockContender {
     return value.substring(value.indexOf(' ') + 1);
   }
 
+  static long tokenOf(VarveEntry holder) {
+    Matcher stated = TOKEN.matcher(holder.value().contentType());
+    return stated.find() ? Long.parseLong(stated.group(1)) : holder.revision();
+  }
+
   /** Waits for the lock; with a timeout of 0, does not join the queue. */
   Optional<HeldLock> acquire(long timeoutNanos) throws InterruptedException {
     if (Thread.interrupted()) {
@@ -74,7 +83,8 @@ final class LockContender {
         if (place.isFirst() && leaseKey != null) {
           // After retries or a pause, too little of the lease may be left to renew it in time.
           if (!mayRefresh || calls.nanoTime() - sentNanos < lease.toNanos() / 2) {
-            Lease renewed = Lease.start(calls, leaseKey, value, lease, sentNanos);
+            Lease renewed =
+                Lease.start(calls, leaseKey, value, lease, sentNanos, extension(place.revision()));
             return new HeldLock(
                 lock.name(), place.revision(), renewed, fence(), calls, this::release);
           }
@@ -107,7 +117,7 @@ final class LockContender {
           VarveOperation.append(lock.leasePrefix(), VarveValue.text(value).expiringAfter(lease));
       ConditionalTransaction take =
           ConditionalTransaction.when(VarveCondition.count(leases, EQ, 0))
-              .then(VarveOperation.put(lock.holderKey(), value), append);
+              .then(VarveOperation.put(lock.holderKey(), holderValue()), append);
       call =
           calls.keyed(waits ? take.otherwise(last(leases), append) : take.otherwise(last(leases)));
       sentNanos = calls.nanoTime();
@@ -137,7 +147,7 @@ final class LockContender {
         calls.attempt(
             ConditionalTransaction.when(
                     VarveCondition.value(key, EQ, value), VarveCondition.count(ahead, EQ, 0))
-                .then(VarveOperation.put(lock.holderKey(), value), renew)
+                .then(VarveOperation.put(lock.holderKey(), holderValue()), renew)
                 .otherwise(last(ahead), renew),
             calls.transport().requestTimeout());
     Place place = place(result);
@@ -171,6 +181,17 @@ final class LockContender {
     }
     long renewalNanos = lease.toNanos() / Lease.RENEWALS_PER_LEASE - (calls.nanoTime() - sentNanos);
     return predecessor.await(Math.min(leftNanos, renewalNanos)) || renewalNanos < leftNanos;
+  }
+
+  /** The key of the holder outlasts its lease, but not for good. */
+  private VarveValue holderValue() {
+    return VarveValue.text(value)
+        .expiringAfter(lease.plus(Lease.EXTENSION_INTERVAL.multipliedBy(2)));
+  }
+
+  /** Rewrites the key of the holder. Its revision is then no longer the token. */
+  private VarveOperation extension(long token) {
+    return VarveOperation.put(lock.holderKey(), holderValue().as("text/plain;token=" + token));
   }
 
   private VarveCondition.OfValue fence() {

@@ -50,6 +50,11 @@ public record Problem(
   /** A {@link HeldLock} cannot fence a transaction, because it is lost or released. */
   public static final String LOCK_LOST = "LOCK_LOST";
 
+  /**
+   * A transaction cannot acknowledge a {@link QueueJob}: it is canceled, done, or delivered again.
+   */
+  public static final String JOB_LOST = "JOB_LOST";
+
   static final String STORE_UNAVAILABLE = "STORE_UNAVAILABLE";
   static final String SHUTTING_DOWN = "SHUTTING_DOWN";
   static final String REVISION_PRUNED = "REVISION_PRUNED";

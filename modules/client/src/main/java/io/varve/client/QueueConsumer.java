@@ -11,15 +11,28 @@ import org.jspecify.annotations.Nullable;
  * one.
  */
 public final class QueueConsumer implements AutoCloseable {
+  /**
+   * A job that kills its consumers reports no failure. So many deliveries without a result make it
+   * a dead letter; an outage or a crash costs a good job only one of them.
+   */
+  static final int MAX_ABANDONED_DELIVERIES = 20;
+
   private final ConditionalCalls calls;
   private final VarveQueue queue;
   private final Duration lease;
+  private final RedeliveryPolicy policy;
   private final ReadyJobs ready;
 
-  QueueConsumer(ConditionalCalls calls, VarveQueue queue, Duration lease, ReadyJobs ready) {
+  QueueConsumer(
+      ConditionalCalls calls,
+      VarveQueue queue,
+      Duration lease,
+      RedeliveryPolicy policy,
+      ReadyJobs ready) {
     this.calls = calls;
     this.queue = queue;
     this.lease = lease;
+    this.policy = policy;
     this.ready = ready;
   }
 
@@ -63,14 +76,17 @@ public final class QueueConsumer implements AutoCloseable {
   /** Leases a job; returns null if it is done, or another consumer has it. */
   private @Nullable QueueJob claim(String id) {
     String claimKey = queue.claimPrefix() + id;
+    String deliveriesKey = queue.deliveriesPrefix() + id;
     String claimId = calls.transport().uniqueId();
     ConditionalTransaction claim =
         ConditionalTransaction.when(
                 VarveCondition.exists(queue.jobPrefix() + id), VarveCondition.absent(claimKey))
             .then(
                 VarveOperation.put(claimKey, VarveValue.text(claimId).expiringAfter(lease)),
-                VarveOperation.add(queue.deliveriesPrefix() + id, 1),
-                VarveOperation.get(queue.jobPrefix() + id));
+                VarveOperation.add(deliveriesKey, 1),
+                VarveOperation.get(queue.jobPrefix() + id),
+                VarveOperation.get(queue.attemptsKey(id)),
+                VarveOperation.touch(deliveriesKey, JobAttempts.KEEP));
     long sentNanos = calls.nanoTime();
     ConditionalTransactionResult result;
     try {
@@ -80,7 +96,7 @@ public final class QueueConsumer implements AutoCloseable {
       if (e.failureKind() == FailureKind.UNKNOWN) {
         ConditionalTransaction undo =
             ConditionalTransaction.when(VarveCondition.value(claimKey, VarveComparison.EQ, claimId))
-                .then(VarveOperation.delete(claimKey));
+                .then(VarveOperation.delete(claimKey), VarveOperation.add(deliveriesKey, -1));
         boolean unused = calls.cleanUp(lease, timeout -> calls.attempt(undo, timeout).succeeded());
       }
       throw e;
@@ -88,9 +104,22 @@ public final class QueueConsumer implements AutoCloseable {
     if (!result.succeeded()) {
       return null;
     }
-    VarveValue value = result.results().entry(2).orElseThrow().value();
-    Lease renewed = Lease.start(calls, claimKey, claimId, lease, sentNanos);
-    return new QueueJob(calls, queue, id, value, result.results().sum(1), renewed);
+    return deliver(
+        id, result.results(), Lease.start(calls, claimKey, claimId, lease, sentNanos, null));
+  }
+
+  /** Returns the job of a claim, or null if it has become a dead letter. */
+  private @Nullable QueueJob deliver(String id, OperationResults claim, Lease renewed) {
+    JobAttempts past = JobAttempts.of(claim.entry(3));
+    var delivery =
+        new QueueJob.Delivery(id, claim.entry(2).orElseThrow().value(), claim.sum(1), past);
+    QueueJob job = new QueueJob(calls, queue, policy, delivery, renewed);
+    long abandoned = job.deliveries() - 1 - past.failures() - past.releases();
+    if (abandoned < MAX_ABANDONED_DELIVERIES) {
+      return job;
+    }
+    job.reject("The consumer died or lost its lease in " + abandoned + " deliveries.");
+    return null;
   }
 
   /** Ends the watch, and all waits for a job. Jobs that were taken stay leased. */

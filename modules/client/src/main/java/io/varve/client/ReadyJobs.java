@@ -3,8 +3,11 @@ package io.varve.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -37,6 +40,12 @@ final class ReadyJobs implements AutoCloseable {
   /** Why no watch can be opened, if the server refuses one. */
   @GuardedBy("lock")
   private @Nullable VarveException refusal;
+
+  /**
+   * Jobs that a transaction has acknowledged, and whose claims are deleted later. Knowing them
+   * saves a claim in vain. Only for the thread that follows the watch.
+   */
+  private final Set<String> finished = new HashSet<>();
 
   private volatile WatchStream events;
   private volatile boolean isClosed;
@@ -122,7 +131,8 @@ final class ReadyJobs implements AutoCloseable {
     update(List.of(id), List.of(), null);
   }
 
-  private void update(List<String> added, List<String> removed, @Nullable String scanFrom) {
+  private void update(
+      Collection<String> added, Collection<String> removed, @Nullable String scanFrom) {
     lock.lock();
     try {
       ids.addAll(added);
@@ -167,6 +177,7 @@ final class ReadyJobs implements AutoCloseable {
     while (!isClosed && !transport.isClosed() && backoff.pause(pause)) {
       try {
         events = watch(transport, queue).open();
+        finished.clear();
         report(null);
         update(List.of(), List.of(), "");
         return true;
@@ -179,15 +190,31 @@ final class ReadyJobs implements AutoCloseable {
   }
 
   private void apply(WatchEvent.Commit commit) {
-    List<String> added = new ArrayList<>();
-    List<String> removed = new ArrayList<>();
+    Set<String> added = new HashSet<>();
+    Set<String> removed = new HashSet<>();
     for (WatchEvent.Change change : commit.changes()) {
       String key = change.key().toString();
       if (key.startsWith(queue.jobPrefix())) {
-        (change.deleted() ? removed : added).add(key.substring(queue.jobPrefix().length()));
+        String id = key.substring(queue.jobPrefix().length());
+        (change.deleted() ? removed : added).add(id);
+        // The claim sorts before its job, so it is among the added ids if this commit deletes it.
+        if (change.deleted() && !added.contains(id)) {
+          finished.add(id);
+        } else {
+          finished.remove(id);
+        }
       } else if (key.startsWith(queue.claimPrefix())) {
-        (change.deleted() ? added : removed).add(key.substring(queue.claimPrefix().length()));
+        String id = key.substring(queue.claimPrefix().length());
+        boolean isFinished = finished.remove(id);
+        if (!change.deleted()) {
+          removed.add(id);
+        } else if (!isFinished) {
+          added.add(id);
+        }
       }
+    }
+    if (finished.size() > MAX_IDS) {
+      finished.clear();
     }
     update(added, removed, commit.deletedRanges().isEmpty() ? null : "");
   }

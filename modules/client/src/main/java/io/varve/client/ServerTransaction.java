@@ -104,6 +104,9 @@ final class ServerTransaction {
     if (timeout == null || timeout.isNegative() || timeout.isZero()) {
       return options;
     }
+    if (timeout.equals(ClientTransactionOptions.LONGEST_TIMEOUT)) {
+      return options.timeout(transport.longestTimeout().get(transport));
+    }
     long usedNanos = transport.runtime().nanoTime().getAsLong() - createdNanos;
     Duration left = timeout.minusMillis(TimeUnit.NANOSECONDS.toMillis(usedNanos));
     if (left.isNegative() || left.isZero()) {

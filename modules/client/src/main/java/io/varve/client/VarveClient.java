@@ -495,6 +495,20 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return new VarveQueue(transport, name);
   }
 
+  /**
+   * Finds the locks and queues among the keys with a prefix that the caller may read. An idle lock
+   * and an empty queue have no keys, and are not found.
+   *
+   * @param prefix such as {@code queues/}; empty for all keys
+   * @param readsAll whether to read every key. Otherwise the search skips the rest of a folder
+   *     after 1,000 keys without a lock or queue, and ends after 200,000 keys
+   * @throws VarveException if the caller may read none of these keys, or the server cannot be
+   *     reached
+   */
+  public Discovery discover(String prefix, boolean readsAll) {
+    return new DiscoveryScan(transport, newest, readsAll).run(prefix);
+  }
+
   /** Returns the calls that operate the server. They share the connections of this client. */
   public VarveAdmin admin() {
     return new VarveAdmin(transport);

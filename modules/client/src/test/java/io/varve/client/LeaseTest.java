@@ -2,6 +2,7 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.Map;
@@ -117,6 +118,27 @@ final class LeaseTest {
   }
 
   @Test
+  void holderKey_expires_andIsExtendedWithItsTokenAfterHalfADay() throws InterruptedException {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    VarveClient.Builder slow =
+        VarveClient.builder(server.uri())
+            .headers(
+                () -> {
+                  nanos.addAndGet(isFirst.getAndSet(false) ? Duration.ofHours(13).toNanos() : 0);
+                  return Map.of();
+                });
+    grants();
+    succeeds(8, "");
+    try (VarveClient late = slow.build(runtime)) {
+      var _ = late.lock("l").lease(Duration.ofHours(30)).acquire();
+      await().until(() -> server.requests().size() > 1);
+    }
+    assertThat(server.requests().get(0).body()).contains("l/_holder", "PT54H");
+    assertThat(server.requests().get(1).body())
+        .contains("l/_holder", "PT54H", "text/plain;token=7");
+  }
+
+  @Test
   void lostClaimOfAJob_isUndoneAndRepeated() throws InterruptedException {
     server.stream("{'progress':5}")
         .json(200, "{'revision':5,'entries':[{'key':'q/_jobs/1','revision':5}]}")
@@ -126,7 +148,8 @@ final class LeaseTest {
     succeeds(
         8,
         "{'put':{'revision':8}},{'add':{'value':2,'text':'2'}},"
-            + "{'get':{'entry':{'key':'q/_jobs/1','value':'paint','revision':5}}}");
+            + "{'get':{'entry':{'key':'q/_jobs/1','value':'paint','revision':5}}},"
+            + "{'get':{'entry':null}},{'touch':{'touched':true}}");
     try (QueueConsumer consumer = client.queue("q").consumer(LEASE)) {
       assertThat(consumer.take().deliveries()).isEqualTo(2);
     }

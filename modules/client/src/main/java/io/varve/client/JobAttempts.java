@@ -1,0 +1,76 @@
+package io.varve.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * How the earlier deliveries of a job have ended.
+ *
+ * @param failures the deliveries that used up an attempt
+ * @param releases the deliveries that were given back without a failure
+ * @param error the reason of the last failure
+ */
+record JobAttempts(long failures, long releases, @Nullable String error) {
+  /** The counts of a job expire, because a revert or a delete can remove the job without them. */
+  static final Duration KEEP = Duration.ofDays(30);
+
+  private static final int MAX_ERROR_CHARS = 1_000;
+
+  static JobAttempts of(Optional<VarveEntry> stored) {
+    JsonNode json = json(stored);
+    return new JobAttempts(
+        json.path("failures").asLong(0),
+        json.path("releases").asLong(0),
+        json.path("error").stringValue(null));
+  }
+
+  /**
+   * Parses a record of a job. Any client can write it, and a malformed one must not stop a queue.
+   */
+  static JsonNode json(Optional<VarveEntry> stored) {
+    try {
+      return ResponseJson.MAPPER.readTree(
+          stored.map(entry -> entry.value().array()).orElse(new byte[0]));
+    } catch (JacksonException e) {
+      return ResponseJson.MAPPER.missingNode();
+    }
+  }
+
+  JobAttempts failed(String reason) {
+    StringBuilder shortened = new StringBuilder();
+    reason
+        .codePoints()
+        .limit(MAX_ERROR_CHARS)
+        .map(point -> Character.getType(point) == Character.SURROGATE ? '?' : point)
+        .forEach(shortened::appendCodePoint);
+    return new JobAttempts(failures + 1, releases, shortened.toString());
+  }
+
+  JobAttempts released() {
+    return new JobAttempts(failures, releases + 1, error);
+  }
+
+  /** Returns the value that stays beside a job. */
+  VarveValue value() {
+    ObjectNode json =
+        ResponseJson.MAPPER.createObjectNode().put("failures", failures).put("releases", releases);
+    return VarveValue.json((error == null ? json : json.put("error", error)).toString())
+        .expiringAfter(KEEP);
+  }
+
+  /** Returns the value that stays beside a dead letter. */
+  VarveValue ofDeadLetter(Instant time) {
+    return VarveValue.json(
+        ResponseJson.MAPPER
+            .createObjectNode()
+            .put("attempts", failures)
+            .put("error", error)
+            .put("time", time.toString())
+            .toString());
+  }
+}

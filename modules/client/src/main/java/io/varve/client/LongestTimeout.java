@@ -1,0 +1,28 @@
+package io.varve.client;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the longest timeout that the server allows for a transaction. Thread-safe. */
+final class LongestTimeout {
+  /** A server can restart with another limit. */
+  private static final Duration KEEP = Duration.ofSeconds(10);
+
+  private record Known(Duration timeout, long readNanos) {}
+
+  private volatile @Nullable Known known;
+
+  Duration get(HttpTransport transport) {
+    long nowNanos = transport.runtime().nanoTime().getAsLong();
+    Known last = known;
+    if (last == null || nowNanos - last.readNanos() > KEEP.toNanos()) {
+      Duration timeout =
+          transport
+              .send(Call.read("/v1/limits"))
+              .read(limits -> Duration.parse(ResponseJson.text(limits, "transactionMaxTimeout")));
+      last = new Known(timeout, nowNanos);
+      known = last;
+    }
+    return last.timeout();
+  }
+}

@@ -1,0 +1,41 @@
+package io.varve.client;
+
+import java.time.Duration;
+
+/**
+ * How often a job of a {@link VarveQueue} may fail, and how long it waits after a failure. The
+ * delay doubles with each failure. Up to a quarter is added at random, so that jobs that failed
+ * together do not return together. Immutable.
+ *
+ * @param attempts the number of failures after which a job becomes a dead letter
+ * @param firstDelay the delay after the first failure
+ * @param longestDelay the longest delay; at most 7 days
+ */
+public record RedeliveryPolicy(int attempts, Duration firstDelay, Duration longestDelay) {
+  private static final Duration LIMIT = Duration.ofDays(7);
+  private static final int MAX_DOUBLINGS = 30;
+
+  /** Ten attempts, 1 s to 5 min apart. A job outlasts a fault of at least eight minutes. */
+  public static final RedeliveryPolicy DEFAULT =
+      new RedeliveryPolicy(10, Duration.ofSeconds(1), Duration.ofMinutes(5));
+
+  public RedeliveryPolicy {
+    if (attempts < 1) {
+      throw new IllegalArgumentException("A job needs at least 1 attempt, not " + attempts + '.');
+    }
+    if (firstDelay.isNegative()
+        || longestDelay.compareTo(firstDelay) < 0
+        || longestDelay.compareTo(LIMIT) > 0) {
+      throw new IllegalArgumentException(
+          "The delays must rise from 0 or more to at most 7 days, not from %s to %s."
+              .formatted(firstDelay, longestDelay));
+    }
+  }
+
+  /** Returns the delay after failure number {@code failures}; {@code random} is from 0 to 1. */
+  Duration delay(long failures, double random) {
+    long doubledMs = firstDelay.toMillis() << Math.min(failures - 1, MAX_DOUBLINGS);
+    return Duration.ofMillis(
+        Math.min(Math.round(doubledMs * (1 + random / 4)), longestDelay.toMillis()));
+  }
+}
