@@ -1,5 +1,6 @@
 package io.varve.spring;
 
+import io.varve.client.ConditionalTransaction;
 import io.varve.client.EntryReader;
 import io.varve.client.Scan;
 import io.varve.client.TransactionView;
@@ -8,6 +9,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.util.Collection;
 import java.util.Map;
@@ -95,6 +97,26 @@ public final class VarveTemplate implements EntryReader {
   /** Writes an object as JSON. */
   public void putJson(String key, Object value) {
     put(key, translating(() -> client.toJson(value)));
+  }
+
+  /**
+   * Adds a job to a queue: a {@link VarveValue} as it is, and any other object as JSON. In a
+   * transaction of Varve, the job is part of the commit. In the transaction of another manager, the
+   * job is added after the commit, and is lost if that fails.
+   *
+   * @throws IllegalArgumentException if the name is invalid, or the value has an expiry
+   */
+  public void enqueue(String queue, Object job) {
+    VarveOperation addition =
+        client.queue(queue).addition(job instanceof VarveValue value ? value : client.toJson(job));
+    Runnable alone = () -> client.run(ConditionalTransaction.of(addition));
+    if (BoundTransaction.of(client) == null
+        && TransactionSynchronizationManager.isActualTransactionActive()
+        && TransactionSynchronizationManager.isSynchronizationActive()) {
+      TransactionSynchronizationManager.registerSynchronization(new WriteAfterCommit(alone));
+    } else {
+      write(transaction -> transaction.run(addition), alone);
+    }
   }
 
   /** Removes a key, if it exists. */

@@ -1,0 +1,169 @@
+package io.varve.spring.listener;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.varve.client.ClientTransactionOptions;
+import io.varve.client.QueueJob;
+import io.varve.client.VarveClient;
+import io.varve.spring.VarveTemplate;
+import io.varve.spring.VarveTransactionManager;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.dao.TransientDataAccessException;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+
+/**
+ * Runs a {@link ListenerMethod} for one delivery at a time, and ends that delivery. Thread-safe.
+ */
+final class JobHandler {
+  private static final Log LOG = LogFactory.getLog(JobHandler.class);
+
+  /** The values of the tag {@code outcome}. */
+  private static final String ACKNOWLEDGED = "acknowledged";
+
+  private static final String DELAYED = "delayed";
+  private static final String DEAD_LETTER = "dead_letter";
+  private static final String RELEASED = "released";
+
+  private final VarveClient client;
+  private final ListenerSettings settings;
+  private final ListenerMethod method;
+  private final ObservationRegistry observations;
+
+  /** Not a bean, because the application's manager may be that of a database. */
+  private final VarveTransactionManager transactions;
+
+  private final VarveTemplate template;
+
+  /** The class of the last failure. A dependency that is down fails every job in the same way. */
+  private final AtomicReference<String> lastFailure = new AtomicReference<>("");
+
+  JobHandler(
+      VarveClient client,
+      ListenerSettings settings,
+      ListenerMethod method,
+      ObservationRegistry observations) {
+    this.client = client;
+    this.settings = settings;
+    this.method = method;
+    this.observations = observations;
+    this.transactions = new VarveTransactionManager(client);
+    this.template = new VarveTemplate(client);
+  }
+
+  /** Handles a job, and ends its delivery whatever the method does. */
+  @SuppressWarnings("try") // the scope only needs to be open
+  void handle(QueueJob job) {
+    // A meter has the same tags while it is active as when it ends.
+    Observation observation =
+        Observation.createNotStarted("varve.listener", observations)
+            .contextualName(settings.queue() + " process")
+            .lowCardinalityKeyValue("queue", settings.queue())
+            .lowCardinalityKeyValue("outcome", "unknown")
+            .highCardinalityKeyValue("job.id", job.id())
+            .start();
+    try (job;
+        Observation.Scope scope = observation.openScope()) {
+      String outcome;
+      try {
+        outcome =
+            (settings.isTransactional() ? runInTransaction(job) : run(job))
+                ? ACKNOWLEDGED
+                : RELEASED;
+      } catch (Throwable e) { // a thread that ended here would leave its queue without a consumer
+        observation.error(e);
+        outcome = fail(job, e);
+      }
+      observation.lowCardinalityKeyValue("outcome", outcome);
+    } finally {
+      observation.stop();
+    }
+  }
+
+  private boolean run(QueueJob job) throws Throwable {
+    invoke(job);
+    return job.acknowledge();
+  }
+
+  /** Returns false if the commit has met a conflict or an outage, and the job is released. */
+  private boolean runInTransaction(QueueJob job) throws Throwable {
+    var definition = new DefaultTransactionDefinition();
+    definition.setName("@VarveListener " + settings.queue());
+    definition.setTimeout(Math.toIntExact(ClientTransactionOptions.LONGEST_TIMEOUT.toSeconds()));
+    TransactionStatus status = transactions.getTransaction(definition);
+    try {
+      invoke(job);
+      template.execute(
+          transaction -> {
+            job.acknowledge(transaction);
+            return null;
+          });
+    } catch (Throwable e) {
+      transactions.rollback(status);
+      throw e;
+    }
+    try {
+      transactions.commit(status);
+      return true;
+    } catch (TransientDataAccessException e) {
+      LOG.debug(name(job) + " was not committed, and is delivered again.", e);
+      job.release();
+      return false;
+    }
+  }
+
+  private void invoke(QueueJob job) throws Throwable {
+    try {
+      method.invoke(client, job);
+    } finally {
+      boolean unused = Thread.interrupted(); // which would abort the requests that follow
+    }
+  }
+
+  private String fail(QueueJob job, Throwable failure) {
+    if (failure instanceof RejectJobException) {
+      job.reject(String.valueOf(failure.getMessage()));
+      LOG.error(name(job) + " is rejected, and is now a dead letter.", failure);
+      return DEAD_LETTER;
+    }
+    QueueJob.Outcome outcome = job.fail(failure);
+    String failed =
+        "%s has failed in attempt %s of %s"
+            .formatted(name(job), job.attempt(), settings.policy().attempts());
+    return switch (outcome) {
+      case DEAD_LETTER -> {
+        LOG.error(failed + ", and is now a dead letter.", failure);
+        yield DEAD_LETTER;
+      }
+      case DELAYED -> {
+        warn(failed + ", and returns after a delay", failure);
+        yield DELAYED;
+      }
+      case NOT_COUNTED -> {
+        warn(name(job) + " has ended without using up an attempt", failure);
+        yield RELEASED;
+      }
+    };
+  }
+
+  private void warn(String fact, Throwable failure) {
+    String kind = failure.getClass().getName();
+    String remedy =
+        failure instanceof TransactionTimedOutException
+            ? " If the listener needs longer than the server allows a transaction, set"
+                  + " transactional = \"false\"."
+            : "";
+    if (lastFailure.getAndSet(kind).equals(kind)) {
+      LOG.warn(fact + ": " + failure + remedy);
+    } else {
+      LOG.warn(fact + '.' + remedy, failure);
+    }
+  }
+
+  private String name(QueueJob job) {
+    return "Job " + job.id() + " of " + settings.queue();
+  }
+}

@@ -1,0 +1,101 @@
+package io.varve.spring.listener;
+
+import io.varve.client.QueueJob;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.client.VarveValue;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.core.JacksonException;
+
+/** Calls the method of a {@link VarveListener} with the arguments for a job. Thread-safe. */
+final class ListenerMethod {
+  private final Object bean;
+  private final Method method;
+  private final List<Type> parameters;
+
+  /**
+   * Checks the signature of {@code declared}.
+   *
+   * @param bean the bean, which may be a proxy
+   * @throws IllegalArgumentException if the method cannot handle jobs
+   */
+  ListenerMethod(Object bean, Method declared) {
+    if (declared.getReturnType() != void.class
+        || AnnotatedElementUtils.hasAnnotation(declared, Async.class)) {
+      throw new IllegalArgumentException(
+          "The method must return void and must not be @Async, because the job is acknowledged when"
+              + " it returns.");
+    }
+    Class<?> owner = AopProxyUtils.ultimateTargetClass(bean);
+    this.parameters =
+        Stream.of(declared.getGenericParameterTypes())
+            .map(type -> GenericTypeResolver.resolveType(type, owner))
+            .toList();
+    if (parameters.stream().filter(type -> !type.equals(QueueJob.class)).count() > 1) {
+      throw new IllegalArgumentException(
+          "The method may take only the value of the job, and a QueueJob.");
+    }
+    this.bean = bean;
+    this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
+    ReflectionUtils.makeAccessible(method);
+  }
+
+  /**
+   * Calls the method, and throws what it throws.
+   *
+   * @throws RejectJobException if the value of the job does not fit its parameter
+   */
+  void invoke(VarveClient client, QueueJob job) throws Throwable {
+    Object[] arguments =
+        parameters.stream()
+            .map(type -> type.equals(QueueJob.class) ? job : convert(client, job.value(), type))
+            .toArray();
+    try {
+      method.invoke(bean, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
+  }
+
+  private static Object convert(VarveClient client, VarveValue value, Type type) {
+    if (type.equals(VarveValue.class)) {
+      return value;
+    } else if (type.equals(byte[].class)) {
+      return value.bytes();
+    }
+    try {
+      if (type.equals(String.class)
+          && !(value.contentType().contains("json") && value.text().startsWith("\""))) {
+        return value.text();
+      }
+      return type instanceof Class<?> plain
+          ? client.fromJson(value, plain)
+          : readGeneric(client, value, type);
+    } catch (VarveException | IllegalStateException | JacksonException e) {
+      // Jackson's message is left out, because it may quote the value.
+      throw new RejectJobException(
+          e instanceof VarveException mismatch
+              ? mismatch.problem().detail()
+              : "The value cannot be read as a " + type.getTypeName() + '.');
+    }
+  }
+
+  private static Object readGeneric(VarveClient client, VarveValue value, Type type) {
+    Object read =
+        client.jsonMapper().readValue(value.bytes(), client.jsonMapper().constructType(type));
+    if (read == null) {
+      throw new RejectJobException("The value is null, not a " + type.getTypeName() + '.');
+    }
+    return read;
+  }
+}

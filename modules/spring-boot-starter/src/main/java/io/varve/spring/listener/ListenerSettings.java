@@ -1,0 +1,65 @@
+package io.varve.spring.listener;
+
+import io.varve.client.RedeliveryPolicy;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.springframework.boot.convert.DurationStyle;
+
+/** The resolved attributes of a {@link VarveListener}, for one of its queues. */
+record ListenerSettings(
+    String queue,
+    int concurrency,
+    RedeliveryPolicy policy,
+    Duration lease,
+    boolean isTransactional,
+    boolean startsAutomatically) {
+  ListenerSettings {
+    if (concurrency < 1) {
+      throw new IllegalArgumentException(
+          "concurrency must be at least 1, not " + concurrency + '.');
+    }
+    if (lease.toSeconds() < 1 || lease.toDays() >= 365) {
+      throw new IllegalArgumentException("lease must be at least 1s and less than 365d.");
+    }
+  }
+
+  /** Reads an annotation; {@code resolver} replaces placeholders and expressions. */
+  static List<ListenerSettings> of(VarveListener listener, UnaryOperator<String> resolver) {
+    if (listener.queues().length == 0) {
+      throw new IllegalArgumentException("It names no queue.");
+    }
+    var policy =
+        new RedeliveryPolicy(
+            number("attempts", resolver.apply(listener.attempts())),
+            DurationStyle.detectAndParse(resolver.apply(listener.firstDelay())),
+            DurationStyle.detectAndParse(resolver.apply(listener.longestDelay())));
+    return Stream.of(listener.queues())
+        .map(
+            queue ->
+                new ListenerSettings(
+                    resolver.apply(queue),
+                    number("concurrency", resolver.apply(listener.concurrency())),
+                    policy,
+                    DurationStyle.detectAndParse(resolver.apply(listener.lease())),
+                    flag("transactional", resolver.apply(listener.transactional())),
+                    flag("autoStartup", resolver.apply(listener.autoStartup()))))
+        .toList();
+  }
+
+  private static int number(String attribute, String text) {
+    if (!text.matches("\\d{1,9}")) {
+      throw new IllegalArgumentException(attribute + " must be a number, not \"" + text + "\".");
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static boolean flag(String attribute, String text) {
+    if (!text.matches("(?i)true|false")) {
+      throw new IllegalArgumentException(
+          attribute + " must be true or false, not \"" + text + "\".");
+    }
+    return Boolean.parseBoolean(text);
+  }
+}

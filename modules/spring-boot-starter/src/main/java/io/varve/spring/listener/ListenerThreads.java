@@ -1,0 +1,196 @@
+package io.varve.spring.listener;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.client.QueueConsumer;
+import io.varve.client.QueueJob;
+import io.varve.client.VarveException;
+import io.varve.client.VarveQueue;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+/** The threads of a listener on one queue, from one start until they have stopped. Thread-safe. */
+final class ListenerThreads {
+  private static final Log LOG = LogFactory.getLog(ListenerThreads.class);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+  private final VarveQueue queue;
+  private final ListenerSettings settings;
+  private final JobHandler handler;
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /** Held while the consumer is opened, which can take long and so must not block a stop. */
+  private final ReentrantLock opening = new ReentrantLock();
+
+  /** The reason why no jobs can be taken, so that it is logged once; empty while they can. */
+  private final AtomicReference<String> problem = new AtomicReference<>("");
+
+  @GuardedBy("this")
+  private final Set<Thread> threads = new HashSet<>();
+
+  @GuardedBy("this")
+  private final Map<Thread, QueueJob> running = new HashMap<>();
+
+  @GuardedBy("this")
+  private @Nullable QueueConsumer consumer;
+
+  @GuardedBy("this")
+  private boolean isStopped;
+
+  ListenerThreads(VarveQueue queue, ListenerSettings settings, JobHandler handler) {
+    this.queue = queue;
+    this.settings = settings;
+    this.handler = handler;
+  }
+
+  /** Starts the threads, which connect in the background. They keep the JVM alive. */
+  synchronized void start() {
+    for (int i = 1; i <= settings.concurrency(); i++) {
+      Thread thread = new Thread(this::work, "varve-" + queue.name() + '-' + i);
+      thread.setDaemon(false);
+      threads.add(thread);
+      thread.start();
+    }
+  }
+
+  private void work() {
+    try {
+      while (!isStopped()) {
+        try {
+          handleNext();
+        } catch (RuntimeException e) {
+          if (!isStopped()) {
+            report(e);
+            Thread.sleep(RETRY_PAUSE.toMillis());
+          }
+        }
+      }
+    } catch (InterruptedException e) {
+      // Only a stop interrupts a thread that has no job.
+    } finally {
+      if (leave()) {
+        ended.complete(true);
+      }
+    }
+  }
+
+  private void handleNext() throws InterruptedException {
+    QueueJob job = consumer().take();
+    if (!begin(job)) {
+      job.release(Duration.ZERO);
+      return;
+    }
+    try {
+      problem.set("");
+      handler.handle(job);
+    } finally {
+      finish();
+    }
+  }
+
+  /** Returns the consumer that the threads share. Once open, it outlasts outages by itself. */
+  private QueueConsumer consumer() throws InterruptedException {
+    opening.lockInterruptibly();
+    try {
+      QueueConsumer open = openConsumer();
+      if (open == null) {
+        open = queue.consumer(settings.lease(), settings.policy());
+        adopt(open);
+        LOG.info(
+            "Taking jobs from %s; concurrency is %s."
+                .formatted(queue.name(), settings.concurrency()));
+      }
+      return open;
+    } finally {
+      opening.unlock();
+    }
+  }
+
+  private void report(RuntimeException failure) {
+    String reason = failure instanceof VarveException call ? call.code() : failure.toString();
+    if (!problem.getAndSet(reason).equals(reason)) {
+      LOG.warn(
+          "Cannot take jobs from %s; retrying until it works. %s".formatted(queue.name(), failure));
+    }
+  }
+
+  private synchronized @Nullable QueueConsumer openConsumer() {
+    return consumer;
+  }
+
+  private synchronized void adopt(QueueConsumer opened) {
+    consumer = opened;
+    if (isStopped) {
+      opened.close();
+    }
+  }
+
+  private synchronized boolean begin(QueueJob job) {
+    if (!isStopped) {
+      running.put(Thread.currentThread(), job);
+    }
+    return !isStopped;
+  }
+
+  private synchronized void finish() {
+    running.remove(Thread.currentThread());
+  }
+
+  /** Returns whether this was the last thread. */
+  private synchronized boolean leave() {
+    threads.remove(Thread.currentThread());
+    return threads.isEmpty();
+  }
+
+  synchronized boolean isStopped() {
+    return isStopped;
+  }
+
+  boolean belongsTo(JobHandler other) {
+    return handler.equals(other);
+  }
+
+  boolean hasEnded() {
+    return ended.isDone();
+  }
+
+  /** Takes no further jobs. The result completes when the running ones have ended. */
+  synchronized CompletableFuture<Boolean> stop() {
+    if (!isStopped) {
+      isStopped = true;
+      if (consumer != null) {
+        consumer.close();
+      }
+      threads.stream().filter(Predicate.not(running::containsKey)).forEach(Thread::interrupt);
+    }
+    return ended;
+  }
+
+  /**
+   * Stops, gives the running jobs back without using up an attempt, and interrupts their threads.
+   */
+  void abort() {
+    Map<Thread, QueueJob> unfinished;
+    synchronized (this) {
+      var unused = stop();
+      unfinished = Map.copyOf(running);
+    }
+    unfinished.forEach(
+        (thread, job) -> {
+          LOG.warn(
+              "Job %s of %s has not ended in time, and returns to its queue. To wait longer, raise spring.lifecycle.timeout-per-shutdown-phase."
+                  .formatted(job.id(), queue.name()));
+          job.release(Duration.ZERO);
+          thread.interrupt();
+        });
+  }
+}
