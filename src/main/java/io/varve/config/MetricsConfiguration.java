@@ -24,6 +24,7 @@ import io.varve.metrics.TableMeters;
 import io.varve.metrics.TransactionMeters;
 import io.varve.metrics.TransactionRateWindow;
 import io.varve.model.capacity.TableUsage;
+import io.varve.mvcc.read.KeyCounter;
 import io.varve.runtime.MemoryBudget;
 import io.varve.schedules.JobIntervals;
 import io.varve.security.CertificateMonitor;
@@ -61,7 +62,6 @@ final class MetricsConfiguration {
   private static final Duration CERTIFICATES_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(10);
   private static final Duration TABLES_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration KEYS_INTERVAL = Duration.ofMinutes(1);
 
   @Bean
   SlowTransactionLog slowTransactionLog() {
@@ -168,7 +168,7 @@ final class MetricsConfiguration {
     return _ -> {
       var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshCheckpoints, CHECKPOINTS_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(readings::refreshKeys, KEYS_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(readings::refreshKeys, KeyCounter.TICK);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshRetention, RETENTION_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(tables::warnOfFullTables, TABLES_INTERVAL);

@@ -5,8 +5,8 @@ import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.model.StoreException;
 import io.varve.model.history.RetentionStatus;
+import io.varve.mvcc.read.KeyCounter;
 import io.varve.store.StoreManager;
-import io.varve.store.StoreSession;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,6 @@ public final class CachedStoreStats {
   private final StoreManager sessions;
   private final CheckpointService checkpoints;
 
-  private volatile double keys = Double.NaN;
   private volatile @Nullable RetentionStatus retention;
   private volatile int checkpointCount;
   private volatile @Nullable CheckpointManifest newest;
@@ -30,14 +29,9 @@ public final class CachedStoreStats {
     this.checkpoints = checkpoints;
   }
 
-  /** Estimates the number of keys. Reads a few thousand rows. */
+  /** Continues the count of the keys; see {@link KeyCounter#advance}. */
   public void refreshKeys() {
-    try {
-      StoreSession now = sessions.current();
-      keys = now.store().estimateFlushedKeys() + now.store().status().unflushed().keys();
-    } catch (StoreException _) {
-      // The store is not open; the last number stands.
-    }
+    sessions.latest().store().keyCounter().advance();
   }
 
   /** Reads how far history reaches. Costs a few seeks for each retention rule. */
@@ -61,8 +55,10 @@ public final class CachedStoreStats {
         found.stream().map(Checkpoint::manifest).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
+  /** Returns the last count of the keys; not a number before the first count is complete. */
   double keys() {
-    return keys;
+    KeyCounter.Result counted = sessions.latest().store().keyCounter().last();
+    return counted.revision() == null ? Double.NaN : counted.keys();
   }
 
   int checkpointCount() {

@@ -79,7 +79,7 @@ public final class RevisionMeters implements MeterBinder {
 
   private void bindVersions(MeterRegistry registry) {
     Gauge.builder("varve.keys.estimate", readings, CachedStoreStats::keys)
-        .description("Keys in the store, estimated each minute")
+        .description("Keys in the store, as of the last count in the background")
         .register(registry);
     statusGauge(
             "varve.versions.estimate",

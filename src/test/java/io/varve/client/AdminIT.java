@@ -61,6 +61,8 @@ final class AdminIT {
     assertThat(status.state()).isEqualTo("OPEN");
     assertThat(status.storeId()).isEqualTo(put.storeId()).isEqualTo(admin.storeId());
     assertThat(status.revision()).isGreaterThanOrEqualTo(put.revision());
+    assertThat(status.keys()).isPositive();
+    assertThat(status.keysRevision()).isNotNull();
     assertThat(status.json()).contains("\"uptimeSeconds\":");
     assertThat(admin.limits().keyBytes()).isEqualTo(4096);
     assertThat(admin.limits().valueBytes()).isEqualTo(8 << 20);

@@ -8,12 +8,14 @@ import io.varve.health.NodeHealth;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
+import io.varve.model.Revision;
 import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.read.KeyCounter;
 import io.varve.store.StoreManager;
 import io.varve.txn.event.TransactionRates;
 import io.varve.txn.options.TransactionOptions;
@@ -105,6 +107,8 @@ final class StatusController {
   StatusResponse getStatus(ApiRequest request) {
     StoreStatus store = stores.store().status();
     Instant now = clock.instant();
+    KeyCounter.Result keys = stores.store().keyCounter().refreshIfSmall(store);
+    Revision counted = keys.revision();
     long oldestMs = store.unflushed().oldestMs();
     RetentionJson retention =
         RetentionJson.of(stores.store().retention().status(), request.caller());
@@ -122,7 +126,8 @@ final class StatusController {
         store.revisions().prunedTo().value(),
         retention,
         store.revisions().lost().stream().map(LostRangeJson::of).toList(),
-        stores.store().estimateFlushedKeys() + store.unflushed().keys(),
+        keys.keys(),
+        counted == null ? null : counted.value(),
         store.engine().estimatedVersions() + store.unflushed().versions(),
         new Lag(
             stores.store().countUnflushedAbove(store.revisions().flushed()),
@@ -239,11 +244,19 @@ final class StatusController {
           List<LostRangeJson> lostRanges,
       @Schema(
               description =
-                  "The estimated number of keys. A key with flushed and unflushed versions counts"
-                      + " twice, and a deleted one counts until it is pruned.",
+                  "The number of keys at `keysRevision`, without deleted and expired keys. The"
+                      + " server counts them in the background.",
               example = "4200")
           long keys,
-      @Schema(description = "The estimated number of versions of these keys.", example = "5100")
+      @Schema(
+              description =
+                  "The revision at which `keys` was counted. It is omitted until the first count"
+                      + " after a start is complete; `keys` is then the number found so far.",
+              example = "913")
+          @Nullable Long keysRevision,
+      @Schema(
+              description = "The estimated number of stored versions of all keys.",
+              example = "5100")
           long versions,
       @Schema(description = "How far the SST files lag behind.") Lag lag,
       @Schema(

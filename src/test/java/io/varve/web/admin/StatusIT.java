@@ -78,6 +78,7 @@ final class StatusIT {
     assertThat(status.get("durableRevision").asLong()).isEqualTo(revision);
     assertThat(status.get("flushedRevision").asLong()).isLessThan(revision);
     assertThat(status.get("keys").asLong()).isEqualTo(keys + 1);
+    assertThat(status.get("keysRevision").asLong()).isEqualTo(revision);
     assertThat(status.get("versions").asLong()).isGreaterThanOrEqualTo(keys + 1);
     assertThat(status.get("lag").get("revisions").asLong()).isEqualTo(1);
     assertThat(status.get("lag").get("bytes").asLong()).isPositive();

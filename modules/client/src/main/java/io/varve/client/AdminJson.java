@@ -28,6 +28,7 @@ final class AdminJson {
         number(json, "prunedToRevision"),
         json.hasNonNull("retention") ? retention(json.required("retention")) : null,
         number(json, "keys"),
+        json.hasNonNull("keysRevision") ? Long.valueOf(number(json, "keysRevision")) : null,
         number(json, "diskFreeBytes"),
         json.toString());
   }

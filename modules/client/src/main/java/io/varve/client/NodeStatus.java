@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param flushedRevision the newest revision in the SST files
  * @param prunedToRevision the oldest revision at which every read is exact
  * @param retention the retention in force; null from a server that does not report it
- * @param keys the estimated number of keys
+ * @param keys the number of keys at {@code keysRevision}; the server counts them in the background
+ * @param keysRevision the revision at which the keys were counted; null until the first count after
+ *     a start is complete, when {@code keys} is the number found so far, and from a server that
+ *     does not report it
  * @param diskFreeBytes the free space on the file system of the store
  * @param json the server's whole response, with the members that have no component here
  */
@@ -31,6 +34,7 @@ public record NodeStatus(
     long prunedToRevision,
     @Nullable RetentionInfo retention,
     long keys,
+    @Nullable Long keysRevision,
     long diskFreeBytes,
     String json) {
   /** Copies the list. */

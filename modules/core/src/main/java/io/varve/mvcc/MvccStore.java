@@ -19,7 +19,7 @@ import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.mvcc.read.CommitReader;
-import io.varve.mvcc.read.KeyCountCache;
+import io.varve.mvcc.read.KeyCounter;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.StateDigest;
@@ -55,7 +55,7 @@ public final class MvccStore implements AutoCloseable {
   private final StoreMetadata metadata;
   private final StoreShutdown shutdown;
   private final Eraser eraser;
-  private final KeyCountCache keyCount = new KeyCountCache();
+  private final KeyCounter keyCounter;
   private final Supplier<@Nullable ReopenState> reopenState;
 
   /** Creates a store of parts that are recovered. */
@@ -73,6 +73,7 @@ public final class MvccStore implements AutoCloseable {
     this.integrity = new StoreIntegrity(parts);
     this.metadata = new StoreMetadata(parts);
     this.shutdown = new StoreShutdown(parts);
+    this.keyCounter = new KeyCounter(snapshots, watermarks::visible, parts.clock);
     this.eraser =
         new Eraser(
             this,
@@ -335,10 +336,9 @@ public final class MvccStore implements AutoCloseable {
     return eraser;
   }
 
-  /** How many keys have flushed versions, deleted ones included. May read a few thousand rows. */
-  public long estimateFlushedKeys() {
-    state.requireNotClosed();
-    return keyCount.get(parts.storage);
+  /** Counts its keys in the background. */
+  public KeyCounter keyCounter() {
+    return keyCounter;
   }
 
   public StoreStatus status() {

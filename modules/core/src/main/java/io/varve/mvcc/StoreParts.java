@@ -343,7 +343,6 @@ final class StoreParts {
         new StoreStatus.Unflushed(
             view.bytes(),
             view.unflushed().stream().mapToLong(MemTable::versions).sum(),
-            view.unflushed().stream().mapToLong(MemTable::keyCount).sum(),
             view.oldestCommitMs()),
         new StoreStatus.Snapshots(
             registry.size(),

@@ -42,11 +42,6 @@ public final class DelegatingStorageService implements StorageService {
   }
 
   @Override
-  public List<byte[]> sampleKeys(ColumnFamily family) {
-    return current.get().sampleKeys(family);
-  }
-
-  @Override
   public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
     current.get().compact(family, first, last);
   }

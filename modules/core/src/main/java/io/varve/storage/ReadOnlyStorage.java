@@ -51,11 +51,6 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
-  public List<byte[]> sampleKeys(ColumnFamily family) {
-    return engine().sampleKeys(family);
-  }
-
-  @Override
   public List<StorageFile> files() {
     return engine().files();
   }

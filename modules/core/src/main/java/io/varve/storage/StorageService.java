@@ -49,9 +49,6 @@ public interface StorageService extends AutoCloseable {
   /** Opens a cursor over the current state of {@code family}. */
   StorageIterator iterate(ColumnFamily family);
 
-  /** Returns keys spread over the data of {@code family}, in any order; none if it has no files. */
-  List<byte[]> sampleKeys(ColumnFamily family);
-
   /**
    * Compacts all of {@code family} to free the space of removed entries. Blocks until it is done.
    */

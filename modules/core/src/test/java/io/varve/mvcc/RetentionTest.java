@@ -200,6 +200,22 @@ final class RetentionTest {
   }
 
   @Test
+  void size_ofSmallAndLargeValuesThatAlternate_isEstimatedFromBoth() {
+    open(new RetentionPolicy(10, YEAR, null, null));
+    Write[] writes =
+        IntStream.range(0, 8_192)
+            .mapToObj(
+                i -> new Write(Key.of("" + (10_000 + i)), Value.of(i % 2 == 0 ? "" : KILOBYTE)))
+            .toArray(Write[]::new);
+    for (int round = 0; round < 2; round++) {
+      StoreCommits.commit(store(), writes);
+      store().flush();
+    }
+
+    assertThat(store().retention().status().historyBytes()).isBetween(3_000_000L, 6_000_000L);
+  }
+
+  @Test
   void size_findsWhatKeepVersionsHasRetained() {
     open(new RetentionPolicy(10, MINUTE, null, null));
     overwrite("old", 10);

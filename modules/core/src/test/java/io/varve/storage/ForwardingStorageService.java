@@ -43,11 +43,6 @@ public class ForwardingStorageService implements StorageService {
   }
 
   @Override
-  public List<byte[]> sampleKeys(ColumnFamily family) {
-    return delegate.sampleKeys(family);
-  }
-
-  @Override
   public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
     delegate.compact(family, first, last);
   }

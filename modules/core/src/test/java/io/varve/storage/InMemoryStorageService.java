@@ -179,11 +179,6 @@ public final class InMemoryStorageService implements StorageService {
   }
 
   @Override
-  public List<byte[]> sampleKeys(ColumnFamily family) {
-    return inside(List::of);
-  }
-
-  @Override
   public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
     inside(() -> null);
   }

@@ -747,12 +747,6 @@ public abstract class StorageServiceContract {
         storage.write(new StorageBatch());
       }
     },
-    SAMPLE_KEYS {
-      @Override
-      void run(StorageService storage) {
-        storage.sampleKeys(VERSIONS);
-      }
-    },
     COMPACT {
       @Override
       void run(StorageService storage) {

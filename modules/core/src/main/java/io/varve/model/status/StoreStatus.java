@@ -51,10 +51,9 @@ public record StoreStatus(
    *
    * @param bytes estimated heap bytes of these commits
    * @param versions versions that they wrote
-   * @param keys keys of these versions; a key in two memtables counts twice
    * @param oldestMs time of the oldest commit, ms since 1970, or 0 if there is none
    */
-  public record Unflushed(long bytes, long versions, long keys, long oldestMs) {}
+  public record Unflushed(long bytes, long versions, long oldestMs) {}
 
   /**
    * The open snapshots.

@@ -12,7 +12,9 @@ import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * Adds the keys of one flush to the {@link PruneIndex}, and estimates how much history they make.
@@ -93,11 +95,17 @@ public final class FlushIndexer {
     unwrittenBytes = 0;
   }
 
-  /** Estimates the bytes of the newest flushed versions of these keys, from some of them. */
+  /**
+   * Estimates the bytes of the newest flushed versions of these keys, from one random key of each
+   * equal part. A fixed stride would meet only one kind of key where small and large ones
+   * alternate.
+   */
   private long supersededBytes(List<Key> keys, int samples) {
     double bytes = 0;
+    var random = new SplittableRandom(flush.last + Arrays.hashCode(keys.getFirst().array()));
     for (int i = 0; i < samples && flush.first > 1; i++) {
-      Key key = keys.get((2 * i + 1) * keys.size() / (2 * samples));
+      Key key =
+          keys.get(random.nextInt(i * keys.size() / samples, (i + 1) * keys.size() / samples));
       try {
         StorageRow row =
             storage.first(

@@ -164,10 +164,6 @@ record RocksDbDatabase(
     return ids;
   }
 
-  byte[] name(ColumnFamily family) {
-    return diskName(family);
-  }
-
   private static byte[] diskName(ColumnFamily family) {
     return family.diskName().getBytes(StandardCharsets.UTF_8);
   }

@@ -16,7 +16,6 @@ import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +32,6 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -287,17 +285,6 @@ public final class RocksDbStorageService implements StorageService {
     ColumnFamilyHandle handle = database.family(family);
     return openGuarded(
         entry -> new RocksDbIterator(db, handle, options.read(), barrier, entry, damage));
-  }
-
-  @Override
-  public List<byte[]> sampleKeys(ColumnFamily family) {
-    return guarded(
-        "list its files",
-        () ->
-            db.getLiveFilesMetaData().stream()
-                .filter(file -> Arrays.equals(file.columnFamilyName(), database.name(family)))
-                .map(LiveFileMetaData::smallestKey)
-                .toList());
   }
 
   @Override

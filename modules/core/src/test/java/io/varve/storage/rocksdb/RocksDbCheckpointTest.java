@@ -102,7 +102,6 @@ final class RocksDbCheckpointTest {
       assertThat(storage.first(META, key(7), key(8)))
           .isNotNull()
           .satisfies(row -> assertThat(row.value()).isEqualTo(value(7)));
-      assertThat(storage.sampleKeys(VERSIONS)).isNotEmpty();
       assertThat(storage.stats().estimatedVersions()).isEqualTo(500);
       assertThat(content(directory)).isEqualTo(before);
     }

@@ -13,7 +13,6 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,12 +134,6 @@ final class CrashingStorage implements StorageService {
   public StorageIterator iterate(ColumnFamily family) {
     requireAlive();
     return inner.iterate(family);
-  }
-
-  @Override
-  public List<byte[]> sampleKeys(ColumnFamily family) {
-    requireAlive();
-    return inner.sampleKeys(family);
   }
 
   /** Changes nothing of what is stored. */
