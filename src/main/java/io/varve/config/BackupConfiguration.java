@@ -22,6 +22,8 @@ import io.varve.store.StoreManager;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.annotation.Bean;
@@ -31,6 +33,8 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(BackupProperties.class)
 final class BackupConfiguration {
+  private static final Logger logger = LoggerFactory.getLogger(BackupConfiguration.class);
+
   /** The backup that {@code varve.restore} names; null for a checkpoint, or without the setting. */
   @Bean
   @Nullable RestoreSource restoreSource(
@@ -104,7 +108,11 @@ final class BackupConfiguration {
   @Bean
   @Nullable BackupLifecycle backupLifecycle(
       @Nullable ContinuousBackup backup, BackupProperties properties, WriteMonitor monitor) {
-    return backup == null ? null : new BackupLifecycle(backup, properties.logInterval(), monitor);
+    if (backup == null) {
+      logger.info("Backup: none. Set varve.backup.url to back up continuously");
+      return null;
+    }
+    return new BackupLifecycle(backup, properties.logInterval(), monitor);
   }
 
   @Bean

@@ -20,6 +20,7 @@ import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
 import io.varve.store.StoreManager;
 import java.util.List;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
@@ -57,9 +58,16 @@ final class JobsConfiguration {
 
   @Bean
   PruneJob pruneJob(StoreManager storeManager) {
-    PruneJob job = new PruneJob(storeManager::store, PruneJob.BUDGET);
-    job.logRetention(storeManager.latest().store().retention().policy());
-    return job;
+    return new PruneJob(storeManager::store, PruneJob.BUDGET);
+  }
+
+  /** Logs the retention at the start, once the size of the disk has set its default bound. */
+  @Bean
+  InitializingBean retentionLog(StoreManager storeManager, WriteMonitor monitor, PruneJob job) {
+    return () -> {
+      monitor.boundHistory();
+      job.logRetention(storeManager.latest().store().retention());
+    };
   }
 
   @Bean

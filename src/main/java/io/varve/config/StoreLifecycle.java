@@ -5,6 +5,7 @@ import io.varve.config.settings.StoreProperties;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
 import io.varve.runtime.MemoryBudget;
+import io.varve.runtime.MemoryLimit;
 import io.varve.store.StoreManager;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -79,8 +80,15 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
 
   private void logMemory() {
     log.info(
-        "The process may need {}. A value may have {} KB",
-        memory,
+        "Memory: the heap has {} MB, and grows with the load up to {} MB; the block cache up to {}"
+            + " MB. The limit is {} MB, from {}. A value may have {} KB",
+        Runtime.getRuntime().totalMemory() >> 20,
+        Runtime.getRuntime().maxMemory() >> 20,
+        memory.blockCacheBytes() >> 20,
+        memory.limitBytes() >> 20,
+        memory.limitBytes() < MemoryLimit.machineBytes()
+            ? MemoryLimit.VARIABLE
+            : "the machine or container; VARVE_MEMORY sets a lower one",
         limits.valueBytes().toKilobytes());
     if (Runtime.getRuntime().maxMemory() > memory.heapBytes()) {
       log.warn(

@@ -34,9 +34,14 @@ public record MemoryLimit(long limitBytes, long heapBytes) {
   public static MemoryLimit ofThisProcess() {
     return of(
         System.getenv(VARIABLE),
-        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize(),
+        machineBytes(),
         Runtime.getRuntime().maxMemory(),
         ManagementFactory.getRuntimeMXBean().getInputArguments());
+  }
+
+  /** Returns the memory of the container, or else of the machine, in bytes. */
+  public static long machineBytes() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
   static MemoryLimit of(

@@ -131,7 +131,10 @@ final class RetentionIT {
     assertThat(output.getAll())
         .contains(
             "Retention in force: by default keep-age 7d, keep-versions 10; for config/ keep-age"
-                + " 365d");
+                + " 365d",
+            "Backup: none.",
+            "Memory: the heap has ")
+        .containsPattern("max-history-bytes \\d+[MG]B \\(the default for this disk\\)");
 
     assertChainRefuses("evm/main/s", output, CHAIN);
     assertChainRefuses("evm/main/x", output, CHAIN, "--varve.prune.rules[0].prefix=evm/main/x");

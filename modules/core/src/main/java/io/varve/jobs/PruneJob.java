@@ -5,6 +5,7 @@ import io.varve.model.history.RangeMap;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreRetention;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import java.time.Duration;
@@ -78,14 +79,14 @@ public final class PruneJob implements Job<PruneResult> {
   /**
    * Logs the retention in force, unless it has been logged. In a cluster it changes at run time.
    */
-  public void logRetention(RetentionPolicy policy) {
+  public void logRetention(StoreRetention retention) {
+    RetentionPolicy policy = retention.policy();
     if (!policy.equals(announced.getAndSet(policy))) {
-      log.info("Retention in force: {}", describe(policy));
+      log.info("Retention in force: {}", describe(policy, retention.maxHistoryBytes()));
     }
   }
 
-  private static String describe(RetentionPolicy policy) {
-    Long maxBytes = policy.maxHistoryBytes();
+  private static String describe(RetentionPolicy policy, long maxBytes) {
     Stream<String> rules =
         policy.byKey().parts().stream()
             .map(RangeMap.Part::value)
@@ -99,7 +100,18 @@ public final class PruneJob implements Job<PruneResult> {
                             rule.retention().keepVersions()));
     return rules.collect(Collectors.joining("; "))
         + "; max-history-bytes "
-        + (maxBytes == null ? "not set" : maxBytes + "B");
+        + describeSize(maxBytes)
+        + (policy.maxHistoryBytes() == null ? " (the default for this disk)" : "");
+  }
+
+  /**
+   * Formats a size as a setting is written, such as {@code 10GB}, rounded down to whole megabytes.
+   */
+  private static String describeSize(long bytes) {
+    if (bytes < 1 << 20) {
+      return bytes + "B";
+    }
+    return bytes % (1 << 30) == 0 ? (bytes >> 30) + "GB" : (bytes >> 20) + "MB";
   }
 
   /** Formats an age as a setting is written, such as {@code 7d} or {@code 1h30m}. */
@@ -120,7 +132,7 @@ public final class PruneJob implements Job<PruneResult> {
   private PruneResult run(PruneRequest request) {
     try {
       MvccStore now = store.get();
-      logRetention(now.retention().policy());
+      logRetention(now.retention());
       PruneResult run = now.prune(request);
       if (!request.dryRun()) {
         stats = stats.succeeded(stats.work().plus(run));

@@ -87,7 +87,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     WriteRules.Verdict now = rules.evaluate(before.verdict(), reading);
     admission.setPolicy(now.policy(), capacityBytes(now.policy(), reading));
     MvccStore store = sessions.latest().store();
-    store.retention().setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(ofStore.totalBytes()));
+    boundHistory(store, ofStore);
     // Giving up history frees nothing on a separate disk of the log.
     long excessBytes =
         rules.excessBytes(now.alarm(), reading.onDisk(ofStore.freeBytes(), ofStore.totalBytes()));
@@ -110,6 +110,15 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
       reclaimSpace(excessBytes == 0 || before.excessBytes() == 0, Revision.ZERO);
     }
     return stats;
+  }
+
+  /** Sets the default bound on history from the size of the disk, as each run does. */
+  public void boundHistory() {
+    boundHistory(sessions.latest().store(), Space.of(directories.getFirst()));
+  }
+
+  private void boundHistory(MvccStore store, Space disk) {
+    store.retention().setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(disk.totalBytes()));
   }
 
   private long capacityBytes(WriteAdmission.Policy policy, WriteRules.Reading reading) {

@@ -182,7 +182,7 @@ final class RetentionManager {
         .apply(policy.byKey(), cutoffs, giveUpBytes.getAndSet(0));
   }
 
-  private long maxBytes(RetentionPolicy policy) {
+  long maxBytes(RetentionPolicy policy) {
     return Objects.requireNonNullElse(policy.maxHistoryBytes(), defaultMaxBytes);
   }
 

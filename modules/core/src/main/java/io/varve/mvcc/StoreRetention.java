@@ -41,6 +41,11 @@ public final class StoreRetention {
     return registry.safePoints();
   }
 
+  /** The bound on the bytes of history that is in force: that of the policy, or the default. */
+  public long maxHistoryBytes() {
+    return retention.maxBytes(policy());
+  }
+
   /** Sets the bound on the bytes of history that applies if the policy has none. */
   public void setDefaultMaxHistoryBytes(long bytes) {
     retention.setDefaultMaxBytes(bytes);
