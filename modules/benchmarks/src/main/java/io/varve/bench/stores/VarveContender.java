@@ -34,14 +34,17 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Varve without its HTTP layer, and the only class of the benchmarks that opens a store. Flushes
- * run when the store asks for them, and flush and prune run every five seconds, all beside the work
- * that is measured. One version of a key is kept, as the others do.
+ * run when the store asks for them, and prune runs every five seconds, all beside the work that is
+ * measured. One version of a key is kept, as the others do.
  *
  * <p>The defaults of the service, but for the cache: three quarters of what all contenders have are
  * the read cache, in the heap, and one quarter is the block cache.
@@ -56,6 +59,9 @@ public final class VarveContender implements Contender {
   private static final long POLL_MS = 20;
 
   private final AtomicReference<@Nullable String> failedJob = new AtomicReference<>();
+  private final ScheduledExecutorService pruner =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("bench-prune").daemon().factory());
   private final Varve varve;
   private final StorageService storage;
   private final MvccStore store;
@@ -79,11 +85,22 @@ public final class VarveContender implements Contender {
         TunedVarve.open(
             new StoreOpener(engine, settings, InstantSource.system()),
             patient(batch),
-            Options.defaults().withMaintenanceInterval(Duration.ofSeconds(PRUNE_SECONDS)),
+            Options.defaults().withMaintenanceInterval(Duration.ofDays(1)),
             failures);
     this.store = TunedVarve.engineOf(varve).store();
     this.storage = store.storage();
     this.manager = TunedVarve.engineOf(varve).transactions();
+    var _ =
+        pruner.scheduleWithFixedDelay(this::prune, PRUNE_SECONDS, PRUNE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** In place of the store's own schedule, which would also flush a memtable that is not full. */
+  private void prune() {
+    try {
+      store.prune(PruneRequest.scheduled(PRUNE_BUDGET));
+    } catch (RuntimeException e) {
+      failedJob.set("prune");
+    }
   }
 
   static VarveContender open(Path directory, Durability durability) {
@@ -237,6 +254,7 @@ public final class VarveContender implements Contender {
 
   @Override
   public void close() {
+    pruner.close();
     varve.close();
   }
 }
