@@ -73,6 +73,23 @@ final class TestRulesTest {
   }
 
   @Test
+  void races_areInModulesThatRunThem() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("modules"))) {
+      for (Path file :
+          files
+              .filter(each -> each.toString().matches("modules/[^/]+/src/test/.*\\.java"))
+              .toList()) {
+        if (Files.readString(file).contains("@Tag(\"race\")")) {
+          assertThat(file.subpath(0, 2).resolve("pom.xml"))
+              .content()
+              .as("the build of its module would skip %s", file)
+              .contains("<varve.races.skip>");
+        }
+      }
+    }
+  }
+
+  @Test
   void disabledTests_giveAReason() {
     checkTests(
         classes()

@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -238,6 +240,22 @@ final class VarveTest {
       put(varve, "a", "2");
       assertThat(varve.listCheckpoints()).containsExactly(checkpoint);
       assertThat(varve.stores().reopenings()).isZero();
+    }
+  }
+
+  @Test
+  void interruptedWrite_isCanceled_andWritesNothing() {
+    try (Varve varve = open()) {
+      put(varve, "a", "1");
+      Consumer<Transaction> conflicting =
+          transaction -> {
+            transaction.put("b", transaction.getText("a").orElseThrow());
+            CompletableFuture.runAsync(() -> put(varve, "a", "2")).join();
+            Thread.currentThread().interrupt();
+          };
+      assertThatThrownBy(() -> varve.write(conflicting)).isInstanceOf(CancellationException.class);
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(get(varve, "b")).isEmpty();
     }
   }
 
