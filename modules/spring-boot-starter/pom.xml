@@ -12,7 +12,7 @@
 
   <artifactId>varve-spring-boot-starter</artifactId>
   <name>Varve Spring Boot starter</name>
-  <description>The client as a bean, with transactions, locks, imported configuration, health and metrics</description>
+  <description>The client as a bean, with transactions, locks, live configuration, health and metrics</description>
 
   <properties>
     <java.version>17</java.version>
@@ -28,9 +28,10 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
+    <!-- Not spring-boot-transaction, which only Spring Boot 4 has, and which breaks 3.5. -->
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-transaction</artifactId>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
     </dependency>
     <!-- Used if the application has them. -->
     <dependency>
@@ -41,6 +42,25 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- That of Spring Boot 3.5, which has the health indicators in another package. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>3.5.16</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>5.0.5</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>7.10.1</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -64,6 +84,11 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Starts a server. Also orders the build: the server is the jar of the service. -->

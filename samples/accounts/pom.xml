@@ -28,7 +28,29 @@
       <artifactId>varve-spring-boot-starter</artifactId>
       <version>0.4.0-SNAPSHOT</version>
     </dependency>
-    <!-- Only for LockRegistry. -->
+    <!-- For /actuator/health and /actuator/info. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <!-- For @Validated settings. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-validation</artifactId>
+    </dependency>
+    <!-- For @RefreshScope. -->
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>5.0.5</version>
+    </dependency>
+    <!-- For @SchedulerLock. -->
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>7.10.1</version>
+    </dependency>
+    <!-- For LockRegistry. -->
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>

@@ -2,8 +2,6 @@ package example.accounts;
 
 import io.varve.spring.VarveLockRegistry;
 import io.varve.spring.VarveTemplate;
-import java.util.concurrent.TimeUnit;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
@@ -21,7 +19,6 @@ class Audit {
     this.locks = locks;
   }
 
-  @Scheduled(initialDelay = 1, fixedDelay = 1, timeUnit = TimeUnit.HOURS)
   void recordTotal() {
     var lock = locks.obtain("audit");
     if (lock.tryLock()) {

@@ -3,7 +3,6 @@ package example.accounts;
 import io.varve.client.Scan;
 import io.varve.spring.VarveTemplate;
 import java.util.Optional;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -11,11 +10,11 @@ import org.springframework.transaction.annotation.Transactional;
 @Service
 class Bank {
   private final VarveTemplate varve;
-  private final long maxAmount;
+  private final Limits limits;
 
-  Bank(VarveTemplate varve, @Value("${accounts.max-amount:1000}") long maxAmount) {
+  Bank(VarveTemplate varve, Limits limits) {
     this.varve = varve;
-    this.maxAmount = maxAmount;
+    this.limits = limits;
   }
 
   @RetryTransaction
@@ -37,6 +36,7 @@ class Bank {
     if (varve.get("transfers/" + id).isPresent()) {
       return; // a repeated request
     }
+    long maxAmount = limits.getMaxAmount();
     if (transfer.amount() < 1 || transfer.amount() > maxAmount) {
       throw new RefusedException("The amount must be between 1 and " + maxAmount + ".");
     }

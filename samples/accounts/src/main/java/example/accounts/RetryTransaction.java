@@ -2,7 +2,9 @@ package example.accounts;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.TransientDataAccessException;
+import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.transaction.CannotCreateTransactionException;
 
@@ -17,3 +19,7 @@ import org.springframework.transaction.CannotCreateTransactionException;
     multiplier = 2,
     maxDelay = 500)
 @interface RetryTransaction {}
+
+@Configuration
+@EnableResilientMethods
+class Retries {}

@@ -108,6 +108,24 @@ public final class HeldLock implements AutoCloseable {
     return calls.cleanUp(lease.duration(), deleteKeys) && wasHeld;
   }
 
+  /**
+   * Stops renewing the lease, and lets the lock expire after {@code delay}, whether or not this
+   * process still runs then. {@link #isHeld} is false from now on. A later call sets another delay,
+   * and {@link #release} frees the lock at once.
+   *
+   * @param delay at least 1 ms
+   * @return false if the lock has already expired, or is released
+   * @throws VarveException if the server refuses, or cannot be reached; the lock then expires with
+   *     its lease, or with an earlier delay
+   */
+  public boolean expireAfter(Duration delay) {
+    boolean unused = lease.end();
+    ConditionalTransaction expiry =
+        ConditionalTransaction.when(lease.isAlive(), fence)
+            .then(lease.expiry(delay), new VarveOperation.Touch(fence.key(), delay));
+    return calls.send(calls.keyed(expiry)).succeeded();
+  }
+
   /** Releases the lock; see {@link #release}. */
   @Override
   public void close() {

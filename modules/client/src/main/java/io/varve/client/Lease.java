@@ -102,6 +102,11 @@ final class Lease {
     return VarveCondition.value(key, VarveComparison.EQ, value);
   }
 
+  /** Returns the operation that lets the key expire after {@code delay}. */
+  VarveOperation expiry(Duration delay) {
+    return VarveOperation.touch(key, delay);
+  }
+
   boolean isHeld() {
     return leftNanos() > 0;
   }

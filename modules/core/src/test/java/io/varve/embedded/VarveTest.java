@@ -246,16 +246,15 @@ final class VarveTest {
   @Test
   void interruptedWrite_isCanceled_andWritesNothing() {
     try (Varve varve = open()) {
-      put(varve, "a", "1");
-      Consumer<Transaction> conflicting =
+      // A large commit waits for its turn.
+      Consumer<Transaction> large =
           transaction -> {
-            transaction.put("b", transaction.getText("a").orElseThrow());
-            CompletableFuture.runAsync(() -> put(varve, "a", "2")).join();
+            range(0, 9_000).forEach(i -> transaction.put("b" + i, "v".repeat(500)));
             Thread.currentThread().interrupt();
           };
-      assertThatThrownBy(() -> varve.write(conflicting)).isInstanceOf(CancellationException.class);
+      assertThatThrownBy(() -> varve.write(large)).isInstanceOf(CancellationException.class);
       assertThat(Thread.interrupted()).isTrue();
-      assertThat(get(varve, "b")).isEmpty();
+      assertThat(get(varve, "b0")).isEmpty();
     }
   }
 

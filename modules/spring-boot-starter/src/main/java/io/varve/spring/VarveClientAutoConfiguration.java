@@ -6,21 +6,18 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Creates a {@link VarveClient} and its health indicator if {@code varve.client.url} is set, or if
- * there is a {@link VarveConnectionDetails} bean. The client has metrics and traces if there is an
- * {@link ObservationRegistry}.
+ * Creates a {@link VarveClient} if {@code varve.client.url} is set, or if there is a {@link
+ * VarveConnectionDetails} bean. The client has metrics and traces if there is an {@link
+ * ObservationRegistry}.
  */
 @AutoConfiguration
 @Conditional(VarveClientAutoConfiguration.OnConnection.class)
@@ -62,15 +59,5 @@ public final class VarveClientAutoConfiguration {
 
     @ConditionalOnBean(VarveConnectionDetails.class)
     static final class Details {}
-  }
-
-  @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
-  static final class HealthConfiguration {
-    @Bean
-    @ConditionalOnMissingBean(name = "varveHealthIndicator")
-    @ConditionalOnEnabledHealthIndicator("varve")
-    HealthIndicator varveHealthIndicator(VarveClient client) {
-      return new VarveHealthIndicator(client);
-    }
   }
 }

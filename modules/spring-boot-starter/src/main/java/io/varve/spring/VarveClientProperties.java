@@ -4,7 +4,9 @@ import io.varve.client.VarveClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.ssl.SslBundle;
@@ -26,14 +28,27 @@ public record VarveClientProperties(
     @Nullable String sslBundle,
     @DefaultValue("5s") Duration connectTimeout,
     @DefaultValue("30s") Duration requestTimeout) {
-  static final String PREFIX = "varve.client";
+  /** The prefix of these settings. */
+  public static final String PREFIX = "varve.client";
+
+  /**
+   * Returns a builder of a client with these settings.
+   *
+   * @param bundles finds an SSL bundle by its name
+   * @throws VarveStartupException if there is no URL, or a library is too old for the client
+   */
+  public VarveClient.Builder builder(Function<String, SslBundle> bundles) {
+    return builder(new PropertiesConnectionDetails(this, bundles));
+  }
 
   /** Returns a builder with these timeouts, for the given connection. */
   VarveClient.Builder builder(VarveConnectionDetails connection) {
+    SupportedVersions.require(SpringBootVersion.getVersion(), VarveClient.class.getClassLoader());
     List<URI> urls = connection.getUrls();
     if (urls.isEmpty()) {
-      throw new IllegalStateException(
-          "The Varve client has no URL. Set varve.client.url, such as http://localhost:8080.");
+      throw new VarveStartupException(
+          "The Varve client has no URL. Set varve.client.url, such as http://localhost:8080.",
+          null);
     }
     VarveClient.Builder client =
         VarveClient.builder(urls.get(0), urls.subList(1, urls.size()).toArray(URI[]::new))

@@ -2,6 +2,7 @@ package io.varve.spring;
 
 import io.varve.client.VarveClient;
 import io.varve.client.VarveLock;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -10,16 +11,30 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Creates a {@link VarveLockRegistry} for the keys below {@code locks/}, if the application has
- * Spring Integration and no {@code LockRegistry} of its own.
+ * Provides locks below {@code locks/}: a {@link VarveLockRegistry} if the application has Spring
+ * Integration, and a {@link VarveLockProvider} if it has ShedLock. Each yields to a bean of the
+ * application.
  */
 @AutoConfiguration(after = VarveClientAutoConfiguration.class)
-@ConditionalOnClass(LockRegistry.class)
 @ConditionalOnSingleCandidate(VarveClient.class)
 public final class VarveLockAutoConfiguration {
-  @Bean
-  @ConditionalOnMissingBean(LockRegistry.class)
-  VarveLockRegistry varveLockRegistry(VarveClient client) {
-    return new VarveLockRegistry(client, "locks/", VarveLock.DEFAULT_LEASE);
+  private static final String PREFIX = "locks/";
+
+  @ConditionalOnClass(LockRegistry.class)
+  static final class IntegrationConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(LockRegistry.class)
+    VarveLockRegistry varveLockRegistry(VarveClient client) {
+      return new VarveLockRegistry(client, PREFIX, VarveLock.DEFAULT_LEASE);
+    }
+  }
+
+  @ConditionalOnClass(LockProvider.class)
+  static final class ShedLockConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(LockProvider.class)
+    VarveLockProvider varveLockProvider(VarveClient client) {
+      return new VarveLockProvider(client, PREFIX);
+    }
   }
 }

@@ -19,7 +19,8 @@ import org.springframework.integration.support.locks.LockRegistry;
  * Provides Spring Integration's locks, each backed by a {@link VarveLock}. It keeps nothing for a
  * lock that is not held. Thread-safe.
  */
-public final class VarveLockRegistry implements LockRegistry<VarveLockRegistry.FencedLock> {
+@SuppressWarnings("rawtypes") // LockRegistry has no type parameter in Spring Integration 6
+public final class VarveLockRegistry implements LockRegistry {
   private final VarveClient client;
   private final String prefix;
   private final Duration lease;

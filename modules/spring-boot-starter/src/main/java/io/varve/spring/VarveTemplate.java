@@ -34,7 +34,8 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Calls throw Spring's exceptions in place of {@link VarveException}. After a {@link
  * org.springframework.dao.TransientDataAccessException}, nothing was committed. A write in the
  * transaction of another manager throws {@link IllegalTransactionStateException}, because that
- * transaction could not roll it back.
+ * transaction could not roll it back. A write in a {@code @TransactionalEventListener} that runs
+ * after the commit or the rollback, of any manager, commits by itself.
  */
 public final class VarveTemplate implements EntryReader {
   private final VarveClient client;
@@ -173,11 +174,14 @@ public final class VarveTemplate implements EntryReader {
 
   private @Nullable BoundTransaction transactionForWrite() {
     BoundTransaction bound = BoundTransaction.of(client);
-    if (bound == null && TransactionSynchronizationManager.isActualTransactionActive()) {
+    // Spring ends the synchronization before it calls the listeners of a completed transaction.
+    if (bound == null
+        && TransactionSynchronizationManager.isActualTransactionActive()
+        && TransactionSynchronizationManager.isSynchronizationActive()) {
       throw new IllegalTransactionStateException(
           "The current transaction cannot include a write to Varve: it belongs to another"
-              + " transaction manager, or has ended. Begin one with a VarveTransactionManager, or"
-              + " write with VarveClient, which commits at once.");
+              + " transaction manager, or has ended. Write in a @TransactionalEventListener, which"
+              + " runs after the commit, or begin a transaction with a VarveTransactionManager.");
     }
     return bound;
   }

@@ -1,14 +1,25 @@
 package io.varve.spring;
 
 import io.varve.client.VarveClient;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
-import org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizers;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.convert.DurationUnit;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.annotation.AbstractTransactionManagementConfiguration;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Creates a {@link VarveTemplate} and, unless the application has a transaction manager, a {@link
@@ -19,16 +30,32 @@ import org.springframework.transaction.TransactionManager;
 @AutoConfiguration(
     after = VarveClientAutoConfiguration.class,
     afterName = {
+      // Spring Boot 4
       "org.springframework.boot.data.neo4j.autoconfigure.DataNeo4jAutoConfiguration",
       "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
       "org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration",
       "org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration",
       "org.springframework.boot.r2dbc.autoconfigure.R2dbcTransactionManagerAutoConfiguration",
-      "org.springframework.boot.transaction.jta.autoconfigure.JtaAutoConfiguration"
+      "org.springframework.boot.transaction.jta.autoconfigure.JtaAutoConfiguration",
+      // Spring Boot 3.5
+      "org.springframework.boot.autoconfigure.data.neo4j.Neo4jDataAutoConfiguration",
+      "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
+      "org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration",
+      "org.springframework.boot.autoconfigure.kafka.KafkaAutoConfiguration",
+      "org.springframework.boot.autoconfigure.r2dbc.R2dbcTransactionManagerAutoConfiguration",
+      "org.springframework.boot.autoconfigure.transaction.jta.JtaAutoConfiguration"
     },
-    before = TransactionAutoConfiguration.class)
+    beforeName = {
+      VarveTransactionAutoConfiguration.OF_BOOT_3,
+      VarveTransactionAutoConfiguration.OF_BOOT_4
+    })
 @ConditionalOnSingleCandidate(VarveClient.class)
 public final class VarveTransactionAutoConfiguration {
+  static final String OF_BOOT_3 =
+      "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration";
+  static final String OF_BOOT_4 =
+      "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration";
+
   @Bean
   @ConditionalOnMissingBean
   VarveTemplate varveTemplate(VarveClient client) {
@@ -38,9 +65,38 @@ public final class VarveTransactionAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(value = TransactionManager.class, name = "varveTransactionManager")
   VarveTransactionManager varveTransactionManager(
-      VarveClient client, ObjectProvider<TransactionManagerCustomizers> customizers) {
+      VarveClient client,
+      Environment environment,
+      ObjectProvider<TransactionExecutionListener> listeners) {
     VarveTransactionManager manager = new VarveTransactionManager(client);
-    customizers.ifAvailable(all -> all.customize(manager));
+    listeners.orderedStream().forEach(manager::addListener);
+    Binder.get(environment).bindOrCreate("spring.transaction", Defaults.class).applyTo(manager);
     return manager;
   }
+
+  @Bean
+  @ConditionalOnMissingClass({OF_BOOT_3, OF_BOOT_4})
+  @ConditionalOnMissingBean(TransactionOperations.class)
+  @ConditionalOnSingleCandidate(PlatformTransactionManager.class)
+  TransactionTemplate transactionTemplate(PlatformTransactionManager manager) {
+    return new TransactionTemplate(manager);
+  }
+
+  /** Spring Boot's own class for these settings differs between its versions. */
+  record Defaults(@DurationUnit(ChronoUnit.SECONDS) @Nullable Duration defaultTimeout) {
+    void applyTo(VarveTransactionManager manager) {
+      if (defaultTimeout != null) {
+        manager.setDefaultTimeout(Math.toIntExact(defaultTimeout.toSeconds()));
+      }
+    }
+  }
+
+  /**
+   * Spring Boot 4 enables {@code @Transactional} in a module of its own. The starter cannot depend
+   * on that module, because it breaks Spring Boot 3.5.
+   */
+  @ConditionalOnMissingClass({OF_BOOT_3, OF_BOOT_4})
+  @ConditionalOnMissingBean(AbstractTransactionManagementConfiguration.class)
+  @EnableTransactionManagement
+  static final class Annotations {}
 }

@@ -1,3 +1,3 @@
-/** Varve in Spring Boot 4: a client, transactions, locks and imported configuration. */
+/** Varve in Spring Boot 3.5 and 4: a client, transactions and locks. */
 @org.jspecify.annotations.NullMarked
 package io.varve.spring;

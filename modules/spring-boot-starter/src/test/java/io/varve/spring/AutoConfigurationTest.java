@@ -3,6 +3,7 @@ package io.varve.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonSerializeAs;
 import io.varve.client.VarveClient;
 import java.net.URI;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
@@ -33,6 +35,7 @@ final class AutoConfigurationTest {
           .withConfiguration(
               AutoConfigurations.of(
                   VarveClientAutoConfiguration.class,
+                  VarveHealthAutoConfiguration.class,
                   VarveLockAutoConfiguration.class,
                   VarveTransactionAutoConfiguration.class,
                   DataSourceTransactionManagerAutoConfiguration.class,
@@ -63,6 +66,7 @@ final class AutoConfigurationTest {
                   .hasSingleBean(VarveTemplate.class)
                   .hasSingleBean(TransactionTemplate.class)
                   .hasSingleBean(LockRegistry.class)
+                  .hasSingleBean(VarveLockProvider.class)
                   .hasBean("varveHealthIndicator"));
     }
   }
@@ -96,6 +100,33 @@ final class AutoConfigurationTest {
   }
 
   @Test
+  void transactional_works_withoutSpringBootsModuleForIt() {
+    new ApplicationContextRunner()
+        .withConfiguration(
+            AutoConfigurations.of(
+                VarveClientAutoConfiguration.class, VarveTransactionAutoConfiguration.class))
+        .withClassLoader(new FilteredClassLoader(TransactionAutoConfiguration.class))
+        .withPropertyValues("varve.client.url=" + NOWHERE)
+        .run(
+            context ->
+                assertThat(context)
+                    .hasSingleBean(TransactionInterceptor.class)
+                    .hasSingleBean(TransactionTemplate.class));
+  }
+
+  @Test
+  void oldLibraries_getASentenceThatNamesVarve() {
+    ClassLoader current = getClass().getClassLoader();
+    SupportedVersions.require("3.5.16", current);
+    assertThatThrownBy(() -> SupportedVersions.require("3.4.9", current))
+        .hasMessage("Varve's starter needs Spring Boot 3.5 or 4, but this application has 3.4.9.");
+    assertThatThrownBy(
+            () ->
+                SupportedVersions.require("3.5.0", new FilteredClassLoader(JsonSerializeAs.class)))
+        .hasMessageStartingWith("Varve needs jackson-annotations 2.21");
+  }
+
+  @Test
   void database_keepsItsTransactionManager() {
     var withDatabase = application.withBean(DataSource.class, () -> new SimpleDriverDataSource());
     for (var runner : List.of(withDatabase, withDatabase.withBean(SecondManager.class))) {
@@ -109,6 +140,7 @@ final class AutoConfigurationTest {
   @Test
   void template_inTheTransactionOfAnotherManager_refusesToWrite() {
     TransactionSynchronizationManager.setActualTransactionActive(true);
+    TransactionSynchronizationManager.initSynchronization();
     try (VarveClient client = VarveClient.connect(NOWHERE)) {
       assertThatThrownBy(() -> new VarveTemplate(client).put("k", "v"))
           .isInstanceOf(IllegalTransactionStateException.class);

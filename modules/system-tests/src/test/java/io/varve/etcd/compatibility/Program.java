@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A running program whose output goes to a file. It ends by itself after an hour. */
-final class Program implements AutoCloseable {
+public final class Program implements AutoCloseable {
   /** Where {@code .ci/run} unpacks etcd 3.5.16. The path may have another version. */
   static final String ETCD = "target/etcd/bin/etcd";
 
@@ -40,7 +40,7 @@ final class Program implements AutoCloseable {
    *
    * @param candidates paths, or names to look for on the path
    */
-  static String find(String... candidates) {
+  public static String find(String... candidates) {
     Optional<Path> found =
         Stream.of(candidates).flatMap(Program::places).filter(Files::isExecutable).findFirst();
     String need = "needs " + String.join(" or ", candidates) + ", which .ci/run installs";

@@ -1,5 +1,6 @@
-package io.varve.spring;
+package io.varve.spring.config;
 
+import io.varve.spring.VarveClientProperties;
 import java.util.List;
 import org.springframework.boot.autoconfigure.ssl.JksSslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
@@ -48,8 +49,10 @@ final class VarveConfigDataLocationResolver
     return List.of(
         new VarveConfigDataResource(
             prefix.endsWith("/") ? prefix : prefix + "/",
-            new PropertiesConnectionDetails(properties, name -> bundle(binder, name)),
-            location.isOptional()));
+            profiles.getAccepted(),
+            location.isOptional(),
+            properties,
+            name -> bundle(binder, name)));
   }
 
   /** The bean with the bundles does not exist yet. */

@@ -1,0 +1,125 @@
+package io.varve.spring;
+
+import io.varve.client.HeldLock;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.client.VarveLock;
+import java.time.Duration;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+/**
+ * Provides the locks of ShedLock's {@code @SchedulerLock}, each backed by a {@link VarveLock}. The
+ * server's clock ends a lock, so the clocks of the hosts need not agree on that. Thread-safe.
+ *
+ * <p>As ShedLock specifies, a lock ends after {@code lockAtMostFor} even if its job still runs.
+ */
+public final class VarveLockProvider implements ExtensibleLockProvider {
+  private static final Log log = LogFactory.getLog(VarveLockProvider.class);
+  private static final Duration SHORTEST_LEASE = Duration.ofSeconds(1);
+  private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
+
+  private final VarveClient client;
+  private final String prefix;
+
+  /**
+   * Creates a provider, and sends no request.
+   *
+   * @param prefix precedes the name of each lock
+   */
+  public VarveLockProvider(VarveClient client, String prefix) {
+    this.client = client;
+    this.prefix = prefix;
+  }
+
+  /**
+   * Takes the lock if it is free.
+   *
+   * @throws LockException if the server refuses, or cannot be reached
+   * @throws IllegalArgumentException if {@code lockAtMostFor} is longer than 365 days
+   */
+  @Override
+  public Optional<SimpleLock> lock(LockConfiguration configuration) {
+    Duration lease = atLeast(SHORTEST_LEASE, configuration.getLockAtMostFor());
+    try {
+      return client
+          .lock(prefix + configuration.getName())
+          .lease(lease)
+          .tryAcquire()
+          .flatMap(held -> begin(held, configuration));
+    } catch (VarveException e) {
+      throw failure(configuration, e);
+    }
+  }
+
+  private Optional<SimpleLock> begin(HeldLock held, LockConfiguration configuration) {
+    try {
+      return limit(held, configuration);
+    } catch (VarveException e) {
+      held.close(); // the job does not run here, so another host may run it
+      throw e;
+    }
+  }
+
+  private Optional<SimpleLock> limit(HeldLock held, LockConfiguration configuration) {
+    return held.expireAfter(atLeast(SHORTEST_DELAY, configuration.getLockAtMostFor()))
+        ? Optional.of(new JobLock(held, configuration))
+        : Optional.empty();
+  }
+
+  private static Duration atLeast(Duration shortest, Duration duration) {
+    return duration.compareTo(shortest) < 0 ? shortest : duration;
+  }
+
+  private LockException failure(LockConfiguration configuration, VarveException cause) {
+    return new LockException(
+        "Cannot acquire the lock " + prefix + configuration.getName() + ". " + cause.problem(),
+        cause);
+  }
+
+  private final class JobLock extends AbstractSimpleLock {
+    private final HeldLock held;
+
+    JobLock(HeldLock held, LockConfiguration configuration) {
+      super(configuration);
+      this.held = held;
+    }
+
+    @Override
+    protected void doUnlock() {
+      Duration rest =
+          Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
+      if (rest.compareTo(SHORTEST_DELAY) < 0) {
+        held.close();
+        return;
+      }
+      try {
+        boolean unused = held.expireAfter(rest);
+      } catch (VarveException e) {
+        // The job has run, so its caller must not see a failure.
+        log.warn(
+            "The lock "
+                + prefix
+                + lockConfiguration.getName()
+                + " may stay until its lockAtMostFor has passed. "
+                + e.problem());
+      }
+    }
+
+    @Override
+    protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+      try {
+        return limit(held, extended);
+      } catch (VarveException e) {
+        throw failure(extended, e);
+      }
+    }
+  }
+}

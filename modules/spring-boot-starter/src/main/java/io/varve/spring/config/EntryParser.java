@@ -1,0 +1,164 @@
+package io.varve.spring.config;
+
+import io.varve.client.VarveEntry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginTrackedValue;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.Profiles;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+
+/**
+ * Turns the entries below one prefix into properties. An entry is a YAML or properties document if
+ * its key is directly below the prefix, and is {@code data} or has the extension of such a file.
+ * Any other entry is one property.
+ *
+ * @param profiles the active profiles; the last one wins
+ */
+record EntryParser(String prefix, List<String> profiles) {
+  /** Spring Cloud Consul keeps a document under this key, and its name does not tell the format. */
+  private static final String DATA = "data";
+
+  private static final Pattern DOCUMENT =
+      Pattern.compile("data|(?:application-([^/]+)|[^/]+)\\.(?:ya?ml|properties)");
+  private static final Pattern ASSIGNMENT = Pattern.compile("[^:=]+=.*");
+  private static final String ACTIVATION = "spring.config.activate.";
+
+  private record KeyOrigin(String key) implements Origin {
+    @Override
+    public String toString() {
+      return "the key " + key + " in Varve";
+    }
+  }
+
+  /** Returns the documents, then those of the profiles, then the single keys; the last one wins. */
+  List<PropertySource<?>> parse(List<VarveEntry> entries) throws InvalidConfigurationException {
+    List<PropertySource<?>> sources = new ArrayList<>();
+    Map<String, List<PropertySource<?>>> byProfile = new LinkedHashMap<>();
+    profiles.forEach(profile -> byProfile.put(profile, new ArrayList<>()));
+    Map<String, Object> single = new LinkedHashMap<>();
+    for (VarveEntry entry : entries) {
+      String key = text(entry, entry.key()::text);
+      String name = key.substring(prefix.length());
+      Matcher document = DOCUMENT.matcher(name);
+      if (document.matches()) {
+        var target = document.group(1) == null ? sources : byProfile.get(document.group(1));
+        if (target != null) {
+          target.addAll(documents(key, text(entry, entry::text)));
+        }
+      } else if (!key.endsWith("/")) { // Consul has such a key for each folder
+        single.put(
+            name.replace('/', '.'),
+            OriginTrackedValue.of(text(entry, entry::text), new KeyOrigin(key)));
+      }
+    }
+    byProfile.values().forEach(sources::addAll);
+    sources.add(new OriginTrackedMapPropertySource(prefix, single, true));
+    return sources;
+  }
+
+  private static String text(VarveEntry entry, Supplier<String> part)
+      throws InvalidConfigurationException {
+    try {
+      return part.get();
+    } catch (IllegalStateException e) {
+      throw new InvalidConfigurationException(
+          "The key " + entry.key() + " or its value is not UTF-8. Move it out of the prefix.");
+    }
+  }
+
+  private List<PropertySource<?>> documents(String key, String text)
+      throws InvalidConfigurationException {
+    boolean isProperties =
+        key.equals(prefix + DATA) ? beginsWithAnAssignment(text) : key.endsWith(".properties");
+    List<PropertySource<?>> active = new ArrayList<>();
+    try {
+      for (PropertySource<?> document :
+          isProperties ? loadProperties(key, text) : loadYaml(key, text)) {
+        if (isActive(document)) {
+          Map<String, Object> properties =
+              new LinkedHashMap<>(((MapPropertySource) document).getSource());
+          properties.keySet().removeIf(name -> name.startsWith(ACTIVATION));
+          active.add(new OriginTrackedMapPropertySource(document.getName(), properties, true));
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      // The message of a parser quotes the document, which may hold a secret.
+      String place =
+          e instanceof MarkedYAMLException marked && marked.getProblemMark() != null
+              ? " in line " + (marked.getProblemMark().getLine() + 1)
+              : "";
+      throw new InvalidConfigurationException(
+          "The document "
+              + key
+              + " is not valid "
+              + (isProperties ? "as properties" : "YAML")
+              + place
+              + ".");
+    }
+    return active;
+  }
+
+  private static boolean beginsWithAnAssignment(String text) {
+    return text.lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty() && !line.startsWith("#") && !line.startsWith("!"))
+        .limit(1)
+        .anyMatch(ASSIGNMENT.asMatchPredicate());
+  }
+
+  /** Spring Boot reads properties as ISO 8859-1, so all other characters are escaped. */
+  private static List<PropertySource<?>> loadProperties(String key, String text)
+      throws IOException {
+    String ascii =
+        text.chars()
+            .mapToObj(c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c))
+            .collect(Collectors.joining());
+    return new PropertiesPropertySourceLoader().load(key, resource(key, ascii));
+  }
+
+  private static List<PropertySource<?>> loadYaml(String key, String text)
+      throws IOException, InvalidConfigurationException {
+    List<PropertySource<?>> documents =
+        new YamlPropertySourceLoader().load(key, resource(key, text));
+    for (PropertySource<?> document : documents) {
+      // That is how Spring reports a scalar or a list at the top.
+      if (Arrays.stream(((MapPropertySource) document).getPropertyNames())
+          .allMatch(Pattern.compile("document(\\[.*)?").asMatchPredicate())) {
+        throw new InvalidConfigurationException(
+            "The document " + key + " is no YAML mapping. Write each setting as \"name: value\".");
+      }
+    }
+    return documents;
+  }
+
+  private static ByteArrayResource resource(String key, String text) {
+    return new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8), key);
+  }
+
+  private boolean isActive(PropertySource<?> document) {
+    return new Binder(ConfigurationPropertySources.from(document))
+        .bind(ACTIVATION + "on-profile", String[].class)
+        .map(
+            expressions ->
+                expressions.length == 0 || Profiles.of(expressions).matches(profiles::contains))
+        .orElseGet(() -> true);
+  }
+}

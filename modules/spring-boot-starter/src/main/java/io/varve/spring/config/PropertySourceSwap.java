@@ -1,0 +1,152 @@
+package io.varve.spring.config;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/** Replaces a property source of a running application, unless its beans cannot take the change. */
+final class PropertySourceSwap {
+  private static final Log log = LogFactory.getLog(LiveConfiguration.class);
+
+  private final ConfigurableApplicationContext context;
+  private final BeanRefresher refresher;
+  private final TrialBinder trial;
+
+  PropertySourceSwap(ConfigurableApplicationContext context, BeanRefresher refresher) {
+    this.context = context;
+    this.refresher = refresher;
+    this.trial = new TrialBinder(context);
+  }
+
+  /**
+   * Puts {@code next} in the place of the source with its name, and refreshes the beans. The caller
+   * must exclude other refreshes.
+   *
+   * @return the names of the properties that have changed
+   * @throws InvalidConfigurationException if the earlier source stays in force
+   */
+  Set<String> swap(PropertySource<?> next) throws InvalidConfigurationException {
+    MutablePropertySources sources = context.getEnvironment().getPropertySources();
+    ConfigurationChange change = ConfigurationChange.of(context.getEnvironment(), next);
+    if (change.names().isEmpty()) {
+      sources.replace(next.getName(), next);
+      return change.names();
+    }
+    // A bean that another thread created during the swap would read some old and some new values.
+    // So all of them are created before, and afterwards, when this thread can wait for that.
+    List<String> scoped = refresher.scopedBeans().stream().filter(this::tryCreate).toList();
+    List<ConfigurationPropertiesBean> affected = affectedBy(change);
+    for (ConfigurationPropertiesBean bean : affected) {
+      trial.check(bean, change);
+    }
+    for (String name : scoped) {
+      trial.checkValues(name, change);
+    }
+    PropertySource<?> previous = Objects.requireNonNull(sources.get(next.getName()));
+    try {
+      install(next, change, affected);
+      scoped.forEach(context::getBean);
+    } catch (RuntimeException e) {
+      install(previous, change.reversed(), affected);
+      throw new InvalidConfigurationException(explain(e));
+    }
+    affected.stream()
+        .filter(bean -> isSingleton(bean) && !isMutable(bean))
+        .forEach(PropertySourceSwap::warnOfOldValues);
+    return change.names();
+  }
+
+  private boolean tryCreate(String beanName) {
+    try {
+      context.getBean(beanName);
+      return true;
+    } catch (BeansException e) {
+      return false; // it fails without the change, too
+    }
+  }
+
+  private List<ConfigurationPropertiesBean> affectedBy(ConfigurationChange change) {
+    return ConfigurationPropertiesBean.getAll(context).values().stream()
+        .filter(bean -> !context.containsBean(ScopedProxyUtils.getTargetBeanName(bean.getName())))
+        .filter(bean -> change.touches(bean.getAnnotation().prefix()))
+        .toList();
+  }
+
+  private void install(
+      PropertySource<?> source,
+      ConfigurationChange change,
+      List<ConfigurationPropertiesBean> affected) {
+    context.getEnvironment().getPropertySources().replace(source.getName(), source);
+    List<ConfigurationPropertiesBean> mutable =
+        affected.stream().filter(bean -> isSingleton(bean) && isMutable(bean)).toList();
+    mutable.forEach(bean -> resetRemoved(bean, change));
+    refresher.refresh(change.names(), mutable);
+  }
+
+  private void resetRemoved(ConfigurationPropertiesBean bean, ConfigurationChange change) {
+    List<ConfigurationPropertyName> removed = change.removedBelow(bean.getAnnotation().prefix());
+    try {
+      if (!removed.isEmpty()) {
+        Object fresh = trial.bind(bean, change.after());
+        removed.forEach(
+            name ->
+                RemovedProperties.reset(Objects.requireNonNull(bean.getInstance()), fresh, name));
+      }
+    } catch (BeansException | BindException e) {
+      log.warn(
+          "The bean "
+              + bean.getName()
+              + " may keep the values of the removed properties "
+              + removed
+              + " until a restart, because its defaults cannot be set. Put it into @RefreshScope.");
+    }
+  }
+
+  private boolean isSingleton(ConfigurationPropertiesBean bean) {
+    return context.isSingleton(bean.getName());
+  }
+
+  /** A resource, such as a pool of connections, takes its settings only before it is opened. */
+  private static boolean isMutable(ConfigurationPropertiesBean bean) {
+    return bean.asBindTarget().getBindMethod() != BindMethod.VALUE_OBJECT
+        && !(bean.getInstance() instanceof AutoCloseable);
+  }
+
+  private static void warnOfOldValues(ConfigurationPropertiesBean bean) {
+    log.warn(
+        "The properties "
+            + bean.getAnnotation().prefix()
+            + " have changed, but the bean "
+            + bean.getName()
+            + " keeps its values until a restart. To follow changes, a bean needs setters or"
+            + " @RefreshScope.");
+  }
+
+  /** The message of the failure may quote a value, which may be a secret. */
+  private static String explain(RuntimeException failure) {
+    log.debug("A bean has refused the configuration.", failure);
+    String who =
+        failure instanceof BeanCreationException creation
+            ? "The bean " + creation.getBeanName()
+            : "A bean";
+    return who
+        + " has failed with "
+        + NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName()
+        + ". The logger "
+        + LiveConfiguration.class.getName()
+        + " has the details at the level DEBUG.";
+  }
+}

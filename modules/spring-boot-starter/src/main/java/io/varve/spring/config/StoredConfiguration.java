@@ -1,0 +1,62 @@
+package io.varve.spring.config;
+
+import io.varve.client.ClientTransaction;
+import io.varve.client.ClientTransactionOptions;
+import io.varve.client.ForbiddenException;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveEntry;
+import io.varve.client.VarveException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * The keys of some imports, all at one revision.
+ *
+ * @param entriesByPrefix has each prefix that the token may read, also if it has no keys
+ */
+record StoredConfiguration(long revision, Map<String, List<VarveEntry>> entriesByPrefix) {
+  private static final ClientTransactionOptions READ_ONLY =
+      new ClientTransactionOptions(null, true, null, null, null);
+
+  /** Reads the newest state, or throws {@link VarveException}. */
+  static StoredConfiguration read(VarveClient client, List<VarveConfigDataResource> imports) {
+    Map<String, List<VarveEntry>> entries = new HashMap<>();
+    try (ClientTransaction snapshot = client.begin(READ_ONLY)) {
+      long revision = snapshot.snapshotRevision();
+      for (VarveConfigDataResource resource : imports) {
+        for (String prefix : resource.prefixes()) {
+          try {
+            entries.put(prefix, snapshot.scan(Scan.prefix(prefix)).toList());
+          } catch (ForbiddenException e) {
+            // An application that keeps no keys for a profile needs no right to them.
+            if (prefix.equals(resource.prefix())) {
+              throw e;
+            }
+          }
+        }
+      }
+      return new StoredConfiguration(revision, entries);
+    }
+  }
+
+  boolean hasKeys() {
+    return entriesByPrefix.values().stream().anyMatch(entries -> !entries.isEmpty());
+  }
+
+  /** Returns the properties of one import; an earlier source overrides a later one. */
+  List<PropertySource<?>> propertySources(VarveConfigDataResource resource)
+      throws InvalidConfigurationException {
+    List<PropertySource<?>> sources = new ArrayList<>();
+    for (String prefix : resource.prefixes()) {
+      List<VarveEntry> entries = entriesByPrefix.getOrDefault(prefix, List.of());
+      sources.addAll(new EntryParser(prefix, resource.profiles()).parse(entries));
+    }
+    Collections.reverse(sources);
+    return sources;
+  }
+}

@@ -1,0 +1,209 @@
+package io.varve.spring.config;
+
+import java.lang.reflect.Executable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.validation.FieldError;
+import org.springframework.validation.Validator;
+import org.springframework.validation.annotation.Validated;
+
+/**
+ * Binds properties to throwaway objects, as Spring Boot binds them to beans. So a bad value is
+ * found before any part of the application sees it.
+ */
+final class TrialBinder {
+  /** Spring Boot has this bean if the application has Jakarta Validation. */
+  private static final String BEAN_VALIDATOR = "defaultValidator";
+
+  private final ConfigurableApplicationContext context;
+  private final ConfigurableListableBeanFactory beans;
+
+  TrialBinder(ConfigurableApplicationContext context) {
+    this.context = context;
+    this.beans = context.getBeanFactory();
+  }
+
+  /** Checks that a bean with {@code @ConfigurationProperties} can take the new values. */
+  void check(ConfigurationPropertiesBean bean, ConfigurationChange change)
+      throws InvalidConfigurationException {
+    RuntimeException failure = newFailure(change, environment -> bind(bean, environment));
+    if (failure != null) {
+      throw new InvalidConfigurationException(explain(failure, bean));
+    }
+  }
+
+  /** Checks that each {@code @Value} of a bean can take the new values. Creates no bean. */
+  void checkValues(String beanName, ConfigurationChange change)
+      throws InvalidConfigurationException {
+    for (TypeDescriptor target : injectionPoints(beanName)) {
+      Value value = target.getAnnotation(Value.class);
+      // An expression may call other beans, so only the bean's creation evaluates it.
+      if (value != null
+          && !value.value().contains("#{")
+          && newFailure(change, environment -> convert(value, target, environment)) != null) {
+        throw new InvalidConfigurationException(
+            "The bean "
+                + beanName
+                + " cannot bind "
+                + value.value()
+                + " as "
+                + target.getResolvableType()
+                + ".");
+      }
+    }
+  }
+
+  /** A trial that fails with the values in force, too, says nothing about the new values. */
+  private static @Nullable RuntimeException newFailure(
+      ConfigurationChange change, Consumer<ConfigurableEnvironment> trial) {
+    RuntimeException failure = failure(trial, change.after());
+    return failure == null || failure(trial, change.before()) != null ? null : failure;
+  }
+
+  private static @Nullable RuntimeException failure(
+      Consumer<ConfigurableEnvironment> trial, ConfigurableEnvironment environment) {
+    try {
+      trial.accept(environment);
+      return null;
+    } catch (RuntimeException e) {
+      return e;
+    }
+  }
+
+  /** Returns a new object of the bean's class, with the properties of {@code environment}. */
+  Object bind(ConfigurationPropertiesBean bean, ConfigurableEnvironment environment) {
+    Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(bean.getInstance()));
+    Bindable<?> target =
+        bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
+            ? Bindable.of(type)
+            : Bindable.ofInstance(BeanUtils.instantiateClass(type));
+    var converters = new ApplicationConversionService();
+    ApplicationConversionService.addBeans(converters, beans);
+    var binder =
+        new Binder(
+            ConfigurationPropertySources.get(environment),
+            new PropertySourcesPlaceholdersResolver(environment),
+            converters,
+            beans::copyRegisteredEditorsTo);
+    ConfigurationProperties annotation = bean.getAnnotation();
+    BindHandler handler =
+        annotation.ignoreInvalidFields() ? new IgnoreErrorsBindHandler() : BindHandler.DEFAULT;
+    if (!annotation.ignoreUnknownFields()) {
+      handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
+    }
+    return binder.bindOrCreate(
+        annotation.prefix(),
+        target,
+        new ValidationBindHandler(handler, validators(bean).toArray(Validator[]::new)));
+  }
+
+  private List<Validator> validators(ConfigurationPropertiesBean bean) {
+    List<Validator> validators = new ArrayList<>();
+    if (context.containsBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME)) {
+      validators.add(
+          context.getBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME, Validator.class));
+    }
+    if (bean.asBindTarget().getAnnotation(Validated.class) != null
+        && context.containsBean(BEAN_VALIDATOR)) {
+      validators.add(context.getBean(BEAN_VALIDATOR, Validator.class));
+    }
+    if (bean.getInstance() instanceof Validator itself) {
+      validators.add(itself);
+    }
+    return validators;
+  }
+
+  private void convert(Value value, TypeDescriptor target, ConfigurableEnvironment environment) {
+    String text = environment.resolveRequiredPlaceholders(value.value());
+    if (!text.contains("#{")) {
+      beans.getTypeConverter().convertIfNecessary(text, target.getType(), target);
+    }
+  }
+
+  /** Returns the fields of a bean, and the parameters of all that creates or sets up the bean. */
+  private List<TypeDescriptor> injectionPoints(String beanName) {
+    List<TypeDescriptor> points = new ArrayList<>();
+    Consumer<Executable> addParameters =
+        executable -> {
+          for (int i = 0; i < executable.getParameterCount(); i++) {
+            points.add(new TypeDescriptor(MethodParameter.forExecutable(executable, i)));
+          }
+        };
+    if (beans.getMergedBeanDefinition(beanName) instanceof RootBeanDefinition definition
+        && definition.getResolvedFactoryMethod() != null) {
+      addParameters.accept(definition.getResolvedFactoryMethod());
+    }
+    Class<?> type = beans.getType(beanName);
+    if (type != null) {
+      Class<?> declared = ClassUtils.getUserClass(type);
+      Arrays.stream(declared.getDeclaredConstructors()).forEach(addParameters);
+      ReflectionUtils.doWithFields(declared, field -> points.add(new TypeDescriptor(field)));
+    }
+    return points;
+  }
+
+  /** Spring's own messages quote the value, which may be a secret. */
+  private static String explain(RuntimeException failure, ConfigurationPropertiesBean bean) {
+    String prefix = bean.getAnnotation().prefix();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof BindValidationException invalid) {
+        String root = invalid.getValidationErrors().getName().toString();
+        return invalid.getValidationErrors().getAllErrors().stream()
+            .map(
+                error ->
+                    "The property "
+                        + (error instanceof FieldError field ? root + "." + field.getField() : root)
+                        + " is invalid: "
+                        + Objects.requireNonNullElse(
+                            error.getDefaultMessage(), String.valueOf(error.getCode()))
+                        + ".")
+            .collect(Collectors.joining(" "));
+      }
+      if (cause instanceof UnboundConfigurationPropertiesException unknown) {
+        return "The application has no setting "
+            + unknown.getUnboundProperties().iterator().next().getName()
+            + ".";
+      }
+    }
+    return failure instanceof BindException unbound
+        ? "The property "
+            + unbound.getName()
+            + " does not bind as "
+            + unbound.getTarget().getType()
+            + "."
+        : "The properties " + prefix + " do not bind.";
+  }
+}

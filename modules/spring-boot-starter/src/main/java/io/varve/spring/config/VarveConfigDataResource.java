@@ -1,0 +1,79 @@
+package io.varve.spring.config;
+
+import io.varve.client.VarveClient;
+import io.varve.spring.VarveClientProperties;
+import java.net.URI;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.config.ConfigDataResource;
+import org.springframework.boot.ssl.SslBundle;
+
+/** The keys that a location {@code varve:PREFIX} names. Equal prefixes are imported once. */
+final class VarveConfigDataResource extends ConfigDataResource {
+  private final String prefix;
+  private final List<String> profiles;
+  private final boolean isOptional;
+  private final VarveClientProperties connection;
+  private final Function<String, SslBundle> bundles;
+
+  /** {@code prefix} ends with a slash. Of the active {@code profiles}, the last one wins. */
+  VarveConfigDataResource(
+      String prefix,
+      List<String> profiles,
+      boolean isOptional,
+      VarveClientProperties connection,
+      Function<String, SslBundle> bundles) {
+    super(isOptional);
+    this.prefix = prefix;
+    this.profiles = List.copyOf(profiles);
+    this.isOptional = isOptional;
+    this.connection = connection;
+    this.bundles = bundles;
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  /** Returns the prefix, and then that of each profile, named as Spring Cloud Consul names it. */
+  List<String> prefixes() {
+    String stem = prefix.substring(0, prefix.length() - 1);
+    return Stream.concat(
+            Stream.of(prefix), profiles.stream().map(profile -> stem + "," + profile + "/"))
+        .toList();
+  }
+
+  List<String> profiles() {
+    return profiles;
+  }
+
+  boolean mayBeMissing() {
+    return isOptional;
+  }
+
+  List<URI> urls() {
+    return connection.url();
+  }
+
+  /** Creates a client of the server that has the keys. The caller must close it. */
+  VarveClient connect() {
+    return connection.builder(bundles).build();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof VarveConfigDataResource resource && prefix.equals(resource.prefix);
+  }
+
+  @Override
+  public int hashCode() {
+    return prefix.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return "varve:" + prefix + " at " + urls();
+  }
+}

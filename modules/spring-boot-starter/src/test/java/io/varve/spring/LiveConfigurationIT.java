@@ -1,0 +1,326 @@
+package io.varve.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.client.Revert;
+import io.varve.client.Scan;
+import io.varve.client.StorePoint;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveOperation;
+import io.varve.spring.config.VarveConfigAutoConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.info.Info;
+import org.springframework.boot.actuate.info.InfoContributor;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+
+/** Changes of imported keys reach a running application. */
+@ExtendWith(SharedServer.Resolver.class)
+final class LiveConfigurationIT {
+  private static final AtomicLong PREFIXES = new AtomicLong();
+
+  private final SharedServer server;
+  private final VarveClient varve;
+  private final String root = "live/" + PREFIXES.incrementAndGet() + "/";
+  private @Nullable ConfigurableApplicationContext context;
+
+  @ConfigurationProperties("shop")
+  public static class Shop {
+    private volatile int limit = 1;
+    private final Map<String, Integer> prices = new HashMap<>();
+
+    public int getLimit() {
+      return limit;
+    }
+
+    public void setLimit(int limit) {
+      this.limit = limit;
+    }
+
+    public Map<String, Integer> getPrices() {
+      return prices;
+    }
+  }
+
+  @ConfigurationProperties("mail")
+  record Mail(@DefaultValue("1s") Duration timeout) {}
+
+  @RefreshScope
+  static class Pair {
+    private final List<Integer> values;
+
+    Pair(Environment environment, @Value("${first:0}") int first) {
+      if (first < 0) {
+        throw new IllegalArgumentException("secret " + first);
+      }
+      values = List.of(first, environment.getProperty("second", Integer.class, 0));
+    }
+
+    public List<Integer> values() {
+      return values;
+    }
+  }
+
+  @EnableConfigurationProperties({Shop.class, Mail.class})
+  @ImportAutoConfiguration(VarveConfigAutoConfiguration.class)
+  static class Plain {}
+
+  @EnableConfigurationProperties({Shop.class, Mail.class})
+  @ImportAutoConfiguration({
+    VarveConfigAutoConfiguration.class,
+    RefreshAutoConfiguration.class,
+    ConfigurationPropertiesRebinderAutoConfiguration.class
+  })
+  static class WithCloud {}
+
+  LiveConfigurationIT(SharedServer server) {
+    this.server = server;
+    this.varve = server.client();
+  }
+
+  /** Imports {@code common/}, and {@code app/} over it. */
+  private void start(boolean withCloud, String... settings) {
+    Class<?>[] sources =
+        withCloud ? new Class<?>[] {WithCloud.class, Pair.class} : new Class<?>[] {Plain.class};
+    String imports =
+        "spring.config.import=optional:varve:%scommon/,optional:varve:%sapp/".formatted(root, root);
+    context =
+        new SpringApplicationBuilder(sources)
+            .web(WebApplicationType.NONE)
+            .bannerMode(Banner.Mode.OFF)
+            .properties(server.urlSetting(), imports, "spring.config.name=none")
+            .properties(settings)
+            .run();
+  }
+
+  @AfterEach
+  void close() {
+    if (context != null) {
+      context.close();
+    }
+  }
+
+  private <T> T bean(Class<T> type) {
+    return Objects.requireNonNull(context).getBean(type);
+  }
+
+  private @Nullable String property(String name) {
+    return bean(Environment.class).getProperty(name);
+  }
+
+  private Map<?, ?> info() {
+    Info.Builder info = new Info.Builder();
+    bean(InfoContributor.class).contribute(info);
+    Map<?, ?> ofVarve = (Map<?, ?>) Objects.requireNonNull(info.build().get("varve"));
+    return (Map<?, ?>) Objects.requireNonNull(ofVarve.get("configuration"));
+  }
+
+  private long put(String key, String value) {
+    return varve.put(root + key, value).revision();
+  }
+
+  private void awaitInForce(long revision) {
+    await().until(() -> info().get("revision") instanceof Long inForce && inForce >= revision);
+  }
+
+  private String awaitRejection(long revision) {
+    await()
+        .until(
+            () -> info().get("rejectedRevision") instanceof Long rejected && rejected >= revision);
+    return String.valueOf(info().get("rejectedBecause"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void change_reachesBeans_andDeletingTheLastKeyBringsDefaultsBack(boolean withCloud) {
+    start(withCloud);
+    put("app/shop/prices/tea", "3");
+    put("app/shop/limit", "${base}");
+    put("app/base", "4");
+    awaitInForce(put("app/base", "5"));
+    assertThat(property("shop.limit")).isEqualTo("5");
+    assertThat(bean(Shop.class).getLimit()).isEqualTo(5);
+    assertThat(bean(Shop.class).getPrices()).isEqualTo(Map.of("tea", 3));
+
+    awaitInForce(
+        varve
+            .batch(
+                Stream.of("shop/prices/tea", "shop/limit", "base")
+                    .map(key -> VarveOperation.delete(root + "app/" + key))
+                    .toList())
+            .revision());
+    assertThat(property("shop.limit")).isNull();
+    assertThat(bean(Shop.class).getLimit()).isOne();
+    assertThat(bean(Shop.class).getPrices()).isEmpty();
+  }
+
+  @Test
+  void valueThatDoesNotBind_leavesTheLastGoodConfiguration_andIsNotQuoted() {
+    put("app/first", "7");
+    start(true);
+    Map<List<String>, String> reasons =
+        Map.of(
+            List.of("shop/limit", "secret"), "shop.limit does not bind as int",
+            List.of("mail/timeout", "secret"), "mail.timeout does not bind",
+            List.of("first", "secret"), "cannot bind ${first:0} as int",
+            List.of("first", "-1"), "IllegalArgumentException",
+            List.of("data", "a: 1\nb: [secret"), "app/data is not valid YAML in line 2",
+            List.of("data", "secret"), "app/data is no YAML mapping");
+    reasons.forEach(
+        (bad, reason) -> {
+          long revision =
+              varve
+                  .batch(
+                      VarveOperation.put(root + "app/second", "8"),
+                      VarveOperation.put(root + "app/" + bad.getFirst(), bad.getLast()))
+                  .revision();
+          assertThat(awaitRejection(revision)).contains(reason).doesNotContain("secret");
+          assertThat(property("second")).isNull();
+          assertThat(bean(Pair.class).values()).containsExactly(7, 0);
+          awaitInForce(
+              varve.revert(Revert.of(Scan.prefix(root), StorePoint.of(revision - 1))).revision());
+          assertThat(info().get("rejectedBecause")).isNull();
+        });
+  }
+
+  @Test
+  void commitAcrossImports_isNeverSeenInPart() throws Exception {
+    start(true);
+    Environment environment = bean(Environment.class);
+    Pair pair = bean(Pair.class);
+    AtomicBoolean isDone = new AtomicBoolean();
+    CompletableFuture<Void> reader =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!isDone.get()) {
+                int first = environment.getProperty("first", Integer.class, 0);
+                int second = environment.getProperty("second", Integer.class, 0);
+                assertThat(second)
+                    .isBetween(first, environment.getProperty("first", Integer.class, 0));
+                assertThat(Set.copyOf(pair.values())).hasSize(1);
+              }
+            });
+    try {
+      long revision = 0;
+      for (int i = 1; i <= 100; i++) {
+        revision =
+            varve
+                .batch(
+                    VarveOperation.put(root + "app/first", "" + i),
+                    VarveOperation.put(root + "common/second", "" + i))
+                .revision();
+      }
+      awaitInForce(revision);
+    } finally {
+      isDone.set(true);
+    }
+    reader.get();
+    assertThat(pair.values()).containsExactly(100, 100);
+  }
+
+  @Test
+  void documentsAndProfiles_overrideInSpringsOrder() {
+    start(false, "spring.profiles.active=prod");
+    put("common/shared.properties", "a=common\nname=Zoë 日本\n");
+    put(
+        "app/data",
+        """
+        shop:
+          limit: 20
+        hosts: [a, b, c]
+        ---
+        spring.config.activate.on-profile: prod
+        shop:
+          limit: 500
+        """);
+    put(
+        "app/other.yml",
+        "{a: document, b: document, c: document, d: document}\n"
+            + "---\n"
+            + "spring.config.activate.on-profile: '!prod'\n"
+            + "a: inactive");
+    put("app/application-prod.yml", "{b: profile, c: profile, d: profile}");
+    put("app/application-test.yml", "a: inactive");
+    put("app/c", "key");
+    put("app/d", "key");
+    put("app/folder/", "");
+    put("app,test/a", "inactive");
+    awaitInForce(put("app,prod/data", "# properties\nd=prefix\nhosts[0]=z"));
+    assertThat(Stream.of("a", "b", "c", "d", "name", "shop.limit", "folder.").map(this::property))
+        .containsExactly("document", "profile", "key", "prefix", "Zoë 日本", "500", null);
+    assertThat(Binder.get(bean(Environment.class)).bind("hosts", String[].class).get())
+        .containsExactly("z");
+  }
+
+  @Test
+  void fileBetweenTwoImports_keepsItsPlace(@TempDir Path directory) throws IOException {
+    Files.writeString(
+        directory.resolve("shop.properties"),
+        "spring.config.import=optional:varve:%scommon/".formatted(root));
+    Files.writeString(
+        directory.resolve("shop-prod.properties"),
+        "a=file\nb=file\nspring.config.import=varve:%sapp/".formatted(root));
+    put("app/a", "app");
+    start(
+        false,
+        "spring.config.import=",
+        "spring.config.name=shop",
+        "spring.config.location=" + directory + "/",
+        "spring.profiles.active=prod");
+    put("common/b", "common");
+    awaitInForce(put("common/c", "common"));
+    assertThat(Stream.of("a", "b", "c").map(this::property))
+        .containsExactly("app", "file", "common");
+  }
+
+  @Test
+  void withoutTheWatch_aRefreshOfSpringCloudReloads_withTheSameChecks() {
+    put("app/first", "1");
+    start(true, "varve.config.watch=false");
+    put("app/first", "2");
+    assertThat(info().get("following")).isEqualTo(false);
+    bean(ContextRefresher.class).refresh();
+    assertThat(bean(Pair.class).values()).containsExactly(2, 0);
+
+    put("app/shop/limit", "many");
+    bean(ContextRefresher.class).refresh();
+    assertThat(property("shop.limit")).isNull();
+
+    varve.deleteRange(Scan.prefix(root));
+    bean(ContextRefresher.class).refresh();
+    assertThat(bean(Pair.class).values()).containsExactly(0, 0);
+  }
+}
