@@ -10,6 +10,9 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.Conditional;
+import io.varve.client.HeldLock;
+import io.varve.client.QueueConsumer;
+import io.varve.client.QueueJob;
 import io.varve.client.Revert;
 import io.varve.client.RevertResult;
 import io.varve.client.Scan;
@@ -18,6 +21,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -191,6 +195,86 @@ final class CommandsIT {
     Ended ended = shell.run("status", "--url", "http://127.0.0.1:1");
     assertThat(ended.code()).isEqualTo(5);
     assertThat(ended.err()).startsWith("Cannot reach http://127.0.0.1:1 ");
+  }
+
+  @Test
+  void terminal_getsHeaders_andDocumentsByStructure() {
+    var terminal = new CommandLineRunner(shell.environment(), true);
+    client.put("doc/json", "{\"a\": {\"max\": 5, \"on\": true},\n \"tags\": [1, 3], \"x.y\": 1}");
+    long from = client.put("doc/yaml", "a: 1\nb: 2\nc: 3\n").revision();
+    client.put("doc/json", "{\"tags\":[1,2,3],\"a\":{\"on\":true,\"max\":7}}");
+    client.put("doc/yaml", "new: 0\na: 1\nc: 3\n");
+    String changes = "    - a.max: 5\n    + a.max: 7\n    + tags[1]: 2\n    - [\"x.y\"]: 1\n";
+
+    assertThat(terminal.run("diff", "--prefix", "doc/", "--from", "" + from).out())
+        .isEqualTo("~ doc/json\n" + changes + "~ doc/yaml\n    + 1: new: 0\n    - 2: b: 2\n");
+    assertThat(terminal.run("history", "doc/json", "--limit", "1").out())
+        .containsPattern(
+            "^REVISION +TIME +VALUE +AUTHOR +MESSAGE\n\\d+ +\\S+Z +\\(JSON\\) +token:all +-\n")
+        .endsWith(changes);
+    for (String command : List.of("history", "log", "blame")) {
+      assertThat(terminal.run(command, "doc/yaml").out()).startsWith("REVISION  TIME");
+      assertThat(terminal.run(command, "doc/yaml", "--output", "text"))
+          .isEqualTo(shell.run(command, "doc/yaml"));
+      assertThat(shell.run(command, "doc/yaml").out().lines())
+          .allMatch(line -> line.matches("\\d+\t\\S+Z\t[^\t]+\ttoken:all\t-"));
+    }
+    String status = terminal.run("status").out();
+    assertThat(status)
+        .contains("all keys: 7d, and at least 10 versions", "GiB")
+        .doesNotContain("PT");
+    assertThat(status.lines()).hasSizeLessThan(24);
+    client.deleteRange(Scan.prefix("doc/"));
+  }
+
+  @Test
+  void del_countsAllKeysOfALargePrefix() {
+    client.batch(
+        IntStream.range(0, 1_234).mapToObj(i -> VarveOperation.put("large/" + i, "")).toList());
+    assertThat(shell.run("del", "--prefix", "large/").out()).endsWith("\nkeys: 1234\n");
+  }
+
+  @Test
+  void missingToken_namesTheVariable() {
+    Ended ended = new CommandLineRunner(Map.of("VARVE_URL", url), false).run("get", "users/1");
+    assertThat(ended.code()).isEqualTo(4);
+    assertThat(ended.err()).contains("VARVE_TOKEN").doesNotContain("Authorization");
+  }
+
+  @Test
+  void completeKey_printsOneLevel() {
+    assertThat(shell.run("complete-key", "use").out()).isEqualTo("users/\n");
+    assertThat(shell.run("complete-key", "users/").out()).startsWith("users/1\n");
+  }
+
+  @Test
+  void locksAndQueues_areListedAndRepaired_withALimitedToken() throws InterruptedException {
+    CommandLineRunner limited = shell(LIMITED);
+    VarveQueue queue = client.queue("load/a/mail");
+    assertThat(limited.run("queue", "add", queue.name(), "bad", "good").code()).isZero();
+    try (HeldLock held = client.lock("load/a/report").owner("node 7").acquire();
+        HeldLock _ = client.lock("load/b/hidden").acquire();
+        QueueConsumer consumer = queue.consumer()) {
+      QueueJob bad = consumer.take();
+      bad.reject("No such user.");
+
+      assertThat(limited.run("locks").out())
+          .matches("load/a/report\tnode 7\t" + held.token() + "\t\\S+Z\t0\n");
+      assertThat(limited.run("queues").out()).matches("load/a/mail\t1\t1\t0\t0\t1\t\\S+Z\n");
+      assertThat(limited.run("queues", "--prefix", "users/").code()).isEqualTo(4);
+      assertThat(limited.run("queue", "dead", queue.name()).out())
+          .startsWith(bad.id() + "\tdead\t1\t")
+          .endsWith("\tbad\tNo such user.\n");
+      assertThat(limited.run("queue", "requeue", queue.name()).code()).isEqualTo(2);
+      assertThat(limited.run("queue", "requeue", queue.name(), "--all").out())
+          .isEqualTo("requeued: 1\n");
+      assertThat(limited.run("queue", "requeue", queue.name(), bad.id()).code()).isEqualTo(1);
+      assertThat(limited.run("queue", "cancel", queue.name(), bad.id()).out())
+          .isEqualTo("canceled: 1\n");
+      assertThat(limited.run("queue", "jobs", queue.name()).out())
+          .matches("\\S+\tready\t0\t-\tgood\t-\n");
+    }
+    client.deleteRange(Scan.prefix("load/a/mail/"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.client.HeldLock;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -128,6 +130,28 @@ final class LockCommandsIT {
 
     assertThat(leader.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS).code()).isZero();
     assertThat(numbers(seen)).hasSize(2).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  @Tag("system")
+  void elect_waitsForAServerThatIsDown(@TempDir Path other) throws Exception {
+    int port = FreePorts.find(1).getFirst();
+    Path log = other.resolve("elect.log");
+    List<String> command = new ArrayList<>(ServerProcess.commandWithoutCache(List.of()));
+    command.addAll(
+        List.of("elect", "g", "--url", "http://127.0.0.1:" + port, "--", "sh", "-c", "exit 42"));
+    Process process = new ProcessBuilder(command).redirectError(log.toFile()).start();
+    try {
+      awaitThat(() -> Files.readString(log).contains("Waiting for the server."));
+      try (var _ =
+          ServerProcess.start(other, "late", List.of("-Xmx256m"), "--server.port=" + port)) {
+        assertThat(process.waitFor(ServerProcess.PATIENCE)).isTrue();
+      }
+      assertThat(process.exitValue()).isEqualTo(42);
+      assertThat(Files.readString(log)).containsOnlyOnce("Waiting");
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
   @Test

@@ -91,6 +91,23 @@ final class NewTokenCommandTest {
   }
 
   @Test
+  void prefixes_areReadBack() throws Exception {
+    assertThat(
+            run(
+                "billing",
+                "--roles",
+                "writer",
+                "--prefixes",
+                "users/,#a: b",
+                "--write-prefixes=users/1"))
+        .isZero();
+    TokenSettings token = settings().tokens().values().iterator().next();
+    assertThat(token.prefixes()).containsExactly("users/", "#a: b");
+    assertThat(token.writePrefixes()).containsExactly("users/1");
+    assertThat(printed()).contains("\nVARVE_SECURITY_TOKENS_BILLING_WRITEPREFIXES=users/1\n");
+  }
+
+  @Test
   void rotation_isExplained() throws Exception {
     assertThat(run("billing")).isZero();
     assertThat(printed())
@@ -121,6 +138,8 @@ final class NewTokenCommandTest {
         "--role=reader",
         "--roles=",
         "--roles=owner",
+        "--prefixes",
+        "--write-prefixes=a/",
         "--roles=reader,reader",
         "--roles=Reader",
         "--help",

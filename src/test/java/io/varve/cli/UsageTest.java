@@ -62,7 +62,12 @@ final class UsageTest {
     assertThat(Cli.serverSettings("serve")).contains(List.of());
     assertThat(Cli.serverSettings("serve", "--debug")).contains(List.of("--debug"));
     assertThat(Cli.serverSettings("--server.port=1")).contains(List.of("--server.port=1"));
-    for (String other : List.of("--verison", "-v", "--url=http://a.b", "get", "--help")) {
+    for (String config : List.of("serve --config a.yml", "serve --config=a.yml")) {
+      assertThat(Cli.serverSettings(config.split(" ")))
+          .contains(List.of("--spring.config.additional-location=file:a.yml"));
+    }
+    for (String other :
+        List.of("--config", "--verison", "-v", "--url=http://a.b", "get", "--help")) {
       assertThat(Cli.serverSettings(other)).as(other).isEmpty();
       assertThat(Cli.serverSettings("serve", other)).as(other).isEmpty();
     }

@@ -92,7 +92,10 @@ final class AdminCommands {
   static void status(@Mixin CommandContext context) {
     ObjectNode status = (ObjectNode) parse(context.admin().status().json());
     Printer printer = context.printer();
-    if (printer.isText()) {
+    if (printer.isPretty()) {
+      printer.one(new CommandOutput(status, StatusViews.status(status)));
+      return;
+    } else if (printer.isText()) {
       status.remove("limits");
       if (status.path("health") instanceof ObjectNode health) {
         health.set("problems", lineForEach(health.path("problems")));
@@ -249,7 +252,16 @@ final class AdminCommands {
           @Nullable String id) {
     VarveAdmin admin = context.admin();
     switch (action) {
-      case LS -> list(context, admin.checkpoints().stream().map(CheckpointInfo::json));
+      case LS ->
+          list(
+              context,
+              admin.checkpoints().stream().map(CheckpointInfo::json),
+              "id",
+              "revision",
+              "keys",
+              "bytes",
+              "createdAt",
+              "origin");
       case NEW -> print(context, admin.createCheckpoint().json());
       case RM -> admin.deleteCheckpoint(required(id));
     }
@@ -292,7 +304,14 @@ final class AdminCommands {
           @Nullable String label) {
     VarveAdmin admin = context.admin();
     switch (action) {
-      case LS -> list(context, admin.holds().stream().map(HoldInfo::json));
+      case LS ->
+          list(
+              context,
+              admin.holds().stream().map(HoldInfo::json),
+              "id",
+              "revision",
+              "expiresAt",
+              "label");
       case NEW -> print(context, admin.createHold(ttl, revision, label).json());
       case RM -> admin.releaseHold(required(id));
     }
@@ -313,7 +332,15 @@ final class AdminCommands {
           @Nullable String name) {
     VarveAdmin admin = context.admin();
     switch (action) {
-      case LS -> list(context, admin.mirrors().stream().map(MirrorInfo::json));
+      case LS ->
+          list(
+              context,
+              admin.mirrors().stream().map(MirrorInfo::json),
+              "name",
+              "state",
+              "revision",
+              "lag",
+              "reason");
       case PAUSE -> admin.pauseMirror(required(name));
       case RESUME -> admin.resumeMirror(required(name));
       case RESYNC -> admin.resyncMirror(required(name));
@@ -328,8 +355,13 @@ final class AdminCommands {
     context.printer().one(CommandOutput.of(parse(json)));
   }
 
-  private static void list(CommandContext context, Stream<String> elements) {
-    context.printer().all(elements.map(AdminCommands::parse).map(CommandOutput::element));
+  private static void list(CommandContext context, Stream<String> elements, String... shown) {
+    List<String> columns = List.of(shown);
+    context
+        .printer()
+        .table(
+            CommandOutput.header(columns),
+            elements.map(json -> CommandOutput.element(parse(json), columns)));
   }
 
   private static JsonNode parse(String json) {

@@ -59,7 +59,8 @@ final class AuthorCommands {
                 keys.forEach(key -> addVersions(client, key, revision, newest, limit)));
     context
         .printer()
-        .all(
+        .table(
+            CommandOutput.commitHeader("KEYS"),
             newest.descendingMap().values().stream()
                 .map(commit -> CommandOutput.logged(commit.version(), commit.keys())));
   }
@@ -115,7 +116,8 @@ final class AuthorCommands {
     Map<Long, VarveVersion> known = new HashMap<>();
     context
         .printer()
-        .all(
+        .table(
+            CommandOutput.commitHeader("KEY"),
             asOf.of(client)
                 .scan(range.scan(context))
                 .map(entry -> CommandOutput.blamed(entry, version(client, entry, known))));

@@ -5,6 +5,7 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.Printer;
 import io.varve.client.RestoreReport;
 import io.varve.client.StorePoint;
 import io.varve.client.VarveAdmin;
@@ -194,7 +195,9 @@ final class BackupCommands {
 
   /** Prints what is wrong, and then a line for each range that can be restored. */
   private static ExitCode printList(CommandContext context, JsonNode listing) {
-    List<String> lines = new ArrayList<>();
+    List<String> columns =
+        List.of("storeId", "fromRevision", "fromTime", "toRevision", "toTime", "current");
+    List<CommandOutput> lines = new ArrayList<>();
     for (JsonNode store : listing.path("stores")) {
       for (JsonNode range : store.path("ranges")) {
         ObjectNode line = CommandOutput.object().set("storeId", store.path("storeId"));
@@ -202,13 +205,18 @@ final class BackupCommands {
         if (store.path("current").asBoolean(false)) {
           line.put("current", true);
         }
-        lines.add(CommandOutput.element(line).text());
+        lines.add(CommandOutput.element(line, columns));
       }
     }
     if (listing.hasNonNull("error")) {
       context.shell().err().println(KeyEscaping.forTerminal(listing.path("error").asString()));
     }
-    context.printer().one(new CommandOutput(listing, String.join("\n", lines)));
+    Printer printer = context.printer();
+    if (printer.isText()) {
+      printer.table(CommandOutput.header(columns), lines.stream());
+    } else {
+      printer.one(CommandOutput.of(listing));
+    }
     if (listing.hasNonNull("error")) {
       return ExitCode.UNAVAILABLE;
     }

@@ -18,8 +18,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -55,6 +58,7 @@ public final class Cli {
           EraseCommands.class,
           TransferCommands.class,
           LockCommands.class,
+          QueueCommands.class,
           AdminCommands.class,
           MemberCommands.class,
           BackupCommands.class,
@@ -67,6 +71,41 @@ public final class Cli {
 
   /** In place of bytes that Java could not read in an argument. */
   private static final char UNREADABLE = '\uFFFD';
+
+  /**
+   * Completes keys, and leaves all else to picocli's function. It splits the line itself, because
+   * the shell also splits words at the colons of a URL.
+   */
+  private static final String KEY_COMPLETION =
+      """
+
+      function _complete_varve_keys() {
+        local line=${COMP_LINE:0:$COMP_POINT} word previous= command= count=0 each key
+        local -a server=()
+        word=${line##* }
+        for each in ${line% *}; do
+          case $previous in --url|--profile|--token-file|--cacert|--cert|--key) server+=("$previous" "$each") ;; esac
+          case $each in --url=*|--profile=*|--token-file=*|--cacert=*|--cert=*|--key=*) server+=("$each") ;; esac
+          count=$((count + 1))
+          [ "$count" -ne 2 ] || command=$each
+          previous=$each
+        done
+        case $count:$command:$previous:$word in
+          *:-*:-*) _complete_varve "$@"; return ;;
+          *:--prefix:*|*:--start:*|*:--end:*) ;;
+          2:*:*:-*) _complete_varve "$@"; return ;;
+          2:get:*|2:put:*|2:del:*|2:delete:*|2:history:*|2:ls:*|2:scan:*|2:watch:*|2:diff:*) ;;
+          2:log:*|2:blame:*|2:revert:*|2:prune:*|2:erase:*|2:lock:*|2:elect:*) ;;
+          *) _complete_varve "$@"; return ;;
+        esac
+        COMPREPLY=()
+        while IFS= read -r key; do
+          COMPREPLY+=("$(printf %q "${key#"${word%"${word##*[:=]}"}"}")")
+          case $key in */) compopt -o nospace 2>/dev/null ;; esac
+        done < <("${line%% *}" complete-key "${server[@]}" -- "$word" 2>/dev/null)
+      }
+      complete -F _complete_varve_keys -o default varve
+      """;
 
   private final CommandContext context;
   private final @Nullable DirectoryCheck check;
@@ -88,12 +127,29 @@ public final class Cli {
   public static Optional<List<String>> serverSettings(String... arguments) {
     List<String> all = List.of(arguments);
     if (!all.isEmpty() && all.getFirst().equals(SERVE)) {
-      return Optional.of(all.subList(1, all.size()))
+      return Optional.of(withConfigAsSetting(all.subList(1, all.size())))
           .filter(settings -> settings.stream().allMatch(Cli::isSetting));
     }
     boolean serves =
         !Boolean.getBoolean(REQUIRES_COMMAND) && (all.isEmpty() || isSetting(all.getFirst()));
     return serves ? Optional.of(all) : Optional.empty();
+  }
+
+  /** Replaces {@code --config FILE} with Spring Boot's setting for it. */
+  private static List<String> withConfigAsSetting(List<String> arguments) {
+    // The argument would replace the variable, with which the script and the image name their
+    // files.
+    String usual = System.getenv().getOrDefault("SPRING_CONFIG_ADDITIONAL_LOCATION", "");
+    String setting =
+        "--spring.config.additional-location=" + (usual.isEmpty() ? "" : usual + ',') + "file:";
+    List<String> settings = new ArrayList<>();
+    for (Iterator<String> each = arguments.iterator(); each.hasNext(); ) {
+      String argument = each.next();
+      String joined =
+          argument.equals("--config") && each.hasNext() ? argument + '=' + each.next() : argument;
+      settings.add(joined.replaceFirst("^--config=(?=[^-])", Matcher.quoteReplacement(setting)));
+    }
+    return settings;
   }
 
   /** Whether Spring Boot can use this argument. The name of each of its settings has a dot. */
@@ -277,6 +333,11 @@ public final class Cli {
       description = "Starts the server.",
       footer = "By default, it listens on port 8080 and keeps its store in ./data.")
   void serve(
+      @Option(
+              names = "--config",
+              paramLabel = "FILE",
+              description = "Read settings from this .yml or .properties file.")
+          @Nullable Path unusedConfig,
       @Parameters(
               arity = "0..*",
               paramLabel = "--SETTING=VALUE",
@@ -334,7 +395,8 @@ public final class Cli {
   @Command(name = "completion", description = "Prints the completion script for bash and zsh.")
   void completion() {
     String script =
-        AutoComplete.bash("varve", commandLine(context, check, commandMethods().toList()));
+        AutoComplete.bash("varve", commandLine(context, check, commandMethods().toList()))
+            + KEY_COMPLETION;
     context.printer().raw(script.getBytes(StandardCharsets.UTF_8));
   }
 

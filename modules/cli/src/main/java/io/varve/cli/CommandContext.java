@@ -63,8 +63,9 @@ final class CommandContext implements AutoCloseable {
   @Option(
       names = "--output",
       paramLabel = "FORMAT",
-      description = "Output format: ${COMPLETION-CANDIDATES}.")
-  private Printer.Format output = Printer.Format.TEXT;
+      description =
+          "Output format: ${COMPLETION-CANDIDATES} (default: pretty on a terminal, else text).")
+  private Printer.@Nullable Format output;
 
   private final ShellEnvironment shell;
   private final @Nullable BackupCheck backupCheck;
@@ -85,7 +86,8 @@ final class CommandContext implements AutoCloseable {
   }
 
   Printer printer() {
-    return new Printer(shell.out(), output);
+    Printer.Format usual = shell.printsToTerminal() ? Printer.Format.PRETTY : Printer.Format.TEXT;
+    return new Printer(shell.out(), output == null ? usual : output);
   }
 
   VarveClient client() {

@@ -40,6 +40,22 @@ final class FolderLister {
     this.end = depth == 0 ? null : prefixEnd(path);
   }
 
+  private FolderLister(EntryReader reader, VarveKey prefix, int depth) {
+    this.reader = reader;
+    this.depth = depth;
+    this.start = prefix;
+    this.end = Scan.prefix(prefix).upperBound();
+  }
+
+  /**
+   * Lists the keys and folders that begin with {@code prefix}, on the level of its last segment.
+   */
+  static FolderLister startingWith(EntryReader reader, byte[] prefix) {
+    return prefix.length == 0
+        ? new FolderLister(reader, prefix)
+        : new FolderLister(reader, VarveKey.of(prefix), prefix.length);
+  }
+
   /** Reads the keys and folders lazily. */
   Stream<VarveKey> read() {
     return Stream.generate(this::nextPage).takeWhile(page -> !page.isEmpty()).flatMap(Set::stream);

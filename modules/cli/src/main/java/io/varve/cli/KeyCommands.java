@@ -15,9 +15,11 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveComparison;
 import io.varve.client.VarveCondition;
 import io.varve.client.VarveEntry;
+import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
+import io.varve.client.VarveVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -142,7 +145,7 @@ final class KeyCommands {
     ConditionalTransactionResult done = run(message.client(context), conditions, List.of(delete));
     RangeDeleted deleted =
         key == null
-            ? done.results().deletedRange(0)
+            ? counted(context, Objects.requireNonNull(prefix), done)
             : new RangeDeleted(done.results().deleted(0) ? 1 : 0, false);
     ObjectNode json =
         CommandOutput.object().put("revision", done.revision()).put("keys", deleted.keys());
@@ -155,6 +158,22 @@ final class KeyCommands {
     }
     context.printer().one(CommandOutput.of(json));
     return deleted.keys() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
+  }
+
+  /**
+   * The server counts 1,000 keys of a delete. All of them can be counted in the state before it.
+   */
+  private static RangeDeleted counted(
+      CommandContext context, VarveKey prefix, ConditionalTransactionResult done) {
+    RangeDeleted first = done.results().deletedRange(0);
+    try {
+      return first.more()
+          ? new RangeDeleted(
+              context.client().at(done.revision() - 1).count(Scan.prefix(prefix)), false)
+          : first;
+    } catch (VarveException _) {
+      return first; // the delete is committed, so the command must not fail
+    }
   }
 
   private static void confirmDeletion(CommandContext context, Scan range) {
@@ -173,9 +192,23 @@ final class KeyCommands {
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Option(names = "--limit", paramLabel = "N", description = "Maximum number of versions.")
           @Nullable Integer limit) {
-    KeyHistory history = context.clientForOneRead().history(key, limit);
-    long versions = context.printer().all(history.versions().stream().map(CommandOutput::version));
-    if (versions == 0) {
+    VarveClient client = context.clientForOneRead();
+    Printer printer = context.printer();
+    KeyHistory history = client.history(key, limit);
+    List<VarveVersion> versions = new ArrayList<>(history.versions());
+    int shown = versions.size();
+    if (history.more() && printer.isPretty()) { // the last one is compared with its predecessor
+      versions.addAll(client.history(key, 1, versions.getLast().revision()).versions());
+    }
+    printer.table(
+        CommandOutput.commitHeader("VALUE"),
+        IntStream.range(0, shown)
+            .mapToObj(
+                i ->
+                    CommandOutput.version(
+                        versions.get(i),
+                        i + 1 < versions.size() ? versions.get(i + 1).written() : null)));
+    if (shown == 0) {
       throw missing(key);
     }
   }

@@ -45,7 +45,7 @@ final class LockCommands {
     @Option(
         names = "--owner",
         paramLabel = "TEXT",
-        description = "Identifies the holder, as by its address (default: the process id).")
+        description = "Identifies the holder, as by its address (default: host and process id).")
     private @Nullable String owner;
 
     @Option(names = "--show", description = "Only print the current owner and its token.")
@@ -107,9 +107,9 @@ final class LockCommands {
       return options.show(context);
     }
     try (LockedProgram program = options.program(context)) {
-      OptionalInt code = program.run(null);
+      OptionalInt code = OptionalInt.empty();
       while (code.isEmpty()) {
-        code = program.runAgain();
+        code = program.campaign();
       }
       return code.getAsInt();
     }

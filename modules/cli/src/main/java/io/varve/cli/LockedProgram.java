@@ -7,6 +7,7 @@ import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.process.ProcessTree;
 import io.varve.client.HeldLock;
+import io.varve.client.Problem;
 import io.varve.client.VarveException;
 import io.varve.client.VarveLock;
 import java.io.IOException;
@@ -45,6 +46,8 @@ final class LockedProgram implements AutoCloseable {
   private final CompletableFuture<Boolean> signaled = new CompletableFuture<>();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private final Thread hook = new Thread(this::onSignal, "lock-signal");
+
+  private boolean isWaitingForServer;
 
   /** The thread that waits for the lock. An interrupt at another time could abort the release. */
   @GuardedBy("this")
@@ -90,15 +93,20 @@ final class LockedProgram implements AutoCloseable {
     }
   }
 
-  /** Runs like {@link #run} after a loss, which an outage may have caused that still lasts. */
-  OptionalInt runAgain() {
+  /** Runs like {@link #run}, but pauses and returns nothing if the server is unavailable. */
+  OptionalInt campaign() {
     try {
-      return run(null);
+      OptionalInt code = run(null);
+      isWaitingForServer = false;
+      return code;
     } catch (VarveException e) {
-      if (ExitCode.of(e) != ExitCode.UNAVAILABLE) {
+      if (ExitCode.of(e) != ExitCode.UNAVAILABLE || e.code().equals(Problem.TLS_FAILED)) {
         throw e;
       }
-      tell(context.explain(e));
+      if (!isWaitingForServer) {
+        tell(context.explain(e) + " Waiting for the server.");
+      }
+      isWaitingForServer = true;
       return await(signaled, RETRY_PAUSE) ? SIGNALED : OptionalInt.empty();
     }
   }

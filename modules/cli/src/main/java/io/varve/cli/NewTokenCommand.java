@@ -5,14 +5,19 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The command that generates a token. It prints the token once, for its owner, and the settings for
@@ -24,12 +29,14 @@ final class NewTokenCommand {
   /** The roles that the server knows. */
   static final List<String> ROLES = List.of("reader", "writer", "operator", "admin", "metrics");
 
-  private static final String ROLES_OPTION = "--roles=";
+  private static final Pattern OPTION =
+      Pattern.compile("(?s)--(roles|prefixes|write-prefixes)(?:=(.*))?");
   private static final String USAGE =
-      "Usage: new-token [name] [--roles=reader,writer]\n"
+      "Usage: new-token [name] [--roles=reader,writer] [--prefixes=a/,b/] [--write-prefixes=a/]\n"
           + "Names begin with a letter or digit, and have up to 64 of these, dots, dashes and"
           + " underscores.\n"
-          + "Roles are reader, writer, operator, admin and metrics; reader if none is named.";
+          + "Roles are reader, writer, operator, admin and metrics; reader if none is named.\n"
+          + "Prefixes limit a reader or a writer; write prefixes limit a writer within them.";
 
   /** Lets secret scanners recognize a leaked token. */
   private static final String PREFIX = "varve_";
@@ -43,7 +50,11 @@ final class NewTokenCommand {
   private final String name;
   private final List<String> roles;
 
-  private NewTokenCommand(String name, List<String> roles) {
+  /** The lists of prefixes that were given, by the name of their setting. */
+  private final Map<String, List<String>> limits;
+
+  private NewTokenCommand(String name, List<String> roles, Map<String, List<String>> limits) {
+    this.limits = limits;
     this.name = name;
     this.roles = roles;
   }
@@ -66,11 +77,17 @@ final class NewTokenCommand {
   /** Parses the arguments, or returns null if they do not match the usage. */
   private static @Nullable NewTokenCommand parse(List<String> arguments) {
     String name = null;
-    List<String> roles = null;
-    for (String argument : arguments) {
-      if (argument.startsWith(ROLES_OPTION) && roles == null) {
-        roles = roles(argument.substring(ROLES_OPTION.length()));
-        if (roles == null) {
+    Map<String, List<String>> options = new TreeMap<>();
+    for (Iterator<String> each = arguments.iterator(); each.hasNext(); ) {
+      String argument = each.next();
+      Matcher option = OPTION.matcher(argument);
+      if (option.matches()) {
+        String value =
+            option.group(2) != null ? option.group(2) : each.hasNext() ? each.next() : "";
+        List<String> items = List.of(value.split(",", -1));
+        if (items.contains("")
+            || Set.copyOf(items).size() < items.size()
+            || options.put(option.group(1), items) != null) {
           return null;
         }
       } else if (name == null && NAME.matcher(argument).matches()) {
@@ -79,19 +96,21 @@ final class NewTokenCommand {
         return null;
       }
     }
-    return new NewTokenCommand(
-        name == null ? "client" : name, roles == null ? List.of("reader") : roles);
+    List<String> roles = Objects.requireNonNullElse(options.remove("roles"), List.of("reader"));
+    return ROLES.containsAll(roles) && fit(roles, options)
+        ? new NewTokenCommand(name == null ? "client" : name, roles, options)
+        : null;
   }
 
-  private static @Nullable List<String> roles(String names) {
-    List<String> roles = new ArrayList<>();
-    for (String role : names.split(",", -1)) {
-      if (!ROLES.contains(role) || roles.contains(role)) {
-        return null;
-      }
-      roles.add(role);
-    }
-    return roles;
+  /** Whether the prefixes limit what these roles allow. */
+  private static boolean fit(List<String> roles, Map<String, List<String>> limits) {
+    List<String> readable = limits.getOrDefault("prefixes", List.of(""));
+    List<String> writable = limits.getOrDefault("write-prefixes", List.of());
+    return roles.contains("writer")
+        ? writable.stream()
+            .allMatch(
+                each -> each.startsWith("b64:") || readable.stream().anyMatch(each::startsWith))
+        : writable.isEmpty() && (limits.isEmpty() || roles.contains("reader"));
   }
 
   private String describe(String token) {
@@ -111,14 +130,14 @@ final class NewTokenCommand {
             tokens:
               %s:
                 sha256: %s
-                roles: [%s]
+                roles: [%s]%s
 
         To rotate a token, keep the name and list this hash beside the old one until all clients
         have the new token:
 
                 sha256: [<old hash>, %s]
         """
-            .formatted(token, key(), hash, roleNames.replace(",", ", "), hash);
+            .formatted(token, key(), hash, roleNames.replace(",", ", "), limitsInYaml(), hash);
     if (!isValidInVariables()) {
       return settings;
     }
@@ -133,7 +152,28 @@ final class NewTokenCommand {
         %s_ROLES=%s
         """
             .formatted(variable, hash, variable, roleNames);
-    return settings + variables;
+    StringBuilder all = new StringBuilder(settings).append(variables);
+    limits.forEach(
+        (setting, prefixes) ->
+            all.append(
+                "%s_%s=%s\n"
+                    .formatted(
+                        variable,
+                        setting.replace("-", "").toUpperCase(Locale.ROOT),
+                        String.join(",", prefixes))));
+    return all.toString();
+  }
+
+  private String limitsInYaml() {
+    StringBuilder lines = new StringBuilder();
+    limits.forEach(
+        (setting, prefixes) ->
+            lines
+                .append("\n        ")
+                .append(setting)
+                .append(": ")
+                .append(JsonMapper.shared().writeValueAsString(prefixes)));
+    return lines.toString();
   }
 
   /**

@@ -12,6 +12,7 @@ import io.varve.client.VarveEntry;
 import io.varve.client.Watch;
 import io.varve.client.WatchEvent;
 import io.varve.client.WatchStream;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Parameters;
 
 /** Commands for ranges of keys. */
 final class RangeCommands {
+  private static final int MAX_COMPLETIONS = 300;
+
   private RangeCommands() {}
 
   @Command(name = "ls", description = "Lists the keys and folders below a folder, one level deep.")
@@ -35,6 +38,16 @@ final class RangeCommands {
     if (found == 0) {
       throw new CommandException(ExitCode.NOT_FOUND, "There are no keys in this folder.");
     }
+  }
+
+  @Command(
+      name = "complete-key",
+      hidden = true,
+      description = "Prints the keys and folders that complete a word, for the shell.")
+  static void completeKey(
+      @Mixin CommandContext context, @Parameters(paramLabel = "WORD") String word) {
+    var level = FolderLister.startingWith(context.clientForOneRead(), KeyEscaping.read(word));
+    context.printer().all(level.read().limit(MAX_COMPLETIONS).map(CommandOutput::key));
   }
 
   @Command(name = "scan", description = "Prints the entries of a range, in the order of keys.")
@@ -55,7 +68,12 @@ final class RangeCommands {
             ? reader.keys(scan).map(CommandOutput::key)
             : (limit == null ? entries(context.client(), asOf, scan) : reader.scan(scan))
                 .map(CommandOutput::entry);
-    context.printer().all(limit == null ? results : results.limit(limit));
+    results = limit == null ? results : results.limit(limit);
+    if (keysOnly) {
+      context.printer().all(results);
+    } else {
+      context.printer().table(List.of("KEY", "VALUE"), results);
+    }
   }
 
   /**

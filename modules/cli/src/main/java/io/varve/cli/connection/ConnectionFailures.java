@@ -1,6 +1,7 @@
 package io.varve.cli.connection;
 
 import io.varve.client.Problem;
+import io.varve.client.UnauthenticatedException;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
 import java.io.IOException;
@@ -33,6 +34,12 @@ public final class ConnectionFailures {
     } else if (failure.code().equals(Problem.UNEXPECTED_RESPONSE)) {
       boolean mayNeedTls = failure.status() == 400 && !connection.usesTls();
       return message + " The server is " + url + (mayNeedTls ? "; it may need https://." : ".");
+    } else if (failure instanceof UnauthenticatedException) {
+      return connection.token() == null
+          ? "The server at "
+              + url
+              + " requires a token. Set VARVE_TOKEN, or name a file with --token-file."
+          : message + " Check the token in VARVE_TOKEN or in the token file.";
     } else if (failure.status() != 0) {
       return message;
     } else if (mentions(failure, "unrecognized SSL message")) {

@@ -13,6 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,15 +25,48 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A result to print, in two forms.
+ * A result to print, in three forms.
  *
  * @param json for programs, in the form of the HTTP API
- * @param text for people; empty for nothing
+ * @param text for pipes; empty for nothing
+ * @param pretty computes the text for a terminal
  */
-public record CommandOutput(JsonNode json, String text) {
+public record CommandOutput(JsonNode json, String text, Supplier<String> pretty) {
   private static final String KEY = "key";
   private static final String DELETED = "deleted";
   private static final String REVISION = "revision";
+
+  /** Creates a result that has the same text on a terminal as in a pipe. */
+  public CommandOutput(JsonNode json, String text) {
+    this(json, text, () -> text);
+  }
+
+  /** Returns the header for the rows of {@link #element(JsonNode, List)}, such as CREATED AT. */
+  public static List<String> header(List<String> columns) {
+    return columns.stream()
+        .map(name -> name.replaceAll("(?=\\p{Upper})", " ").toUpperCase(Locale.ROOT))
+        .toList();
+  }
+
+  /** An element of a list, which on a terminal is a row with these members. */
+  public static CommandOutput element(JsonNode json, List<String> columns) {
+    return new CommandOutput(
+        json,
+        element(json).text(),
+        () ->
+            columns.stream()
+                .map(name -> cell(name, json.path(name)))
+                .collect(Collectors.joining("\t")));
+  }
+
+  private static String cell(String name, JsonNode value) {
+    if (value.isMissingNode() || value.isNull()) {
+      return "-";
+    } else if (name.equals("bytes")) {
+      return StatusViews.size(value.asLong());
+    }
+    return value.isString() ? shown(value) : value.toString();
+  }
 
   /** An object whose text has a line for each member. */
   public static CommandOutput of(JsonNode json) {
@@ -68,23 +104,57 @@ public record CommandOutput(JsonNode json, String text) {
 
   public static CommandOutput entry(VarveEntry entry) {
     return new CommandOutput(
-        json(entry), KeyEscaping.writeLine(entry.key().bytes()) + '\t' + shown(entry.value()));
+        json(entry),
+        KeyEscaping.writeLine(entry.key().bytes()) + '\t' + shown(entry.value()),
+        () -> KeyEscaping.writeLine(entry.key().bytes()) + '\t' + oneLine(entry.value()));
+  }
+
+  /** Shows a value on one line for people, for whom the white space of JSON does not matter. */
+  static String oneLine(VarveValue value) {
+    Document document = Document.of(value);
+    String compact = document == null ? null : document.compact();
+    return compact == null ? shown(value) : compact;
   }
 
   public static ObjectNode json(VarveEntry entry) {
     return withValue(keyed(entry.key()), entry.value()).put(REVISION, entry.revision());
   }
 
-  public static CommandOutput version(VarveVersion version) {
+  /** A version; on a terminal, a document is shown by what has changed since {@code previous}. */
+  public static CommandOutput version(VarveVersion version, @Nullable VarveValue previous) {
     ObjectNode json = object().put(REVISION, version.revision());
     withValue(json, version.written())
         .put(DELETED, version.deleted())
         .put("time", version.time().toString());
-    String text = version.revision() + "\t" + version.time() + '\t' + shown(version.written());
-    boolean isAttributed = version.author() != null || version.message() != null;
+    String text = row(version, shown(version.written()));
     return new CommandOutput(
         attributed(json, version.author(), version.message()),
-        isAttributed ? text + attribution(version) : text);
+        text,
+        () -> {
+          Document now = Document.of(version.written());
+          Document before = Document.of(previous);
+          return now == null
+              ? text
+              : row(version, now.summary())
+                  + (before == null ? now.whole('+') : now.changesSince(before));
+        });
+  }
+
+  /** Returns the header of history, log and blame, whose third column is {@code subject}. */
+  public static List<String> commitHeader(String subject) {
+    return List.of("REVISION", "TIME", subject, "AUTHOR", "MESSAGE");
+  }
+
+  private static String row(VarveVersion version, String subject) {
+    return version.revision()
+        + "\t"
+        + version.time()
+        + '\t'
+        + subject
+        + '\t'
+        + column(version.author())
+        + '\t'
+        + column(version.message());
   }
 
   /** The commit that wrote {@code version} and versions of all these keys. */
@@ -99,21 +169,19 @@ public record CommandOutput(JsonNode json, String text) {
         .forEach(written::add);
     String what =
         keys.size() == 1 ? KeyEscaping.writeLine(keys.getFirst().bytes()) : keys.size() + " keys";
-    return new CommandOutput(
-        json, version.revision() + "\t" + version.time() + '\t' + what + attribution(version));
+    return new CommandOutput(json, row(version, what));
   }
 
   /** An entry with a version of the commit that wrote it; null if that is no longer known. */
   public static CommandOutput blamed(VarveEntry entry, @Nullable VarveVersion version) {
     ObjectNode json = keyed(entry.key()).put(REVISION, entry.revision());
-    String text = KeyEscaping.writeLine(entry.key().bytes()) + '\t' + entry.revision();
+    String key = KeyEscaping.writeLine(entry.key().bytes());
     if (version == null) {
-      return new CommandOutput(json, text);
+      return new CommandOutput(json, entry.revision() + "\t-\t" + key + "\t-\t-");
     }
     json.put("time", version.time().toString());
     return new CommandOutput(
-        attributed(json, version.author(), version.message()),
-        text + '\t' + version.time() + attribution(version));
+        attributed(json, version.author(), version.message()), row(version, key));
   }
 
   private static ObjectNode attributed(
@@ -124,12 +192,8 @@ public record CommandOutput(JsonNode json, String text) {
     return message == null ? json : json.put("message", message);
   }
 
-  /** The columns of author and message, with a dash for one that is missing. */
-  private static String attribution(VarveVersion version) {
-    return '\t' + column(version.author()) + '\t' + column(version.message());
-  }
-
-  private static String column(@Nullable String text) {
+  /** Shows a text in a cell, with a dash if it is missing. */
+  static String column(@Nullable String text) {
     return text == null ? "-" : KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -153,7 +217,30 @@ public record CommandOutput(JsonNode json, String text) {
       json.set("after", withValue(object().put(REVISION, after.revision()), after.value()));
       lines.add("+ " + side(after, before) + (hasSameBytes ? attributes(after.value()) : ""));
     }
-    return new CommandOutput(json, String.join("\n", lines));
+    String text = String.join("\n", lines);
+    return new CommandOutput(json, text, () -> hasSameBytes ? text : byStructure(difference, text));
+  }
+
+  /** Shows a document by its members or lines, and any other value as {@code plain} does. */
+  private static String byStructure(KeyDifference difference, String plain) {
+    VarveEntry oldEntry = difference.before();
+    VarveEntry newEntry = difference.after();
+    Document before = oldEntry == null ? null : Document.of(oldEntry.value());
+    Document after = newEntry == null ? null : Document.of(newEntry.value());
+    String key = KeyEscaping.writeLine(difference.key().bytes());
+    if (before != null && after != null) {
+      return "~ " + key + after.changesSince(before);
+    } else if (before == null && after == null) {
+      return plain;
+    }
+    StringJoiner sides = new StringJoiner("\n");
+    if (oldEntry != null) {
+      sides.add("- " + (before == null ? entry(oldEntry).text() : key + before.whole('-')));
+    }
+    if (newEntry != null) {
+      sides.add("+ " + (after == null ? entry(newEntry).text() : key + after.whole('+')));
+    }
+    return sides.toString();
   }
 
   /** An object of Kubernetes is shown by what the other side does not have. */
@@ -182,11 +269,16 @@ public record CommandOutput(JsonNode json, String text) {
       var _ =
           attributed(json.put("time", commit.time().toString()), commit.author(), commit.message());
     }
-    String text =
-        Stream.concat(Stream.of(of(json).text()), differences.stream().map(CommandOutput::text))
-            .collect(Collectors.joining("\n"));
+    String head = of(json).text();
     json.putArray("differences").addAll(differences.stream().map(CommandOutput::json).toList());
-    return new CommandOutput(json, text);
+    return new CommandOutput(
+        json,
+        head + differences.stream().map(each -> '\n' + each.text()).collect(Collectors.joining()),
+        () ->
+            head
+                + differences.stream()
+                    .map(each -> '\n' + each.pretty().get())
+                    .collect(Collectors.joining()));
   }
 
   public static CommandOutput reverted(RevertResult result) {
@@ -248,7 +340,7 @@ public record CommandOutput(JsonNode json, String text) {
     }
   }
 
-  private static ObjectNode withValue(ObjectNode json, @Nullable VarveValue value) {
+  static ObjectNode withValue(ObjectNode json, @Nullable VarveValue value) {
     if (value != null) {
       json.set("value", KeyEscaping.toJson(value.bytes()));
       value.declaredContentType().ifPresent(type -> json.put("contentType", type));
@@ -257,7 +349,7 @@ public record CommandOutput(JsonNode json, String text) {
     return json;
   }
 
-  private static String shown(@Nullable VarveValue value) {
+  static String shown(@Nullable VarveValue value) {
     if (value == null) {
       return "(deleted)";
     }

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -13,7 +14,10 @@ import java.util.stream.Stream;
 public final class Printer {
   /** How results are written. */
   public enum Format {
+    /** One line for each result, with tabs between columns; the default in a pipe. */
     TEXT,
+    /** With headers, aligned columns and units; the default on a terminal. */
+    PRETTY,
     JSON,
     NDJSON;
 
@@ -24,6 +28,9 @@ public final class Printer {
     }
   }
 
+  /** So many rows of a table are aligned together; the next ones are printed later. */
+  private static final int ALIGNED_ROWS = 1_000;
+
   private final OutputStream out;
   private final Format form;
 
@@ -33,7 +40,11 @@ public final class Printer {
   }
 
   public boolean isText() {
-    return form == Format.TEXT;
+    return form == Format.TEXT || isPretty();
+  }
+
+  public boolean isPretty() {
+    return form == Format.PRETTY;
   }
 
   /** Prints these bytes and nothing else. */
@@ -47,7 +58,8 @@ public final class Printer {
   }
 
   public void one(CommandOutput result) {
-    String text = isText() ? result.text() : result.json().toString();
+    String text =
+        isPretty() ? result.pretty().get() : isText() ? result.text() : result.json().toString();
     raw(text.isEmpty() ? new byte[0] : encode(text + '\n'));
   }
 
@@ -64,6 +76,7 @@ public final class Printer {
         CommandOutput next = each.next();
         switch (form) {
           case TEXT -> write(next.text() + '\n');
+          case PRETTY -> write(next.pretty().get() + '\n');
           case JSON -> write((count == 0 ? "\n" : ",\n") + next.json());
           case NDJSON -> write(next.json() + "\n");
         }
@@ -72,6 +85,27 @@ public final class Printer {
       out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+    return count;
+  }
+
+  /**
+   * Prints results as {@link #all} does, but for people as a table. The first line of each result
+   * has its cells, separated by tabs. An empty table has no header.
+   */
+  public long table(List<String> header, Stream<CommandOutput> results) {
+    if (!isPretty()) {
+      return all(results);
+    }
+    long count = 0;
+    try (results) {
+      Table table = new Table().row(header.toArray(String[]::new));
+      for (Iterator<CommandOutput> each = results.iterator(); each.hasNext(); ) {
+        table.add(each.next().pretty().get());
+        if (++count % ALIGNED_ROWS == 0 || !each.hasNext()) {
+          raw(encode(table.drain() + '\n'));
+        }
+      }
     }
     return count;
   }

@@ -11,9 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The text of the commands {@code top} and {@code member}. */
+/** The text of the commands {@code status}, {@code top} and {@code member}. */
 public final class StatusViews {
   private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");
+
+  private static final int SHOWN_RULES = 5;
 
   private StatusViews() {}
 
@@ -26,11 +28,52 @@ public final class StatusViews {
    */
   public static String top(JsonNode status, JsonNode cluster, @Nullable List<HotKey> hotKeys) {
     StringJoiner sections = new StringJoiner("\n\n");
-    sections.add(headline(status)).add(figures(status));
+    sections.add(headline(status)).add(figures(status).toString());
     if (!cluster.path("members").isEmpty()) {
       sections.add(members(cluster));
     }
     return sections.add(conflicts(hotKeys)).toString();
+  }
+
+  /** Returns the screen of {@code status} for a response to {@code GET /v1/status}. */
+  public static String status(JsonNode status) {
+    Table table =
+        figures(status)
+            .row(
+                "Durability",
+                status.path("durability").asString("-").toLowerCase(Locale.ROOT).replace('_', '-'));
+    JsonNode retention = status.path("retention");
+    String limit =
+        retention.hasNonNull("maxHistoryBytes")
+            ? fill(" of at most #", retention, "maxHistoryBytes")
+            : "";
+    table.row("History", fill("#", retention, "historyBytes") + limit);
+    JsonNode rules = retention.path("rules");
+    for (int i = 0; i < Math.min(rules.size(), SHOWN_RULES); i++) {
+      table.row(i == 0 ? "Retention" : "", rule(rules.get(i), rules.size() > 1));
+    }
+    if (rules.size() > SHOWN_RULES) {
+      table.row("", "and " + (rules.size() - SHOWN_RULES) + " more; see --output json");
+    }
+    String health = status.at("/health/state").asString("-");
+    return "%s\n\n%s".formatted(headline(status), table.row("Health", health));
+  }
+
+  private static String rule(JsonNode rule, boolean hasOthers) {
+    JsonNode prefix = rule.path("prefix");
+    String keys =
+        prefix.isMissingNode()
+            ? (hasOthers ? "other keys" : "all keys")
+            : KeyEscaping.writeLine(KeyEscaping.ofJson(prefix));
+    String keepAge = rule.path("keepAge").asString("");
+    keepAge = keepAge.startsWith("P") ? age(Duration.parse(keepAge).toSeconds()) : keepAge;
+    return keys
+        + ": "
+        + keepAge
+        + fill(", and at least # versions", rule, "keepVersions")
+        + "; readable from revision "
+        + rule.path("oldestRevision").asLong(0)
+        + (rule.path("shortened").asBoolean(false) ? "; shortened to fit" : "");
   }
 
   private static String headline(JsonNode status) {
@@ -48,7 +91,7 @@ public final class StatusViews {
             problems.map(line -> "\n" + line).collect(Collectors.joining()));
   }
 
-  private static String figures(JsonNode status) {
+  private static Table figures(JsonNode status) {
     JsonNode rates = status.path("transactions");
     boolean isIdle = rates.path("perSecond").asDouble(0) == 0;
     String rate =
@@ -69,7 +112,10 @@ public final class StatusViews {
             (isIdle ? "0/s, " : rate) + fill("# active", status, "activeTransactions"))
         .row("Latency", isIdle ? "-" : latency)
         .row("Revision", status.path("revision") + ", durable " + status.path("durableRevision"))
-        .row("Keys (estimated)", fill("#, with # versions", status, "keys", "versions"))
+        .row(
+            "Keys",
+            fill(status.has("keysRevision") ? "#" : "# so far", status, "keys")
+                + fill(", with about # versions", status, "versions"))
         .row("Readers", fill("# snapshots, # holds", status, "openSnapshots", "holds"))
         .row(
             "Unflushed",
@@ -78,8 +124,7 @@ public final class StatusViews {
                 + age(status.at("/lag/seconds").asLong(0)))
         .row(
             "Disk",
-            fill("# SST files, # log, # free", status, "sstBytes", "logBytes", "diskFreeBytes"))
-        .toString();
+            fill("# SST files, # log, # free", status, "sstBytes", "logBytes", "diskFreeBytes"));
   }
 
   /** Replaces each # with the next member of {@code status}, as a size or a count. */
@@ -130,21 +175,27 @@ public final class StatusViews {
     return format("%,d", number);
   }
 
-  private static String size(long bytes) {
+  static String size(long bytes) {
     int unit = Math.min((63 - Long.numberOfLeadingZeros(bytes | 1)) / 10, BYTE_UNITS.size() - 1);
     return unit == 0
         ? bytes + " B"
         : format("%.1f %s", bytes / Math.pow(1024, unit), BYTE_UNITS.get(unit));
   }
 
-  private static String age(long seconds) {
+  static String age(long seconds) {
     Duration age = Duration.ofSeconds(seconds);
     if (age.toDays() > 0) {
-      return age.toDays() + "d " + age.toHoursPart() + 'h';
+      return age.toDays() + "d" + rest(age.toHoursPart(), 'h');
     } else if (age.toHours() > 0) {
-      return age.toHours() + "h " + age.toMinutesPart() + 'm';
+      return age.toHours() + "h" + rest(age.toMinutesPart(), 'm');
     }
-    return (age.toMinutes() > 0 ? age.toMinutes() + "m " : "") + age.toSecondsPart() + 's';
+    return age.toMinutes() > 0
+        ? age.toMinutes() + "m" + rest(age.toSecondsPart(), 's')
+        : seconds + "s";
+  }
+
+  private static String rest(int amount, char unit) {
+    return amount == 0 ? "" : " " + amount + unit;
   }
 
   @FormatMethod

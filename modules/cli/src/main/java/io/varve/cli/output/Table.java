@@ -4,30 +4,57 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Rows of text in aligned columns. All rows have the same number of cells. */
+/** Rows of text in aligned columns. */
 final class Table {
-  private final List<List<String>> rows = new ArrayList<>();
+  /** A longer cell shifts the rest of its own row, and does not widen its column. */
+  private static final int MAX_WIDTH = 60;
+
+  private record Row(List<String> cells, String linesBelow) {}
+
+  private final List<Row> rows = new ArrayList<>();
+  private final List<Integer> widths = new ArrayList<>();
 
   Table row(String... cells) {
-    rows.add(List.of(cells));
+    return add(new Row(List.of(cells), ""));
+  }
+
+  /**
+   * Adds a row whose first line has the cells, separated by tabs. Further lines stay as they are.
+   */
+  Table add(String lines) {
+    int end = lines.contains("\n") ? lines.indexOf('\n') : lines.length();
+    return add(new Row(List.of(lines.substring(0, end).split("\t", -1)), lines.substring(end)));
+  }
+
+  private Table add(Row row) {
+    rows.add(row);
+    for (int i = 0; i < row.cells().size(); i++) {
+      if (i == widths.size()) {
+        widths.add(0);
+      }
+      int width = row.cells().get(i).length();
+      widths.set(i, Math.max(widths.get(i), width > MAX_WIDTH ? 0 : width));
+    }
     return this;
+  }
+
+  /** Returns the rows so far and removes them. Later rows have columns at least as wide. */
+  String drain() {
+    String text = toString();
+    rows.clear();
+    return text;
   }
 
   @Override
   public String toString() {
-    int[] widths = new int[rows.isEmpty() ? 0 : rows.getFirst().size()];
-    for (List<String> row : rows) {
-      for (int i = 0; i < widths.length; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
     StringJoiner lines = new StringJoiner("\n");
-    for (List<String> row : rows) {
+    for (Row row : rows) {
       StringBuilder line = new StringBuilder();
-      for (int i = 0; i < widths.length; i++) {
-        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+      for (int i = 0; i < row.cells().size(); i++) {
+        String cell = row.cells().get(i);
+        line.append(cell).repeat(' ', Math.max(0, widths.get(i) - cell.length()) + 2);
       }
-      lines.add(line.toString().stripTrailing());
+      lines.add(line.toString().stripTrailing() + row.linesBelow());
     }
     return lines.toString();
   }

@@ -14,7 +14,7 @@ final class StatusViewsTest {
     String status =
         """
         {"version":"1.2.3","storeId":"f3d6","state":"OPEN","uptimeSeconds":93700,
-         "revision":1049003,"durableRevision":1049001,"keys":1515,"versions":20000,
+         "revision":1049003,"durableRevision":1049001,"keys":1515,"keysRevision":7,"versions":20000,
          "lag":{"revisions":300,"seconds":65},"memtableBytes":1023,"sstBytes":0,"logBytes":1310720,
          "diskFreeBytes":83173355520,"activeTransactions":1,"openSnapshots":2,"holds":1,
          "transactions":{"perSecond":1204.5,"committedPerSecond":1180.2,"successRatio":0.957,
@@ -34,13 +34,13 @@ final class StatusViewsTest {
             """
             Varve 1.2.3, store f3d6: OPEN, up 1d 2h
 
-            Transactions      1,204.5/s, 1,180.2/s committed, 95.7% succeeded, 1 active
-            Latency           p50 3.0 ms, p90 32.5 ms, p99 432.5 ms
-            Revision          1049003, durable 1049001
-            Keys (estimated)  1,515, with 20,000 versions
-            Readers           2 snapshots, 1 hold
-            Unflushed         300 commits, 1023 B, oldest 1m 5s
-            Disk              0 B SST files, 1.3 MiB log, 77.5 GiB free
+            Transactions  1,204.5/s, 1,180.2/s committed, 95.7% succeeded, 1 active
+            Latency       p50 3.0 ms, p90 32.5 ms, p99 432.5 ms
+            Revision      1049003, durable 1049001
+            Keys          1,515, with about 20,000 versions
+            Readers       2 snapshots, 1 hold
+            Unflushed     300 commits, 1023 B, oldest 1m 5s
+            Disk          0 B SST files, 1.3 MiB log, 77.5 GiB free
 
             ID  STATE        ADDRESS  HTTP
             n1  LEADER       a:9600   a:80

@@ -1,0 +1,183 @@
+package io.varve.cli.output;
+
+import io.varve.client.VarveValue;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A value that people read best in several lines: a JSON object or array, or a text with line ends.
+ *
+ * @param json null if the value is not JSON
+ */
+record Document(List<String> lines, @Nullable JsonNode json) {
+  /** Two lists are aligned only if the product of their lengths is at most this. */
+  private static final long MAX_COMPARISONS = 4_000_000;
+
+  /** Is loaded only for a value that looks like JSON, since a command should start quickly. */
+  private static final class Parser {
+    static final JsonMapper MAPPER =
+        JsonMapper.builder()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+  }
+
+  /** Returns null if the value is missing, binary, or a single line that is not JSON. */
+  static @Nullable Document of(@Nullable VarveValue value) {
+    String text = value == null ? "" : KeyEscaping.write(value.bytes());
+    if (text.chars().anyMatch(c -> Character.isISOControl(c) && "\n\r\t".indexOf(c) < 0)) {
+      return null;
+    }
+    JsonNode json = parse(text.strip());
+    List<String> lines = text.lines().toList();
+    return json != null || lines.size() > 1 ? new Document(lines, json) : null;
+  }
+
+  private static @Nullable JsonNode parse(String text) {
+    try {
+      return text.startsWith("{") || text.startsWith("[") ? Parser.MAPPER.readTree(text) : null;
+    } catch (JacksonException _) {
+      return null;
+    }
+  }
+
+  /** Returns a few words in place of the value. */
+  String summary() {
+    return json == null ? "(" + lines.size() + " lines)" : "(JSON)";
+  }
+
+  /** Returns the value on one line if it is JSON, and otherwise null. */
+  @Nullable String compact() {
+    return json == null ? null : json.toString();
+  }
+
+  /** Returns the whole value, indented, each line after a line feed and {@code sign}. */
+  String whole(char sign) {
+    List<String> all = new ArrayList<>();
+    if (json == null) {
+      lines.forEach(line -> all.add(sign + " " + line));
+    } else {
+      addLeaves(sign, "", json, all);
+    }
+    return indented(all);
+  }
+
+  private static void addLeaves(char sign, String path, JsonNode node, List<String> out) {
+    if (node.isObject() && !node.isEmpty()) {
+      node.properties()
+          .forEach(each -> addLeaves(sign, child(path, each.getKey()), each.getValue(), out));
+    } else if (node.isArray() && node.valueStream().anyMatch(JsonNode::isContainer)) {
+      for (int i = 0; i < node.size(); i++) {
+        addLeaves(sign, path + '[' + i + ']', node.get(i), out);
+      }
+    } else {
+      out.add(sign + " " + (path.isEmpty() ? "" : path + ": ") + node);
+    }
+  }
+
+  /** Returns what has changed since {@code before}, in the form of {@link #whole}. */
+  String changesSince(Document before) {
+    List<String> changes = new ArrayList<>();
+    if (json != null && before.json != null) {
+      compare("", before.json, json, changes);
+    } else {
+      align(
+          before.lines,
+          lines,
+          i -> changes.add("- " + (i + 1) + ": " + before.lines.get(i)),
+          i -> changes.add("+ " + (i + 1) + ": " + lines.get(i)));
+    }
+    return indented(changes.isEmpty() ? List.of("(the same content)") : changes);
+  }
+
+  private static void compare(String path, JsonNode before, JsonNode after, List<String> out) {
+    if (before.isObject() && after.isObject()) {
+      Set<String> names = new LinkedHashSet<>(before.propertyNames());
+      names.addAll(after.propertyNames());
+      names.forEach(name -> compare(child(path, name), before.path(name), after.path(name), out));
+    } else if (before.isArray() && after.isArray() && before.size() == after.size()) {
+      for (int i = 0; i < before.size(); i++) {
+        compare(path + '[' + i + ']', before.get(i), after.get(i), out);
+      }
+    } else if (before.isArray() && after.isArray()) {
+      align(
+          before.valueStream().toList(),
+          after.valueStream().toList(),
+          i -> addLeaves('-', path + '[' + i + ']', before.get(i), out),
+          i -> addLeaves('+', path + '[' + i + ']', after.get(i), out));
+    } else if (!before.equals(after)) {
+      if (!before.isMissingNode()) {
+        addLeaves('-', path, before, out);
+      }
+      if (!after.isMissingNode()) {
+        addLeaves('+', path, after, out);
+      }
+    }
+  }
+
+  private static String child(String path, String name) {
+    return name.matches("[\\p{L}\\p{N}_$@-]+")
+        ? (path.isEmpty() ? name : path + '.' + name)
+        : path + '[' + Parser.MAPPER.writeValueAsString(name) + ']';
+  }
+
+  /** Reports the indexes of the elements outside a longest common subsequence, in order. */
+  private static <T> void align(
+      List<T> before, List<T> after, IntConsumer removed, IntConsumer added) {
+    int start = 0;
+    int rows = before.size();
+    int columns = after.size();
+    while (start < Math.min(rows, columns) && before.get(start).equals(after.get(start))) {
+      start++;
+    }
+    while (start < Math.min(rows, columns) && before.get(rows - 1).equals(after.get(columns - 1))) {
+      rows--;
+      columns--;
+    }
+    int[][] common = {};
+    if ((long) (rows - start) * (columns - start) <= MAX_COMPARISONS) {
+      common = commonLengths(before.subList(start, rows), after.subList(start, columns));
+    }
+    for (int i = start, j = start; i < rows || j < columns; ) {
+      if (i < rows && j < columns && before.get(i).equals(after.get(j))) {
+        i++;
+        j++;
+      } else if (j == columns
+          || (i < rows
+              && (common.length == 0
+                  || common[i - start + 1][j - start] >= common[i - start][j - start + 1]))) {
+        removed.accept(i++);
+      } else {
+        added.accept(j++);
+      }
+    }
+  }
+
+  /** Returns the length of the longest common subsequence for each pair of suffixes. */
+  private static <T> int[][] commonLengths(List<T> before, List<T> after) {
+    int[][] lengths = new int[before.size() + 1][after.size() + 1];
+    for (int i = before.size() - 1; i >= 0; i--) {
+      for (int j = after.size() - 1; j >= 0; j--) {
+        lengths[i][j] =
+            before.get(i).equals(after.get(j))
+                ? lengths[i + 1][j + 1] + 1
+                : Math.max(lengths[i + 1][j], lengths[i][j + 1]);
+      }
+    }
+    return lengths;
+  }
+
+  private static String indented(List<String> lines) {
+    return lines.stream().map(line -> "\n    " + line).collect(Collectors.joining());
+  }
+}

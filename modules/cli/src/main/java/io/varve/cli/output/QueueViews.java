@@ -1,0 +1,123 @@
+package io.varve.cli.output;
+
+import io.varve.client.JobInfo;
+import io.varve.client.LockStatus;
+import io.varve.client.QueueStatus;
+import io.varve.client.VarveLock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The rows of locks, queues and jobs. A pipe gets times, where a terminal gets ages. */
+public final class QueueViews {
+  public static final List<String> LOCK_HEADER =
+      List.of("LOCK", "HOLDER", "TOKEN", "HELD", "WAITERS");
+  public static final List<String> QUEUE_HEADER =
+      List.of("QUEUE", "DEPTH", "READY", "RUNNING", "DELAYED", "DEAD", "AGE");
+  public static final List<String> JOB_HEADER = List.of("ID", "STATE", "FAILURES", "TIME", "VALUE");
+
+  private static final int SHOWN_WAITERS = 3;
+  private static final int SHOWN_CHARACTERS = 100;
+
+  private QueueViews() {}
+
+  public static CommandOutput lock(String name, LockStatus status, Instant now) {
+    ObjectNode json = CommandOutput.object().put("name", name);
+    VarveLock.Holder holder = status.holder();
+    if (holder != null) {
+      json.put("owner", holder.owner()).put("token", holder.token());
+    }
+    putTime(json, "since", status.since());
+    putTime(json, "expiresAt", status.expiresAt());
+    List<String> waiters = status.waiters();
+    waiters.forEach(json.putArray("waiters")::add);
+    String start =
+        CommandOutput.column(name)
+            + '\t'
+            + (holder == null
+                ? "-\t-"
+                : CommandOutput.column(holder.owner()) + '\t' + holder.token())
+            + '\t';
+    String first =
+        CommandOutput.column(String.join(", ", waiters.stream().limit(SHOWN_WAITERS).toList()));
+    String names =
+        waiters.isEmpty() ? "" : " (" + first + (waiters.size() > SHOWN_WAITERS ? ", ...)" : ")");
+    return new CommandOutput(
+        json,
+        start + time(status.since()) + '\t' + waiters.size(),
+        () -> start + age(status.since(), now) + '\t' + waiters.size() + names);
+  }
+
+  public static CommandOutput queue(String name, QueueStatus status, Instant now) {
+    ObjectNode json =
+        CommandOutput.object()
+            .put("name", name)
+            .put("depth", status.depth())
+            .put("ready", status.ready())
+            .put("running", status.running())
+            .put("delayed", status.delayed())
+            .put("deadLetters", status.deadLetters());
+    putTime(json, "oldest", status.oldest());
+    String start =
+        "%s\t%s\t%s\t%s\t%s\t%s\t"
+            .formatted(
+                CommandOutput.column(name),
+                status.depth(),
+                status.ready(),
+                status.running(),
+                status.delayed(),
+                status.deadLetters());
+    return new CommandOutput(
+        json, start + time(status.oldest()), () -> start + age(status.oldest(), now));
+  }
+
+  /** A pipe gets the error as the last column, and a terminal as a second line. */
+  public static CommandOutput job(JobInfo job) {
+    String state = job.state().name().toLowerCase(Locale.ROOT);
+    ObjectNode json =
+        CommandOutput.object()
+            .put("id", job.id())
+            .put("state", state)
+            .put("failures", job.failures());
+    putTime(json, "time", job.time());
+    if (job.error() != null) {
+      json.put("error", job.error());
+    }
+    String start =
+        "%s\t%s\t%s\t%s\t"
+            .formatted(CommandOutput.column(job.id()), state, job.failures(), time(job.time()));
+    String error = CommandOutput.column(job.error());
+    return new CommandOutput(
+        CommandOutput.withValue(json, job.value()),
+        start + CommandOutput.shown(job.value()) + '\t' + error,
+        () ->
+            start
+                + shortened(CommandOutput.oneLine(job.value()))
+                + (job.error() == null ? "" : "\n    " + error));
+  }
+
+  private static String shortened(String text) {
+    return text.codePointCount(0, text.length()) <= SHOWN_CHARACTERS
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARACTERS)) + "...";
+  }
+
+  private static void putTime(ObjectNode json, String name, @Nullable Instant time) {
+    if (time != null) {
+      json.put(name, time.toString());
+    }
+  }
+
+  private static String time(@Nullable Instant time) {
+    return time == null ? "-" : time.toString();
+  }
+
+  private static String age(@Nullable Instant since, Instant now) {
+    return since == null
+        ? "-"
+        : StatusViews.age(Math.max(0, Duration.between(since, now).toSeconds()));
+  }
+}
