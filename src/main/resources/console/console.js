@@ -19,6 +19,7 @@ import * as history from './views/history.js';
 import * as live from './views/live.js';
 import * as operate from './views/operate.js';
 import * as overview from './views/overview.js';
+import * as queues from './views/queues.js';
 import {signInPage} from './views/sign-in.js';
 import * as transaction from './views/transaction.js';
 
@@ -31,6 +32,7 @@ const VIEWS = [
   {name: 'keys', title: 'Keys', group: 'Data', ...keys},
   {name: 'history', title: 'History', group: 'Data', ...history},
   {name: 'live', title: 'Live', group: 'Data', ...live},
+  {name: 'queues', title: 'Locks and queues', group: 'Data', ...queues},
   {name: 'transaction', title: 'Transaction', group: 'Data', ...transaction},
   {name: 'chain', title: 'Chain', group: 'Data', ...chain},
   {name: 'operate', title: 'Operate', group: 'Administration', ...operate},

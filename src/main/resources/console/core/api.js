@@ -61,6 +61,17 @@ export async function call(method, path, options = {}) {
   return options.exact ? parseExactly(text) : JSON.parse(text);
 }
 
+/** Yields the objects of a response in the format NDJSON, as they arrive. */
+export async function* jsonLines(response) {
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = '';
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const lines = (rest + chunk.value).split('\n');
+    rest = lines.pop();
+    yield* lines.filter(line => line).map(line => JSON.parse(line));
+  }
+}
+
 /** Returns a handler for `catch` that turns a problem with one of these statuses into null. */
 export function nullIf(...statuses) {
   return problem => {

@@ -2,7 +2,7 @@
 
 import {call, credentials} from './api.js';
 import {update} from './render.js';
-import {decodeRange} from './store.js';
+import {decodeRange, intersection} from './store.js';
 
 const STORAGE_KEY = 'varve.token';
 const PRINTABLE = /^[!-~]+$/;
@@ -86,6 +86,11 @@ const grant = action => session.caller?.actions.find(each => each.action === act
 /** Returns the ranges in which the caller may `read` or `write`. */
 export function grantedRanges(action) {
   return grant(action)?.ranges.map(decodeRange) ?? [];
+}
+
+/** Returns the parts of a range that the caller may read, in order. */
+export function readableParts(range) {
+  return grantedRanges('read').flatMap(granted => intersection(granted, range) ?? []);
 }
 
 /** Whether the caller has an action, and if a range is given, has it on all of that range. */

@@ -1,6 +1,6 @@
 /* Reads and writes of keys. Keys and values are bytes as in bytes.js, and a range has a `start` and an `end`. */
 
-import {call, Problem, send} from './api.js';
+import {call, jsonLines, Problem, send} from './api.js';
 import {ofJson, prefixEnd, toArray, toBase64Url, toJson} from './bytes.js';
 import {localTime} from './format.js';
 
@@ -9,6 +9,13 @@ const DIFFERENCES_A_PAGE = 50;
 
 export const prefixRange = prefix => ({start: prefix, end: prefixEnd(prefix)});
 export const keyRange = key => ({start: key, end: `${key}\0`});
+
+/** Returns the keys that two ranges share, or null if there are none. */
+export function intersection(one, other) {
+  const start = one.start > other.start ? one.start : other.start;
+  const end = one.end === null || (other.end !== null && other.end < one.end) ? other.end : one.end;
+  return end === null || start < end ? {start, end} : null;
+}
 
 /** Decodes a range of the API, in which a missing bound is left out. */
 export function decodeRange({start = '', end}) {
@@ -69,6 +76,27 @@ export async function readEntries(range, options) {
   const page = await call('GET', '/v1/entries', {query: {...rangeQuery(range), ...options}});
   return {...page, entries: page.entries.map(decode)};
 }
+
+/**
+ * Yields the entries of a range as the API writes them, and throws if the stream is cut off. `options` are those of
+ * `readEntries`. Aborting `signal` also ends the scan in the server.
+ */
+export async function* streamEntries(range, options, signal) {
+  const headers = {Accept: 'application/x-ndjson'};
+  const response = await send('GET', '/v1/entries', {query: {...rangeQuery(range), ...options}, headers, signal});
+  for await (const line of jsonLines(response)) {
+    if (line.problem) {
+      throw new Problem(line.problem.status, line.problem);
+    } else if (line.done) {
+      return;
+    }
+    yield line;
+  }
+  throw Problem.of('The connection ended before all keys were read. Try again.');
+}
+
+/** Runs a transaction in one request, and returns its response. */
+export const transact = (json, message) => call('POST', '/v1/txn', {json, message});
 
 export async function countKeys(range, revision, signal) {
   const {keys} = await call('GET', '/v1/count', {query: {...rangeQuery(range), revision}, signal});

@@ -1,6 +1,6 @@
 /* A watch that outlasts its connection: after a restart of the server, it resumes where it was. */
 
-import {Problem, send} from './api.js';
+import {jsonLines, Problem, send} from './api.js';
 import {update} from './render.js';
 import {signedIn} from './session.js';
 
@@ -89,7 +89,7 @@ export class Watch {
       this.#position ??= `${storeId}-${response.headers.get('Varve-Revision')}`;
       this.#enter('live');
       this.#listener.onConnect?.();
-      for await (const event of events(response)) {
+      for await (const event of jsonLines(response)) {
         clearTimeout(silence);
         silence = setTimeout(close, SILENCE_MS);
         this.#take(event, storeId);
@@ -117,15 +117,5 @@ export class Watch {
 async function visible() {
   while (document.hidden) {
     await new Promise(resolve => document.addEventListener('visibilitychange', resolve, {once: true}));
-  }
-}
-
-async function* events(response) {
-  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = '';
-  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-    const lines = (rest + chunk.value).split('\n');
-    rest = lines.pop();
-    yield* lines.filter(line => line).map(line => JSON.parse(line));
   }
 }

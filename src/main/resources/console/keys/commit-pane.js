@@ -1,12 +1,15 @@
 /* What one commit changed, and the way to take it back. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
+import {toParameter} from '../core/bytes.js';
+import {localTime} from '../core/format.js';
 import {Resource} from '../core/render.js';
+import {link} from '../core/router.js';
 import {may} from '../core/session.js';
 import {readChanges, readCommit} from '../core/store.js';
 import {differenceList} from '../ui/diff.js';
 import {acting, notify} from '../ui/notice.js';
-import {button, card, emptyState, loaded, padded} from '../ui/parts.js';
+import {authorBadge, button, card, emptyState, facts, keyName, loaded, padded} from '../ui/parts.js';
 import {undoCommit} from './revert.js';
 
 export class CommitPane {
@@ -41,14 +44,14 @@ export class CommitPane {
   }
 
   #list(commit) {
-    const {author, message, differences, next} = commit;
+    const {time, author, message, differences, next} = commit;
     if (!differences.length) {
       return emptyState('check', 'No changes', `Revision ${this.#revision} changed no key that you may read.`);
     }
-    const about = [message, author && `by ${author}`].filter(Boolean).join(', ');
+    const historyLink = key => html`<a href=${link('history', {key: toParameter(key)})}>${keyName(key)}</a>`;
     return padded(html`
-      ${about ? html`<p class="note">${about}</p>` : nothing}
-      ${differenceList(differences)}
+      ${facts({'Time': time && localTime(time), 'Author': author && authorBadge(author), 'Message': message})}
+      ${differenceList(differences, historyLink)}
       ${next ? html`<div>${button('Load more', acting(() => this.#loadMore(commit)))}</div>` : nothing}`);
   }
 

@@ -3,6 +3,7 @@
  * A bucket with several commits is split by another request, but only when the user comes near it.
  */
 
+import {ofJson, toLine} from '../core/bytes.js';
 import {readTimeline} from '../core/store.js';
 
 const BUCKETS = 1000;
@@ -65,4 +66,15 @@ function stopsOf(buckets, start) {
     spanMs: new Date(to) - new Date(from),
   });
   return buckets.map(stop).filter(({commits}) => commits > 0);
+}
+
+/** Returns the message of a commit, or else what it wrote. */
+export function summaryOf({message, operations, revision}) {
+  if (message || !operations?.length) {
+    return message ?? `Revision ${revision}`;
+  }
+  const [{put, delete: deletion, deleteRange}] = operations;
+  const key = toLine(ofJson((put ?? deletion)?.key ?? deleteRange?.start ?? ''));
+  const rest = operations.length > 1 ? ` and ${operations.length - 1} more` : '';
+  return `${put ? 'Put' : 'Delete'} ${key || 'a range '}${deleteRange ? '…' : ''}${rest}`;
 }

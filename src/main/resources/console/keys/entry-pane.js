@@ -16,6 +16,7 @@ import {
 } from '../ui/parts.js';
 import {download, valueContent, ValueViewer} from '../ui/value.js';
 import {EntryForm} from './entry-form.js';
+import {transferButtons} from './transfer.js';
 
 function expiryNote(entry) {
   const expiresAt = entry?.expiresAt;
@@ -115,6 +116,7 @@ export class EntryPane {
     return html`
       ${isWritable ? button('Edit', acting(() => this.#beginEdit(entry)), {iconName: 'edit'}) : nothing}
       ${linkButton('History', link('history', {key: toParameter(this.#key)}), 'history')}
+      ${entry ? transferButtons({key: this.#key}, this.#page) : nothing}
       ${entry ? iconButton('Download', 'download', () => download(this.#key, entry.value)) : nothing}
       ${isWritable ? iconButton('Delete', 'delete', acting(() => this.#delete(entry))) : nothing}`;
   }

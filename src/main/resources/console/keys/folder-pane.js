@@ -1,20 +1,24 @@
-/* One folder: its size, its first keys, and what can be done with all of them. */
+/* One folder: its size, its keys page by page, and what can be done with all of them. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {call} from '../core/api.js';
 import {toParameter} from '../core/bytes.js';
-import {counted} from '../core/format.js';
+import {counted, whole} from '../core/format.js';
 import {Resource} from '../core/render.js';
 import {link} from '../core/router.js';
 import {may} from '../core/session.js';
 import {countKeys, deleteRange, prefixRange, readEntries} from '../core/store.js';
 import {ask} from '../ui/dialog.js';
 import {acting, notify} from '../ui/notice.js';
-import {badge, button, card, emptyState, keyName, linkButton, loaded, table, timeView} from '../ui/parts.js';
+import {badge, button, card, emptyState, iconButton, keyName, linkButton, loaded, table, timeView} from '../ui/parts.js';
 import {preview} from '../ui/value.js';
 import {undoDeletion} from './revert.js';
+import {transferButtons} from './transfer.js';
 
-const LISTED_KEYS = 20;
+const KEYS_A_PAGE = 20;
+
+/** The pages of the folder that was shown last, so that the back button returns to the same page. */
+let paging = null;
 
 export class FolderPane {
   #prefix;
@@ -27,8 +31,35 @@ export class FolderPane {
     this.#prefix = prefix;
     this.#range = prefixRange(prefix);
     this.#page = page;
-    this.#entries = new Resource(() => readEntries(this.#range, {limit: LISTED_KEYS, revision: page.revision}));
+    if (paging?.prefix !== prefix || paging.revision !== page.revision) {
+      paging = {prefix, revision: page.revision, pages: [{start: prefix, keysBefore: 0}]};
+    }
+    this.#entries = new Resource(() => this.#read(paging.pages));
     this.#count = new Resource(() => countKeys(this.#range, page.revision));
+  }
+
+  /** Reads the last of `pages`, or the first if the keys of that page are gone. */
+  async #read(pages) {
+    const range = {...this.#range, start: pages.at(-1).start};
+    const found = await readEntries(range, {limit: KEYS_A_PAGE, revision: this.#page.revision});
+    return found.entries.length || pages.length === 1 ? {...found, pages} : this.#read(pages.slice(0, 1));
+  }
+
+  #turnTo(pages) {
+    paging.pages = pages;
+    this.#entries.reload();
+  }
+
+  #pager({entries, nextPageToken, pages}) {
+    const {keysBefore} = pages.at(-1);
+    const keysUpToHere = keysBefore + entries.length;
+    const next = () => this.#turnTo([...pages, {start: `${entries.at(-1).key}\0`, keysBefore: keysUpToHere}]);
+    return !nextPageToken && pages.length === 1 ? nothing : html`
+      <div class="bar pager">
+        <span class="note grow" role="status">Keys ${whole(keysBefore + 1)} to ${whole(keysUpToHere)}</span>
+        ${button('Previous', () => this.#turnTo(pages.slice(0, -1)), {iconName: 'left', isDisabled: pages.length === 1})}
+        ${button('Next', next, {iconName: 'right', isDisabled: !nextPageToken})}
+      </div>`;
   }
 
   async #delete() {
@@ -56,14 +87,16 @@ export class FolderPane {
   #actions() {
     const prefix = toParameter(this.#prefix);
     const isWritable = !this.#page.revision && may('write', this.#range);
-    const deletion = button('Delete folder', acting(() => this.#delete()), {iconName: 'delete', kind: 'danger'});
+    const deletion = iconButton('Delete folder', 'delete', acting(() => this.#delete()));
     return html`
       ${linkButton('Filter', this.#page.link({prefix, folder: undefined}), 'search')}
       ${linkButton('Watch', link('live', {prefix}), 'live')}
+      ${linkButton('History', link('history', {prefix}), 'history')}
+      ${transferButtons({folder: this.#prefix}, this.#page)}
       ${isWritable ? deletion : nothing}`;
   }
 
-  #list({entries, nextPageToken}) {
+  #list(page) {
     const row = ({key, value, expiresAt}) => [
       html`<a class="cut" href=${this.#page.link({key: toParameter(key), folder: undefined})}>
         ${keyName(key.slice(this.#prefix.length) || key)}</a>`,
@@ -72,8 +105,8 @@ export class FolderPane {
     ];
     const empty = emptyState('folder', 'This folder is empty');
     return html`
-      ${table('Keys of this folder', ['Key', 'Value', 'Expires'], entries.map(row), empty)}
-      ${nextPageToken ? html`<p class="card-footer">These are the first ${entries.length} keys.</p>` : nothing}`;
+      ${this.#pager(page)}
+      ${table('Keys of this folder', ['Key', 'Value', 'Expires'], page.entries.map(row), empty)}`;
   }
 
   template() {

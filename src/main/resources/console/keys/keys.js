@@ -8,23 +8,24 @@ import {Resource} from '../core/render.js';
 import {link} from '../core/router.js';
 import {may} from '../core/session.js';
 import {keyRange, prefixRange, readEntry, readTime} from '../core/store.js';
-import {icon} from '../ui/icons.js';
 import {acting, notify, submitting} from '../ui/notice.js';
-import {button, callout, emptyState, iconButton, linkButton, pageHeader} from '../ui/parts.js';
+import {button, callout, emptyState, iconButton, linkButton, pageHeader, searchField} from '../ui/parts.js';
 import {CommitPane} from './commit-pane.js';
 import {ComparePane} from './compare-pane.js';
 import {EntryPane} from './entry-pane.js';
 import {FolderPane} from './folder-pane.js';
 import {NewKeyPane} from './new-key-pane.js';
 import {revertFolder, revertKey} from './revert.js';
+import {Search} from './search.js';
 import {Timeline} from './timeline.js';
 import {Tree} from './tree.js';
 
 const SEPARATORS_KEY = 'varve.separators';
 
-/** The parameters of the address: `prefix`, `revision`, `travel`, `key` or `folder`, and `compare` or `create`. */
+/** The address has `prefix`, `search`, `revision`, `travel`, `key` or `folder`, and `compare` or `create`. */
 let at = {};
 let tree = null;
+let search = null;
 let pane = null;
 let timeline = null;
 let pastTime = null;
@@ -44,6 +45,9 @@ export function open(parameters) {
   } else if (at.key ?? at.folder) {
     tree.reveal(ofParameter(at.key ?? at.folder));
   }
+  if (differs('prefix', 'revision', 'search')) {
+    beginSearch();
+  }
   if (differs('prefix', 'travel')) {
     timeline = at.travel && new Timeline(ofParameter(at.prefix), at.revision, travelTo);
   } else if (differs('revision')) {
@@ -55,8 +59,9 @@ export function open(parameters) {
 
 export function close() {
   pane?.close?.();
+  search?.stop();
   tree.close();
-  [pane, tree, timeline] = [null, null, null];
+  [pane, search, tree, timeline] = [null, null, null, null];
 }
 
 /** Returns the selected `key` or `folder`, as bytes. */
@@ -88,10 +93,20 @@ function loadTree({key, folder} = selection()) {
   tree.load({prefix, revision: at.revision, separators: [...separators].map(ofText), selected: key ?? folder});
 }
 
+function beginSearch() {
+  search?.stop();
+  search = at.search && new Search(at.search, ofParameter(at.prefix), at.revision);
+}
+
+function refresh(selected) {
+  loadTree(selected);
+  beginSearch();
+}
+
 /** Follows a write by a pane, and selects a `key`, a `folder`, or nothing. */
 function changed(selected) {
   if (tree) {
-    loadTree(selected);
+    refresh(selected);
     timeline?.reload();
     move(addressOf(selected));
   }
@@ -163,17 +178,22 @@ function pastBanner() {
 }
 
 function treeTools() {
-  const filter = ({prefix}) => move({prefix, key: undefined, folder: undefined, compare: at.compare});
+  const filter = fields => move({...fields, key: undefined, folder: undefined, compare: at.compare});
   return html`
-    <div class="tree-tools">
-      <form role="search" @submit=${submitting(filter)}>
-        <label class="search">${icon('search')}<span class="hidden">Prefix</span>
-          <input name="prefix" type="search" placeholder="Prefix" .value=${at.prefix ?? ''} autocomplete="off"
-                 spellcheck="false" @search=${event => event.target.form.requestSubmit()}>
-        </label>
-      </form>
-      ${iconButton('Refresh the keys', 'refresh', () => loadTree())}
-    </div>`;
+    <form class="tree-tools" role="search" @submit=${submitting(filter)}>
+      ${searchField('Search', 'search', at.search, {placeholder: 'Search by text or glob'})}
+      ${searchField('Prefix', 'prefix', at.prefix, {iconName: 'folder'})}
+      ${iconButton('Refresh the keys', 'refresh', () => refresh())}
+      <button hidden></button>
+    </form>`;
+}
+
+function keyList() {
+  if (search) {
+    return search.template(selection().key, linkTo);
+  }
+  const searchInstead = linkButton('Search for it instead', linkTo({prefix: undefined, search: at.prefix}), 'search');
+  return html`${tree.template(selection(), searchInstead)} ${separatorField()}`;
 }
 
 function separatorField() {
@@ -194,7 +214,7 @@ export function template() {
     ${timeline ? timeline.template() : nothing}
     ${at.revision ? pastBanner() : nothing}
     <div class="panes">
-      <div class="card">${treeTools()} ${tree.template(selection())} ${separatorField()}</div>
+      <div class="card">${treeTools()} ${keyList()}</div>
       ${keyed(pane, pane?.template() ?? nothingSelected())}
     </div>`;
 }

@@ -2,7 +2,6 @@
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {call} from '../core/api.js';
-import {ofJson, toLine} from '../core/bytes.js';
 import {counted, localTime, timeOfDay} from '../core/format.js';
 import {Resource, update} from '../core/render.js';
 import {may} from '../core/session.js';
@@ -10,7 +9,7 @@ import {prefixRange, rangeQuery, readCommit, readTime, readTimeline} from '../co
 import {BARS, histogram} from '../ui/histogram.js';
 import {attempt, submitting} from '../ui/notice.js';
 import {authorBadge, button, card, choice, emptyState, iconButton, loaded} from '../ui/parts.js';
-import {Commits} from './commits.js';
+import {Commits, summaryOf} from './commits.js';
 
 const LISTED_COMMITS = 5;
 const PERIOD_SECONDS = {'All': null, '24 h': 86_400, '1 h': 3600, '5 min': 300};
@@ -147,15 +146,4 @@ function shortTime(time) {
   const date = new Date(time);
   const isToday = date.toDateString() === new Date().toDateString();
   return isToday ? timeOfDay(date) : date.toLocaleString(undefined, {dateStyle: 'short', timeStyle: 'short'});
-}
-
-/** Returns the message of a commit, or else what it wrote. */
-function summaryOf({message, operations, revision}) {
-  if (message || !operations?.length) {
-    return message ?? `Revision ${revision}`;
-  }
-  const [{put, delete: deletion, deleteRange}] = operations;
-  const key = toLine(ofJson((put ?? deletion)?.key ?? deleteRange?.start ?? ''));
-  const rest = operations.length > 1 ? ` and ${operations.length - 1} more` : '';
-  return `${put ? 'Put' : 'Delete'} ${key}${deleteRange ? '…' : ''}${rest}`;
 }

@@ -104,8 +104,8 @@ export class Tree {
           @focus=${takeFocus} @click=${() => this.#activate(row, selection)}>${rowContent(row)}</li>`;
   }
 
-  /** `selection` has the `key` or the `folder` that is shown beside the tree. */
-  template(selection) {
+  /** `selection` has the `key` or the `folder` that is shown beside the tree. `remedy` follows a prefix without keys. */
+  template(selection, remedy) {
     const root = this.#root;
     if (!root) {
       return loading();
@@ -115,7 +115,7 @@ export class Tree {
     }
     const rows = this.#rows();
     if (!rows.length) {
-      return emptyState('search', 'No keys', root.prefix ? 'No key has this prefix.' : nothing);
+      return emptyState('search', 'No keys', ...root.prefix ? ['No key has this prefix.', remedy] : []);
     }
     this.#focused = Math.min(this.#focused, rows.length - 1);
     return html`

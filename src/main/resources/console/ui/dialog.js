@@ -4,7 +4,7 @@ import {html, render} from '../lib/lit-html/lit-html.js';
 
 /**
  * Opens a modal dialog. Resolves to the fields of `body` if the user chooses `confirm`, and otherwise to null.
- * `kind` is that of the confirming button.
+ * `kind` is that of the confirming button; with `primary`, the first field has the focus instead of `cancel`.
  */
 export function ask({title, body, confirm, cancel = 'Cancel', kind = 'destructive', isWide = false}) {
   const dialog = document.createElement('dialog');
@@ -21,6 +21,9 @@ export function ask({title, body, confirm, cancel = 'Cancel', kind = 'destructiv
     </form>`, dialog);
   document.body.append(dialog);
   dialog.showModal();
+  if (kind === 'primary') {
+    dialog.querySelector('input')?.focus();
+  }
   return new Promise(resolve => dialog.addEventListener('close', () => {
     const fields = Object.fromEntries(new FormData(dialog.querySelector('form')));
     dialog.remove();

@@ -29,10 +29,10 @@ export function diffView(before, after) {
 }
 
 /** Shows keys that differ, each with its entries `before` and `after`. */
-export function differenceList(differences) {
+export function differenceList(differences, nameOf = keyName) {
   const item = ({key, before, after}) => html`
     <li>
-      <div class="bar">${changeBadge(before, after)} ${keyName(key)}</div>
+      <div class="bar">${changeBadge(before, after)} ${nameOf(key)}</div>
       ${diffView(before, after)}
     </li>`;
   return html`<ul class="differences">${differences.map(item)}</ul>`;

@@ -33,6 +33,7 @@ const PATHS = {
   pause: 'M8 5v14 M16 5v14',
   play: 'M7 4.5v15L19 12z',
   plus: 'M12 5v14 M5 12h14',
+  queues: 'M3 8h4v8H3z M10 8h4v8h-4z M17 12h4 M19 9l3 3l-3 3',
   refresh: 'M20 12a8 8 0 1 1-2.5-5.8L20 8.5 M20 4v4.5h-4.5',
   revert: 'M9 4L4 9l5 5 M4 9h10a5.5 5.5 0 0 1 0 11h-4',
   right: 'M9.5 6l6 6l-6 6',

@@ -137,6 +137,15 @@ export function textField(label, name, {value = '', placeholder = nothing, isReq
     </label>`;
 }
 
+/** Returns an input with an icon, whose label is its placeholder. Clearing it submits its form. */
+export function searchField(label, name, value, {iconName = 'search', placeholder = label} = {}) {
+  return html`
+    <label class="search">${icon(iconName)}<span class="hidden">${label}</span>
+      <input name=${name} type="search" placeholder=${placeholder} .value=${value ?? ''} autocomplete="off"
+             spellcheck="false" @search=${event => event.target.form.requestSubmit()}>
+    </label>`;
+}
+
 /** Returns the field `ttl` of a form that creates a hold. */
 export function holdTimeField() {
   return html`

@@ -98,9 +98,14 @@ export class ValueViewer {
 
 /** Saves a value as a file, named after the end of its key. */
 export function download(key, value) {
+  saveFile(toLine(key).split('/').at(-1) || 'value', [toArray(value)]);
+}
+
+/** Saves `parts`, which are texts or arrays of bytes, as one file. */
+export function saveFile(name, parts) {
   const anchor = document.createElement('a');
-  anchor.download = toLine(key).split('/').at(-1) || 'value';
-  anchor.href = URL.createObjectURL(new Blob([toArray(value)], {type: 'application/octet-stream'}));
+  anchor.download = name;
+  anchor.href = URL.createObjectURL(new Blob(parts, {type: 'application/octet-stream'}));
   anchor.click();
   setTimeout(() => URL.revokeObjectURL(anchor.href), DOWNLOAD_START_MS);
 }

@@ -1,4 +1,4 @@
-/* The versions of a key, and beside them what the selected one has changed. */
+/* The versions of a key, and beside them what the selected one has changed. Without a key, the recent commits. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {ofParameter, toParameter} from '../core/bytes.js';
@@ -9,18 +9,20 @@ import {may} from '../core/session.js';
 import {keyRange, readCommit, readHistory} from '../core/store.js';
 import {revertKey} from '../keys/revert.js';
 import {diffView} from '../ui/diff.js';
-import {icon} from '../ui/icons.js';
 import {acting, notify, submitting} from '../ui/notice.js';
 import {
-  authorBadge, badge, button, card, emptyState, facts, iconButton, linkButton, loaded, padded, pageHeader, timeView,
+  authorBadge, badge, button, card, emptyState, facts, iconButton, linkButton, loaded, padded, pageHeader, searchField,
+  timeView,
 } from '../ui/parts.js';
 import {preview, ValueViewer} from '../ui/value.js';
+import {CommitLog} from './commit-log.js';
 
 const [PREVIOUS, NOW] = ['previous', 'now'];
 const viewer = new ValueViewer();
 
 let key = null;
 let history = null;
+let log = null;
 
 /** The index of the selected version, its commit, and what it is compared with: `PREVIOUS`, `NOW` or an index. */
 let selected = 0;
@@ -31,7 +33,18 @@ export const isOffered = () => may('read');
 
 export function open(parameters) {
   key = parameters.key ? ofParameter(parameters.key) : null;
+  const prefix = ofParameter(parameters.prefix);
+  if (key || log?.prefix !== prefix) {
+    close();
+    log = key ? null : new CommitLog(prefix);
+  }
+  log?.select(parameters.commit);
   load();
+}
+
+export function close() {
+  log?.close();
+  log = null;
 }
 
 function load() {
@@ -119,7 +132,8 @@ function versionCard(page) {
 
 function versionsView(page) {
   if (!page.versions.length) {
-    return emptyState('history', 'No versions', 'This key never existed, or it was deleted and pruned.');
+    const asPrefix = linkButton('Show the commits with this prefix', link('history', {prefix: toParameter(key)}));
+    return emptyState('history', 'No versions', 'This key never existed, or it was deleted and pruned.', asPrefix);
   }
   const list = html`
     <ol class="commit-list versions" aria-label="Versions">${page.versions.map(versionItem)}</ol>
@@ -131,18 +145,17 @@ function versionsView(page) {
     </div>`;
 }
 
+function show({name}) {
+  go('history', name.endsWith('/') ? {prefix: name} : {key: name});
+}
+
 export function template() {
   const current = key ? linkButton('Current value', link('keys', {key: toParameter(key)}), 'keys') : nothing;
   return html`
-    ${pageHeader('History', 'Who changed a key, when, and how.', current)}
-    <form class="bar" role="search" @submit=${submitting(fields => go('history', fields))}>
-      <label class="search">${icon('search')}<span class="hidden">Key</span>
-        <input name="key" placeholder="Key" required .value=${key ? toParameter(key) : ''} autocomplete="off"
-               spellcheck="false">
-      </label>
+    ${pageHeader('History', 'Who changed what, when, and how.', current)}
+    <form class="bar" role="search" @submit=${submitting(show)}>
+      ${searchField('Key', 'name', toParameter(key ?? log.prefix), {placeholder: 'A key, or a prefix that ends with /'})}
       <button>Show</button>
     </form>
-    ${history
-      ? loaded(history, versionsView)
-      : emptyState('history', 'Enter a key', 'Or select one under Keys, and choose History.')}`;
+    ${history ? loaded(history, versionsView) : log.template()}`;
 }

@@ -1,7 +1,7 @@
-/* Maintenance, checkpoints, holds and mirrors. Whatever removes data asks first. */
+/* Backup, checkpoints, holds, mirrors and maintenance. Whatever removes data asks first. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
-import {call, send} from '../core/api.js';
+import {call} from '../core/api.js';
 import {counted, localTime, sentenceCase, size} from '../core/format.js';
 import {Resource} from '../core/render.js';
 import {may} from '../core/session.js';
@@ -10,9 +10,11 @@ import {acting, notify, submitting, warn} from '../ui/notice.js';
 import {
   button, callout, card, emptyState, holdTimeField, loaded, pageHeader, statusBadge, table, textField, timeView,
 } from '../ui/parts.js';
+import {backupCard, confirmRestore, mayRestore, readBackup, reportRestore} from './backup.js';
 
 const MIRROR_TONES = {FOLLOWING: 'good', BLOCKED: 'bad', CONNECTING: 'warn', COPYING: 'warn'};
 
+let backup = null;
 let checkpoints = null;
 let holds = null;
 let mirrors = null;
@@ -22,6 +24,7 @@ export const isOffered = () => may('operate');
 export function open() {
   const list = name => new Resource(async () => (await call('GET', `/v1/admin/${name}`))[name]);
   if (isOffered()) {
+    backup = new Resource(readBackup);
     [checkpoints, holds, mirrors] = ['checkpoints', 'holds', 'mirrors'].map(list);
   }
 }
@@ -54,7 +57,7 @@ function maintenanceCard() {
     <li><div class="grow"><h3>${name}</h3><p class="note">${description}</p></div>${control}</li>`;
   return card('Maintenance', html`
     <ul class="jobs">
-      ${job('Flush', 'Writes the memtable to SST files.', button('Flush', acting(flush)))}
+      ${job('Flush', 'Moves recent commits from memory to the data files.', button('Flush', acting(flush)))}
       ${job('Compact', 'Frees the disk space of pruned versions.', button('Compact', acting(compact)))}
       ${job('Prune', 'Removes versions beyond the retention, and trims the commit log.',
         button('Prune …', acting(prune), {kind: 'danger'}))}
@@ -79,17 +82,11 @@ async function verifyCheckpoint(checkpoint) {
 }
 
 async function restoreCheckpoint(checkpoint) {
-  const storeId = (await send('GET', '/v1/caller')).headers.get('Varve-Store-Id');
-  const body = html`
-    ${callout('bad', `All writes after revision ${checkpoint.revision} will be undone.`)}
-    <p>They stay in the continuous backup, or else in a new checkpoint.</p>
-    <p>To confirm, type the ID of the current store: <code>${storeId}</code></p>
-    ${textField('Store ID', 'storeId', {isRequired: true})}`;
-  const answer = await ask({title: `Restore ${checkpoint.id}?`, body, confirm: 'Restore'});
+  const loss = callout('bad', `All writes after revision ${checkpoint.revision} will be undone.`);
+  const answer = await confirmRestore(`Restore ${checkpoint.id}?`, loss);
   if (answer) {
-    await call('POST', `${checkpointPath(checkpoint)}/restore`, {json: {storeId: answer.storeId.trim()}});
+    reportRestore(await call('POST', `${checkpointPath(checkpoint)}/restore`, {json: {storeId: answer.storeId}}));
     open();
-    notify(`The store was restored to revision ${checkpoint.revision}.`);
   }
 }
 
@@ -103,7 +100,7 @@ async function deleteCheckpoint(checkpoint) {
 
 function checkpointRow(checkpoint) {
   const adminActions = html`
-    ${button('Restore …', acting(() => restoreCheckpoint(checkpoint)))}
+    ${mayRestore() ? button('Restore …', acting(() => restoreCheckpoint(checkpoint))) : nothing}
     ${button('Delete …', acting(() => deleteCheckpoint(checkpoint)), {kind: 'danger'})}`;
   const actions = html`
     ${button('Verify', acting(() => verifyCheckpoint(checkpoint)))} ${may('administer') ? adminActions : nothing}`;
@@ -162,9 +159,10 @@ function mirrorsCard() {
 }
 
 export function template() {
-  const header = pageHeader('Operate', 'Maintenance, checkpoints, holds and mirrors.');
+  const header = pageHeader('Operate', 'Backup and restore, checkpoints, holds, mirrors and maintenance.');
   if (!isOffered() || !checkpoints) {
     return html`${header} ${emptyState('lock', 'Not permitted', 'This page needs the role operator or admin.')}`;
   }
-  return [header, maintenanceCard(), checkpointsCard(), holdsCard(), mirrors.value?.length ? mirrorsCard() : nothing];
+  const mirrored = mirrors.value?.length ? mirrorsCard() : nothing;
+  return [header, backupCard(backup, open), checkpointsCard(), holdsCard(), mirrored, maintenanceCard()];
 }

@@ -1,7 +1,7 @@
 /* The first page: health, size, rates, nodes, and the reach of history and backup, as far as the caller may see. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
-import {call, nullIf} from '../core/api.js';
+import {call} from '../core/api.js';
 import {ofJson} from '../core/bytes.js';
 import {counted, duration, localTime, rounded, secondsOf, sentenceCase, size, whole} from '../core/format.js';
 import {monitor} from '../core/monitor.js';
@@ -17,6 +17,7 @@ import {
   timeView,
 } from '../ui/parts.js';
 import {rightsCard} from './access.js';
+import {backupBadge, readBackup} from './backup.js';
 
 const ALL_KEYS = prefixRange('');
 
@@ -40,7 +41,7 @@ export function open() {
 
 async function readBackups() {
   const [continuous, {checkpoints}] = await Promise.all([
-    call('GET', '/v1/admin/backups').catch(nullIf(404)),
+    readBackup(),
     call('GET', '/v1/admin/checkpoints'),
   ]);
   return {continuous, checkpoints};
@@ -59,10 +60,17 @@ function healthFigure({tone, label, detail}) {
   return figure(tone === 'good' ? 'check' : 'warning', 'Health', label, detail, tone);
 }
 
-function storeFigures({keys, revision, sstBytes, logBytes, diskFreeBytes, transactions, activeTransactions}) {
+function keysFigure({keys, keysRevision}) {
+  return keysRevision === undefined
+    ? figure('keys', 'Keys', 'Counting …', `${whole(keys)} so far`)
+    : figure('keys', 'Keys', whole(keys), `Counted at revision ${keysRevision}`);
+}
+
+function storeFigures(status) {
+  const {sstBytes, logBytes, diskFreeBytes, transactions, activeTransactions} = status;
   const rate = rounded(transactions.committedPerSecond);
   return [
-    figure('keys', 'Keys (estimated)', whole(keys), `Revision ${revision}`),
+    keysFigure(status),
     figure('disk', 'Size on disk', size(sstBytes + logBytes), `${size(diskFreeBytes)} free`),
     figure('transaction', 'Transactions', `${rate} / s`, `${activeTransactions} open`),
   ];
@@ -120,15 +128,8 @@ function backupView({continuous, checkpoints}) {
     })}`);
 }
 
-function backupBadge({continuous}) {
-  if (!continuous) {
-    return statusBadge('Not configured', 'warn');
-  }
-  return continuous.error ? statusBadge('Failing', 'bad') : statusBadge('Continuous', 'good');
-}
-
 function backupCard() {
-  return card('Backup', loaded(backups, backupView), backups.value ? backupBadge(backups.value) : nothing);
+  return card('Backup', loaded(backups, backupView), backups.value ? backupBadge(backups.value.continuous) : nothing);
 }
 
 function nodesCard({members, node, name}) {

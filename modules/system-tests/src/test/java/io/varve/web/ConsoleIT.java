@@ -778,7 +778,8 @@ final class ConsoleIT {
     open("");
     browser.find(".uplot canvas");
     browser.awaitText("Local checkpoints");
-    assertThat(browser.text()).contains("Healthy", "Keys (estimated)", "Standalone", "7 d");
+    browser.awaitText("Counted at revision");
+    assertThat(browser.text()).contains("Healthy", "Standalone", "7 d");
 
     double bytes =
         browser.measure(

@@ -125,7 +125,7 @@ final class ConsoleSignInIT {
   @Test
   void observer_seesTheOverviewAndNoKeys() {
     signIn("watcher-token");
-    browser.awaitText("Keys (estimated)");
+    browser.awaitText("Counted at revision");
     assertThat(browser.find("nav").getText()).doesNotContain("Keys", "Operate");
     assertThat(browser.text()).doesNotContain("Backup", "Not permitted");
 

@@ -2,7 +2,11 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.QueueConsumer;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveValue;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -11,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
@@ -21,6 +26,7 @@ import org.springframework.test.context.TestPropertySource;
  */
 @VarveServer
 @DirtiesContext
+@ContextConfiguration(initializers = {EmptyStore.class, BackedUpStore.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestPropertySource(
     properties = {
@@ -77,14 +83,16 @@ final class ConsoleTourIT {
     inspectThePast();
     visit("#operate");
     browser.click("Create checkpoint");
+    browser.awaitText("Restore to a time");
     inspect("operate", "Verify");
+    browser.depict("operate");
     shop.trade(TRADE.dividedBy(2));
     visit("#overview");
     browser.find(".histogram");
     inspect("overview", "Local checkpoints");
     browser.depict("overview");
     inspectKeys();
-
+    inspectLocksAndQueues();
     visit("#transaction");
     browser.click("Dry run");
     inspect("transaction", "nothing was written");
@@ -110,6 +118,33 @@ final class ConsoleTourIT {
     browser.answer("Discard");
     visit("#keys?folder=session:");
     inspect("folder", "1,850 keys");
+    browser.click("Rename …");
+    inspect("rename", "New prefix");
+    browser.answer("Cancel");
+    visit("#keys?search=settings&key=" + ShopStore.CHECKOUT);
+    inspect("search", "2 matches in");
+    browser.depict("search");
+  }
+
+  private void inspectLocksAndQueues() throws IOException, InterruptedException {
+    URI server = URI.create("http://127.0.0.1:" + port);
+    try (VarveClient client = VarveClient.builder(server).token("checkout-token").build();
+        QueueConsumer consumer = client.queue("jobs/invoices").consumer();
+        var _ = client.lock("locks/daily-report").owner("billing-7f9c4").acquire()) {
+      for (int order = 10_401; order < 10_440; order++) {
+        String name = order % 3 == 0 ? "jobs/shipping" : "jobs/invoices";
+        var _ = client.queue(name).add(VarveValue.json("{\"order\":" + order + "}"));
+      }
+      consumer.take().reject("java.net.ConnectException: tax.example.com refused the connection");
+      consumer.take().reject("The order has no billing address");
+      consumer.take().release(Duration.ofHours(1));
+      try (var _ = consumer.take()) {
+        visit("#queues?queue=jobs/invoices");
+        browser.awaitText("billing-7f9c4");
+        inspect("queues", "no billing address");
+        browser.depict("queues");
+      }
+    }
   }
 
   private void inspectThePast() throws IOException {
@@ -124,6 +159,10 @@ final class ConsoleTourIT {
     browser.click("Show this commit");
     inspect("commit", "Undo this commit");
     browser.depict("commit");
+    visit("#history?prefix=config/");
+    browser.awaitText("Begin the rollout");
+    inspect("commits", "rolloutPercent");
+    browser.depict("commits");
     visit("#history?key=" + ShopStore.CHECKOUT);
     inspect("history", "payment.timeoutMs");
     browser.depict("history");

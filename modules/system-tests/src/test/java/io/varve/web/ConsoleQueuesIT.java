@@ -1,0 +1,195 @@
+package io.varve.web;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.ServerProcess;
+import io.varve.client.HeldLock;
+import io.varve.client.QueueConsumer;
+import io.varve.client.QueueJob;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveLock;
+import io.varve.client.VarveQueue;
+import io.varve.client.VarveValue;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.TestPropertySource;
+
+/** Shows the locks and queues of the Java client in a real browser, to a token with prefixes. */
+@VarveServer
+@DirtiesContext
+@TestPropertySource(
+    properties = {
+      "varve.security.mode=token",
+      "varve.security.tokens.app.roles=reader,writer",
+      "varve.security.tokens.team.roles=reader,writer",
+      "varve.security.tokens.team.prefixes=shop/,team/"
+    })
+final class ConsoleQueuesIT {
+  private static Browser browser;
+
+  @LocalServerPort private int port;
+
+  @BeforeAll
+  static void startBrowser() {
+    browser = Browser.start();
+  }
+
+  @AfterAll
+  static void closeBrowser() {
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  @DynamicPropertySource
+  static void tokens(DynamicPropertyRegistry settings) {
+    for (String name : List.of("app", "team")) {
+      settings.add(
+          "varve.security.tokens." + name + ".sha256", () -> TokenFixture.sha256(name + "-token"));
+    }
+  }
+
+  @AfterEach
+  void requireNoScriptError() {
+    assertThat(browser.complaints()).isEmpty();
+  }
+
+  private VarveClient connect() {
+    return VarveClient.builder(URI.create("http://127.0.0.1:" + port)).token("app-token").build();
+  }
+
+  private void open(String place) {
+    browser.openConsole(port, "");
+    browser.run("sessionStorage.setItem('varve.token', 'team-token')");
+    browser.openConsole(port, place);
+  }
+
+  private static List<String> cellsOf(String table) {
+    String row = browser.find("[aria-label=" + table + "] tbody tr").getDomProperty("innerText");
+    return Stream.of(Objects.requireNonNull(row).split("\t", -1)).map(String::strip).toList();
+  }
+
+  @Test
+  void queue_showsItsJobs_andItsDeadLettersAreRequeuedOrDiscarded() throws InterruptedException {
+    try (VarveClient client = connect();
+        QueueConsumer consumer = client.queue("shop/mail").consumer()) {
+      VarveQueue queue = client.queue("shop/mail");
+      List<String> ids =
+          IntStream.range(0, 9).mapToObj(i -> queue.add(VarveValue.json("[" + i + "]"))).toList();
+      for (int i = 0; i < 4; i++) {
+        consumer.take().reject("Mailbox " + i + " is <b>full</b>");
+      }
+      consumer.take().release(Duration.ofHours(1));
+      try (var _ = consumer.take()) {
+        open("#queues?prefix=shop/");
+        List<String> cells = cellsOf("Queues");
+        assertThat(cells).startsWith("shop/mail", "4 dead letters", "5").endsWith("3", "1", "1");
+        assertThat(cells.get(3)).as("the age").containsPattern("^\\d+ (s|min)");
+
+        browser.click("4 dead letters");
+        browser.awaitText("Mailbox 0 is <b>full</b>");
+        browser.click("Requeue");
+        browser.awaitText("Requeued 1 job.");
+        QueueJob again = consumer.take();
+        assertThat(again.id()).isEqualTo(ids.getFirst());
+        assertThat(again.value()).isEqualTo(VarveValue.json("[0]"));
+        assertThat(again.attempt()).isOne();
+        assertThat(again.acknowledge()).isTrue();
+
+        browser.click("Discard …");
+        browser.answer("Discard");
+        browser.awaitText("Discarded 1 job.");
+        browser.click("Requeue all …");
+        browser.answer("Requeue all");
+        browser.awaitText("Requeued 2 jobs.");
+        browser.awaitText("No dead letters");
+        assertThat(queue.size()).isEqualTo(7);
+        assertThat(queue.deadLetters(10)).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void lock_showsItsHolderAndItsWaiters() throws Exception {
+    try (VarveClient client = connect();
+        var _ = client.lock("secret/report").acquire();
+        HeldLock held = client.lock("team/locks/report").owner("host a").acquire()) {
+      VarveLock lock = client.lock("team/locks/report").owner("host b");
+      FutureTask<HeldLock> waiter = new FutureTask<>(lock::acquire);
+      Thread.startVirtualThread(waiter);
+      await().atMost(ServerProcess.PATIENCE).until(() -> !lock.status().waiters().isEmpty());
+
+      open("#queues");
+      assertThat(cellsOf("Locks"))
+          .startsWith("team/locks/report", "host a", "host b")
+          .endsWith("" + held.token())
+          .doesNotContain("–");
+      assertThat(browser.text()).doesNotContain("secret/");
+
+      assertThat(held.release()).isTrue();
+      waiter.get().close();
+      browser.click("Refresh");
+      browser.awaitText("No locks");
+    }
+  }
+
+  @Test
+  void largeFolder_isNamedAndSearchedOnRequest_andADeepQueueIsJumpedOver() {
+    try (VarveClient client = connect()) {
+      VarveQueue deep = client.queue("team/a-deep");
+      String jobs =
+          IntStream.range(1_000, 3_500)
+              .mapToObj(i -> put(deep.name() + "/_jobs/" + i) + put("team/users/" + i))
+              .collect(joining());
+      String[] headers = {
+        "Authorization", "Bearer app-token", "Content-Type", "application/x-ndjson"
+      };
+      assertThat(new Api(port).send("POST", "/v1/bulk", jobs, headers).status()).isEqualTo(200);
+      for (String name : List.of("team/users", "team/users/z", "team/z")) {
+        var _ = client.queue(name).add(VarveValue.text("job"));
+      }
+    }
+    open("#queues?prefix=team/");
+    browser.awaitText("Large folders were not searched.");
+    assertThat(cellsOf("Queues")).startsWith("team/a-deep", "None", "2,500");
+    assertThat(browser.text()).contains("team/users ", "team/z").doesNotContain("team/users/z");
+
+    browser.click("team/users/");
+    browser.awaitText("team/users/z");
+  }
+
+  private static String put(String key) {
+    return "{\"put\":{\"key\":\"" + key + "\",\"value\":\"\"}}\n";
+  }
+
+  @Test
+  void searchAndHistory_keepToThePrefixesOfTheToken() {
+    try (VarveClient client = connect()) {
+      for (String key : List.of("shop/needle", "secret/needle", "team/needle")) {
+        client.put(key, "v");
+      }
+      IntStream.range(0, 12).forEach(i -> client.put("secret/" + i, "v"));
+    }
+    open("#keys?search=needle");
+    browser.awaitText("shop/needle\nteam/needle\n2 matches in");
+
+    browser.click("History");
+    browser.awaitText("Put shop/needle");
+    assertThat(browser.text()).contains("Put team/needle").doesNotContain("secret/");
+  }
+}
