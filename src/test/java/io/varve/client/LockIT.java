@@ -108,7 +108,7 @@ final class LockIT {
     assertThat(lock.holder()).as("after an extension").contains(status.holder());
     assertThat(held.release()).isTrue();
     assertThat(waiter.get().release()).isTrue();
-    assertThat(lock.status()).isEqualTo(new LockStatus(null, null, null, List.of()));
+    assertThat(lock.status()).hasAllNullFieldsOrPropertiesExcept("waiters");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
 
 import io.varve.web.VarveServer;
 import java.io.IOException;
@@ -154,6 +155,10 @@ final class QueueIT {
       assertThat(queue.deadLetters(10))
           .extracting(JobInfo::id, JobInfo::value, JobInfo::failures, JobInfo::error)
           .containsExactly(tuple(id, value, 2L, "java.io.IOException: last"));
+      assertThat(queue.deadLetters(1).getFirst().time())
+          .isCloseTo(
+              varve.history(queue.deadPrefix() + id).versions().getFirst().time(),
+              within(LONG_LEASE.dividedBy(2)));
       assertThat(queue.requeue(id)).isTrue();
       assertThat(queue.requeue(id)).isFalse();
       QueueJob again = consumer.take();

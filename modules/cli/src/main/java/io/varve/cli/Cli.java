@@ -220,7 +220,7 @@ public final class Cli {
     return root.execute(arguments);
   }
 
-  private static Clock usersClock() {
+  static Clock usersClock() {
     return Clock.system(ZoneId.systemDefault());
   }
 

@@ -11,7 +11,6 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -88,7 +87,7 @@ final class QueueCommands {
         context,
         QueueViews.LOCK_HEADER,
         Discovery::locks,
-        name -> QueueViews.lock(name, client.lock(name).status(), Instant.now()));
+        name -> QueueViews.lock(name, client.lock(name).status(), Cli.usersClock().instant()));
   }
 
   @Command(
@@ -100,7 +99,7 @@ final class QueueCommands {
         context,
         QueueViews.QUEUE_HEADER,
         Discovery::queues,
-        name -> QueueViews.queue(name, client.queue(name).status(), Instant.now()));
+        name -> QueueViews.queue(name, client.queue(name).status(), Cli.usersClock().instant()));
   }
 
   @Command(

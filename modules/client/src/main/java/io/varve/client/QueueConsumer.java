@@ -1,6 +1,7 @@
 package io.varve.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,8 @@ public final class QueueConsumer implements AutoCloseable {
                 VarveOperation.add(deliveriesKey, 1),
                 VarveOperation.get(queue.jobPrefix() + id),
                 VarveOperation.get(queue.attemptsKey(id)),
-                VarveOperation.touch(deliveriesKey, JobAttempts.KEEP));
+                VarveOperation.touch(deliveriesKey, JobAttempts.KEEP),
+                VarveOperation.get(claimKey));
     long sentNanos = calls.nanoTime();
     ConditionalTransactionResult result;
     try {
@@ -111,8 +113,16 @@ public final class QueueConsumer implements AutoCloseable {
   /** Returns the job of a claim, or null if it has become a dead letter. */
   private @Nullable QueueJob deliver(String id, OperationResults claim, Lease renewed) {
     JobAttempts past = JobAttempts.of(claim.entry(3));
+    Instant claimedAt =
+        claim.entry(5).flatMap(own -> own.value().expiresAt()).orElseThrow().minus(lease);
     var delivery =
-        new QueueJob.Delivery(id, claim.entry(2).orElseThrow().value(), claim.sum(1), past);
+        new QueueJob.Delivery(
+            id,
+            claim.entry(2).orElseThrow().value(),
+            claim.sum(1),
+            past,
+            claimedAt,
+            calls.nanoTime());
     QueueJob job = new QueueJob(calls, queue, policy, delivery, renewed);
     long abandoned = job.deliveries() - 1 - past.failures() - past.releases();
     if (abandoned < MAX_ABANDONED_DELIVERIES) {

@@ -38,8 +38,20 @@ public final class QueueJob implements AutoCloseable {
   /** Whether the acknowledgment has failed through no fault of the job. */
   private volatile boolean hasMetOutage;
 
-  /** What a claim has read; {@code number} counts from 1. */
-  record Delivery(String id, VarveValue value, long number, JobAttempts past) {}
+  /**
+   * What a claim has read.
+   *
+   * @param number counts from 1
+   * @param claimedAt the time of the claim on the clock of the store
+   * @param claimedNanos the same moment on the clock of this client
+   */
+  record Delivery(
+      String id,
+      VarveValue value,
+      long number,
+      JobAttempts past,
+      Instant claimedAt,
+      long claimedNanos) {}
 
   /** What {@link #fail} has done with a job. */
   public enum Outcome {
@@ -261,7 +273,11 @@ public final class QueueJob implements AutoCloseable {
     all.add(
         VarveOperation.put(
             queue.errorKey(id()),
-            attempts.ofDeadLetter(Instant.now().truncatedTo(ChronoUnit.MILLIS))));
+            attempts.ofDeadLetter(
+                delivery
+                    .claimedAt()
+                    .plusNanos(calls.nanoTime() - delivery.claimedNanos())
+                    .truncatedTo(ChronoUnit.MILLIS))));
     return all;
   }
 

@@ -149,7 +149,9 @@ final class LeaseTest {
         8,
         "{'put':{'revision':8}},{'add':{'value':2,'text':'2'}},"
             + "{'get':{'entry':{'key':'q/_jobs/1','value':'paint','revision':5}}},"
-            + "{'get':{'entry':null}},{'touch':{'touched':true}}");
+            + "{'get':{'entry':null}},{'touch':{'touched':true}},"
+            + "{'get':{'entry':{'key':'q/_claims/1','value':'id','revision':8,"
+            + "'expiresAt':'2026-12-31T00:00:00Z'}}}");
     try (QueueConsumer consumer = client.queue("q").consumer(LEASE)) {
       assertThat(consumer.take().deliveries()).isEqualTo(2);
     }

@@ -152,6 +152,9 @@ final class KilledWorkersIT {
 
   private void awaitShipped(int jobs) {
     await()
+        .failFast(
+            "a worker has ended by itself",
+            () -> workers.stream().filter(Process::isAlive).count() < 2)
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(500))
         .until(() -> varve.count(Scan.prefix("shipped/")) >= jobs);

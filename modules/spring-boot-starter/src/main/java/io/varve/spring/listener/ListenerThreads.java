@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +83,7 @@ final class ListenerThreads {
   }
 
   private void handleNext() throws InterruptedException {
-    QueueJob job = consumer().take();
+    QueueJob job = take(consumer());
     if (!begin(job)) {
       job.release(Duration.ZERO);
       return;
@@ -94,6 +93,21 @@ final class ListenerThreads {
       handler.handle(job);
     } finally {
       finish();
+    }
+  }
+
+  private QueueJob take(QueueConsumer open) throws InterruptedException {
+    try {
+      return open.take();
+    } catch (IllegalStateException closed) {
+      forget(open); // unless this is a stop, the next attempt opens another consumer
+      throw closed;
+    }
+  }
+
+  private synchronized void forget(QueueConsumer closed) {
+    if (closed.equals(consumer)) {
+      consumer = null;
     }
   }
 
@@ -170,7 +184,11 @@ final class ListenerThreads {
       if (consumer != null) {
         consumer.close();
       }
-      threads.stream().filter(Predicate.not(running::containsKey)).forEach(Thread::interrupt);
+      for (Thread thread : threads) {
+        if (!running.containsKey(thread)) {
+          thread.interrupt();
+        }
+      }
     }
     return ended;
   }
