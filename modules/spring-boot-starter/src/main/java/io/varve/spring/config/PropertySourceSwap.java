@@ -60,7 +60,7 @@ final class PropertySourceSwap {
       install(next, change, affected);
       scoped.forEach(context::getBean);
     } catch (RuntimeException e) {
-      install(previous, change.reversed(), affected);
+      undo(previous, change, affected);
       throw new InvalidConfigurationException(explain(e));
     }
     affected.stream()
@@ -94,6 +94,14 @@ final class PropertySourceSwap {
         affected.stream().filter(bean -> isSingleton(bean) && isMutable(bean)).toList();
     mutable.forEach(bean -> resetRemoved(bean, change));
     refresher.refresh(change.names(), mutable);
+  }
+
+  private void undo(PropertySource<?> previous, ConfigurationChange change, List<ConfigurationPropertiesBean> affected) {
+    try {
+      install(previous, change.reversed(), affected);
+    } catch (RuntimeException e) {
+      log.error("The last good properties are back, but beans may keep the rejected ones until a restart. " + explain(e));
+    }
   }
 
   private void resetRemoved(ConfigurationPropertiesBean bean, ConfigurationChange change) {
