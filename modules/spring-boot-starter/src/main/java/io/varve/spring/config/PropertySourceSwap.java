@@ -96,11 +96,17 @@ final class PropertySourceSwap {
     refresher.refresh(change.names(), mutable);
   }
 
-  private void undo(PropertySource<?> previous, ConfigurationChange change, List<ConfigurationPropertiesBean> affected) {
+  private void undo(
+      PropertySource<?> previous,
+      ConfigurationChange change,
+      List<ConfigurationPropertiesBean> affected) {
     try {
       install(previous, change.reversed(), affected);
     } catch (RuntimeException e) {
-      log.error("The last good properties are back, but beans may keep the rejected ones until a restart. " + explain(e));
+      log.error(
+          "The last good properties are back, but beans may keep the rejected ones until a restart."
+              + " "
+              + explain(e));
     }
   }
 

@@ -154,7 +154,7 @@ final class JobHandler {
     String remedy =
         failure instanceof TransactionTimedOutException
             ? " If the listener needs longer than the server allows a transaction, set"
-                  + " transactional = \"false\"."
+                + " transactional = \"false\"."
             : "";
     if (lastFailure.getAndSet(kind).equals(kind)) {
       LOG.warn(fact + ": " + failure + remedy);
