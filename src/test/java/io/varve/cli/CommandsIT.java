@@ -224,6 +224,9 @@ final class CommandsIT {
         .contains("all keys: 7d, and at least 10 versions", "GiB")
         .doesNotContain("PT");
     assertThat(status.lines()).hasSizeLessThan(24);
+    long crlf = client.put("doc/yaml", "new: 0\r\na: 1\r\nc: 3\r\n").revision();
+    assertThat(terminal.run("diff", "doc/yaml", "--from", "" + (crlf - 1)).out())
+        .contains("only line ends differ");
     client.deleteRange(Scan.prefix("doc/"));
   }
 
@@ -256,7 +259,7 @@ final class CommandsIT {
         HeldLock _ = client.lock("load/b/hidden").acquire();
         QueueConsumer consumer = queue.consumer()) {
       QueueJob bad = consumer.take();
-      bad.reject("No such user.");
+      bad.reject("No such\n\tuser.");
 
       assertThat(limited.run("locks").out())
           .matches("load/a/report\tnode 7\t" + held.token() + "\t\\S+Z\t0\n");

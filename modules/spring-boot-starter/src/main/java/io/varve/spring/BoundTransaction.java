@@ -8,14 +8,17 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A transaction that Spring has bound to a thread, under its client. Used by that thread. */
-final class BoundTransaction extends ResourceHolderSupport {
+final class BoundTransaction extends ResourceHolderSupport implements TransactionSynchronization {
   private final ClientTransaction transaction;
   private @Nullable DataAccessException failure;
   private boolean hasEnded;
   private int savepoints;
+  private boolean hasInnerTransaction;
+  private @Nullable BoundTransaction outer;
 
   BoundTransaction(ClientTransaction transaction) {
     this.transaction = transaction;
@@ -23,7 +26,61 @@ final class BoundTransaction extends ResourceHolderSupport {
 
   /** Returns the transaction of this thread and {@code client}, or null. */
   static @Nullable BoundTransaction of(VarveClient client) {
-    return (BoundTransaction) TransactionSynchronizationManager.getResource(client);
+    return TransactionSynchronizationManager.getResource(client) instanceof BoundTransaction bound
+            && !bound.isSetAside()
+        ? bound
+        : null;
+  }
+
+  /** Runs {@code work} as if this thread had no transaction of {@code client}. */
+  static void outside(VarveClient client, Runnable work) {
+    Object bound = TransactionSynchronizationManager.unbindResourceIfPossible(client);
+    try {
+      work.run();
+    } finally {
+      if (bound != null) {
+        TransactionSynchronizationManager.bindResource(client, bound);
+      }
+    }
+  }
+
+  /** Binds this to the thread, in place of a transaction that {@link #isSetAside}. */
+  void bind(VarveClient client) {
+    outer = (BoundTransaction) TransactionSynchronizationManager.unbindResourceIfPossible(client);
+    TransactionSynchronizationManager.bindResource(client, this);
+  }
+
+  /** Gives the thread back to the transaction that {@link #bind} has replaced, if any. */
+  void restoreOuter(VarveClient client) {
+    if (outer != null) {
+      TransactionSynchronizationManager.bindResource(client, outer);
+    }
+  }
+
+  /** Spring calls this when any manager begins a transaction inside this one. */
+  @Override
+  public void suspend() {
+    hasInnerTransaction = true;
+  }
+
+  @Override
+  public void resume() {
+    hasInnerTransaction = false;
+  }
+
+  /**
+   * Whether the transaction of another manager, such as that of a database, runs inside this one.
+   */
+  boolean hasInnerTransaction() {
+    return hasInnerTransaction;
+  }
+
+  /**
+   * Whether the listeners of such an inner transaction run now. That transaction has ended for
+   * good, so their writes must not be rolled back with this one.
+   */
+  boolean isSetAside() {
+    return hasInnerTransaction && !TransactionSynchronizationManager.isSynchronizationActive();
   }
 
   ClientTransaction transaction() {

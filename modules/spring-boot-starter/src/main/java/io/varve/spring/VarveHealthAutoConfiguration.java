@@ -21,6 +21,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnSingleCandidate(VarveClient.class)
 @ConditionalOnExpression(
     "${management.health.varve.enabled:${management.health.defaults.enabled:true}}")
+@SuppressWarnings("PrivateConstructorForUtilityClass") // Spring instantiates it
 public final class VarveHealthAutoConfiguration {
   private static final String BOOT_4_TYPE =
       "org.springframework.boot.health.contributor.HealthIndicator";

@@ -17,6 +17,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  */
 @AutoConfiguration(after = VarveClientAutoConfiguration.class)
 @ConditionalOnSingleCandidate(VarveClient.class)
+@SuppressWarnings("PrivateConstructorForUtilityClass") // Spring instantiates it
 public final class VarveLockAutoConfiguration {
   private static final String PREFIX = "locks/";
 

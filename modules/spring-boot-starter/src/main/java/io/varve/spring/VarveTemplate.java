@@ -111,10 +111,12 @@ public final class VarveTemplate implements EntryReader {
     VarveOperation addition =
         client.queue(queue).addition(job instanceof VarveValue value ? value : client.toJson(job));
     Runnable alone = () -> client.run(ConditionalTransaction.of(addition));
-    if (BoundTransaction.of(client) == null
+    BoundTransaction bound = BoundTransaction.of(client);
+    if ((bound == null || bound.hasInnerTransaction())
         && TransactionSynchronizationManager.isActualTransactionActive()
         && TransactionSynchronizationManager.isSynchronizationActive()) {
-      TransactionSynchronizationManager.registerSynchronization(new WriteAfterCommit(alone));
+      TransactionSynchronizationManager.registerSynchronization(
+          new WriteAfterCommit(() -> BoundTransaction.outside(client, alone)));
     } else {
       write(transaction -> transaction.run(addition), alone);
     }

@@ -46,7 +46,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
    */
   public static void requireNoTransaction() {
     for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
-      if (resource instanceof BoundTransaction) {
+      if (resource instanceof BoundTransaction bound && !bound.isSetAside()) {
         throw new IllegalTransactionStateException(
             "VarveClient would commit this write at once, outside the current transaction. Write"
                 + " with VarveTemplate, or suspend the transaction with propagation"
@@ -69,7 +69,22 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
   protected void doBegin(Object transaction, TransactionDefinition definition) {
     var bound = new BoundTransaction(client.begin(options(definition)));
     ((TransactionObject) transaction).bound = bound;
-    TransactionSynchronizationManager.bindResource(client, bound);
+    bound.bind(client);
+  }
+
+  @Override
+  protected void prepareSynchronization(
+      DefaultTransactionStatus status, TransactionDefinition definition) {
+    super.prepareSynchronization(status, definition);
+    if (status.isNewTransaction() && status.isNewSynchronization()) {
+      TransactionSynchronizationManager.registerSynchronization(
+          ((TransactionObject) status.getTransaction()).bound());
+    }
+  }
+
+  @Override
+  protected void doCleanupAfterCompletion(Object transaction) {
+    ((TransactionObject) transaction).bound().restoreOuter(client);
   }
 
   private ClientTransactionOptions options(TransactionDefinition definition) {

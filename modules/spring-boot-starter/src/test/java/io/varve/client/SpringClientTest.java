@@ -10,6 +10,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
 import io.varve.spring.VarveClientAutoConfiguration;
 import io.varve.spring.VarveClientCustomizer;
+import io.varve.spring.VarveHealthAutoConfiguration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,9 @@ final class SpringClientTest {
       new ApplicationContextRunner()
           .withConfiguration(
               AutoConfigurations.of(
-                  VarveClientAutoConfiguration.class, SslAutoConfiguration.class));
+                  VarveClientAutoConfiguration.class,
+                  VarveHealthAutoConfiguration.class,
+                  SslAutoConfiguration.class));
 
   @AfterEach
   void close() {

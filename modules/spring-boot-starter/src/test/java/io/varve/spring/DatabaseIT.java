@@ -22,6 +22,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Varve beside a database, as the guide sets it up. */
@@ -123,6 +125,41 @@ final class DatabaseIT {
         .hasMessageContaining("@TransactionalEventListener");
     assertThat(jdbc.queryForList("select id from orders", String.class)).isEmpty();
     assertThat(other.getAll(List.of("orders/2", "orders/3"))).isEmpty();
+  }
+
+  /** As in a {@code @VarveListener} that calls a service of the database, and fails afterwards. */
+  @Test
+  void whatFollowsACommitOfTheDatabase_outlivesTheTransactionOfVarveAroundIt() {
+    VarveTemplate varve = context.getBean(VarveTemplate.class);
+    Orders orders = context.getBean(Orders.class);
+    TransactionSynchronization shipping =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCompletion(int status) {
+            orders.ship("6");
+          }
+        };
+    Runnable inDatabase =
+        () -> {
+          orders.place("5");
+          varve.enqueue("after-database", "job");
+          varve.put("orders/inside", "rolled back");
+          TransactionSynchronizationManager.registerSynchronization(shipping);
+        };
+    new TransactionTemplate(
+            context.getBean("varveTransactionManager", VarveTransactionManager.class))
+        .executeWithoutResult(
+            outer -> {
+              context
+                  .getBean(TransactionTemplate.class)
+                  .executeWithoutResult(_ -> inDatabase.run());
+              varve.put("orders/after", "rolled back");
+              outer.setRollbackOnly();
+            });
+    assertThat(other.getAll(List.of("orders/5", "shipments/6", "orders/inside", "orders/after")))
+        .containsOnlyKeys("orders/5", "shipments/6");
+    assertThat(other.queue("after-database").size()).isOne();
+    assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
   }
 
   @Test

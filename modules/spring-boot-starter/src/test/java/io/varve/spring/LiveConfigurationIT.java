@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -45,6 +48,7 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /** Changes of imported keys reach a running application. */
@@ -72,6 +76,24 @@ final class LiveConfigurationIT {
 
     public Map<String, Integer> getPrices() {
       return prices;
+    }
+  }
+
+  @ConfigurationProperties("injected")
+  public static final class Injected extends Shop {
+    @Autowired
+    Injected(Environment environment) {
+      setLimit(environment.getProperty("absent", Integer.class, 9));
+    }
+  }
+
+  static class Made {
+    @Bean
+    @ConfigurationProperties("made")
+    Shop made() {
+      Shop shop = new Shop();
+      shop.setLimit(77);
+      return shop;
     }
   }
 
@@ -119,6 +141,7 @@ final class LiveConfigurationIT {
         "spring.config.import=optional:varve:%scommon/,optional:varve:%sapp/".formatted(root, root);
     context =
         new SpringApplicationBuilder(sources)
+            .sources(Made.class, Injected.class)
             .web(WebApplicationType.NONE)
             .bannerMode(Banner.Mode.OFF)
             .properties(server.urlSetting(), imports, "spring.config.name=none")
@@ -135,6 +158,14 @@ final class LiveConfigurationIT {
 
   private <T> T bean(Class<T> type) {
     return Objects.requireNonNull(context).getBean(type);
+  }
+
+  private Shop shop(String name) {
+    return Objects.requireNonNull(context).getBean(name, Shop.class);
+  }
+
+  private Shop shop() {
+    return shop("shop-" + Shop.class.getName());
   }
 
   private @Nullable String property(String name) {
@@ -172,8 +203,8 @@ final class LiveConfigurationIT {
     put("app/base", "4");
     awaitInForce(put("app/base", "5"));
     assertThat(property("shop.limit")).isEqualTo("5");
-    assertThat(bean(Shop.class).getLimit()).isEqualTo(5);
-    assertThat(bean(Shop.class).getPrices()).isEqualTo(Map.of("tea", 3));
+    assertThat(shop().getLimit()).isEqualTo(5);
+    assertThat(shop().getPrices()).isEqualTo(Map.of("tea", 3));
 
     awaitInForce(
         varve
@@ -183,8 +214,30 @@ final class LiveConfigurationIT {
                     .toList())
             .revision());
     assertThat(property("shop.limit")).isNull();
-    assertThat(bean(Shop.class).getLimit()).isOne();
-    assertThat(bean(Shop.class).getPrices()).isEmpty();
+    assertThat(shop().getLimit()).isOne();
+    assertThat(shop().getPrices()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void revert_bringsBackTheDefaultsThatCodeHasSet_andTheLogLevel(boolean withCloud) {
+    start(withCloud);
+    Log logger = LogFactory.getLog("live.example");
+    long good = put("app/unrelated", "1");
+    awaitInForce(good);
+    assertThat(shop("made").getLimit()).isEqualTo(77);
+
+    put("app/made/limit", "2");
+    put("app/logging/level/live", "debug");
+    awaitInForce(put("app/injected/limit", "3"));
+    assertThat(List.of(shop("made").getLimit(), bean(Injected.class).getLimit()))
+        .containsExactly(2, 3);
+    assertThat(logger.isDebugEnabled()).isTrue();
+
+    awaitInForce(varve.revert(Revert.of(Scan.prefix(root), StorePoint.of(good))).revision());
+    assertThat(List.of(shop("made").getLimit(), bean(Injected.class).getLimit()))
+        .containsExactly(77, 9);
+    assertThat(logger.isDebugEnabled()).isFalse();
   }
 
   @Test
@@ -193,12 +246,22 @@ final class LiveConfigurationIT {
     start(true);
     Map<List<String>, String> reasons =
         Map.of(
-            List.of("shop/limit", "secret"), "shop.limit does not bind as int",
-            List.of("mail/timeout", "secret"), "mail.timeout does not bind",
-            List.of("first", "secret"), "cannot bind ${first:0} as int",
-            List.of("first", "-1"), "IllegalArgumentException",
-            List.of("data", "a: 1\nb: [secret"), "app/data is not valid YAML in line 2",
-            List.of("data", "secret"), "app/data is no YAML mapping");
+            List.of("shop/limit", "secret"),
+            "shop.limit does not bind as int",
+            List.of("injected/limit", "secret"),
+            "injected.limit does not bind",
+            List.of("logging/level/live", "secret"),
+            "logging.level.live is none of",
+            List.of("mail/timeout", "secret"),
+            "mail.timeout does not bind",
+            List.of("first", "secret"),
+            "cannot bind ${first:0} as int",
+            List.of("first", "-1"),
+            "IllegalArgumentException",
+            List.of("data", "a: 1\nb: [secret"),
+            "app/data is not valid YAML in line 2",
+            List.of("data", "secret"),
+            "app/data is no YAML mapping");
     reasons.forEach(
         (bad, reason) -> {
           long revision =
@@ -268,10 +331,13 @@ final class LiveConfigurationIT {
         """);
     put(
         "app/other.yml",
-        "{a: document, b: document, c: document, d: document}\n"
-            + "---\n"
-            + "spring.config.activate.on-profile: '!prod'\n"
-            + "a: inactive");
+        """
+        {a: document, b: document, c: document, d: document}
+        ---
+        spring.config.activate.on-profile: '!prod'
+        a: inactive
+        """);
+    put("app/platform.yml", "spring.config.activate.on-cloud-platform: heroku\na: inactive");
     put("app/application-prod.yml", "{b: profile, c: profile, d: profile}");
     put("app/application-test.yml", "a: inactive");
     put("app/c", "key");

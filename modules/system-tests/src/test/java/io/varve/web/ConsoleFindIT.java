@@ -73,10 +73,9 @@ final class ConsoleFindIT {
   }
 
   private void load(String prefix, int count) {
-    String line = "{\"put\":{\"key\":\"%s%s\",\"value\":\"\"}}\n";
     String lines =
         IntStream.range(100_000, 100_000 + count)
-            .mapToObj(i -> line.formatted(prefix, i))
+            .mapToObj(i -> "{\"put\":{\"key\":\"%s%s\",\"value\":\"\"}}\n".formatted(prefix, i))
             .collect(joining());
     assertThat(api.send("POST", "/v1/bulk", lines, "Content-Type", "application/x-ndjson").status())
         .isEqualTo(200);

@@ -97,7 +97,9 @@ record Document(List<String> lines, @Nullable JsonNode json) {
           i -> changes.add("- " + (i + 1) + ": " + before.lines.get(i)),
           i -> changes.add("+ " + (i + 1) + ": " + lines.get(i)));
     }
-    return indented(changes.isEmpty() ? List.of("(the same content)") : changes);
+    String unseen =
+        json != null && before.json != null ? "(the same content)" : "(only line ends differ)";
+    return indented(changes.isEmpty() ? List.of(unseen) : changes);
   }
 
   private static void compare(String path, JsonNode before, JsonNode after, List<String> out) {

@@ -89,7 +89,9 @@ public final class QueueViews {
     String start =
         "%s\t%s\t%s\t%s\t"
             .formatted(CommandOutput.column(job.id()), state, job.failures(), time(job.time()));
-    String error = CommandOutput.column(job.error());
+    // The message of an exception may have several lines, which a column would show as Base64.
+    String error =
+        CommandOutput.column(job.error() == null ? null : job.error().replaceAll("\\p{Cc}+", " "));
     return new CommandOutput(
         CommandOutput.withValue(json, job.value()),
         start + CommandOutput.shown(job.value()) + '\t' + error,

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
@@ -13,8 +12,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
- * Refreshes beans as Spring Cloud's {@code /actuator/refresh} does, but reads no configuration. So
- * the beans get the values that were checked.
+ * Publishes the event and discards the beans as Spring Cloud's {@code /actuator/refresh} does, but
+ * reads no configuration. So the beans get the values that were checked.
  */
 final class CloudBeanRefresher
     implements BeanRefresher, ApplicationListener<EnvironmentChangeEvent>, Ordered {
@@ -23,11 +22,12 @@ final class CloudBeanRefresher
   private final RefreshScope scope;
   private volatile Runnable listener = () -> {};
 
+  /** Its source is not the context, so Spring Cloud's rebinder ignores it. */
   private static final class OwnEvent extends EnvironmentChangeEvent {
     private static final long serialVersionUID = 1L;
 
     OwnEvent(ConfigurableApplicationContext context, Set<String> changed) {
-      super(context, changed);
+      super(context.getEnvironment(), changed);
     }
   }
 
@@ -57,7 +57,7 @@ final class CloudBeanRefresher
   }
 
   @Override
-  public void refresh(Set<String> changed, List<ConfigurationPropertiesBean> affected) {
+  public void refresh(Set<String> changed) {
     context.publishEvent(new OwnEvent(context, changed));
     scope.refreshAll();
   }

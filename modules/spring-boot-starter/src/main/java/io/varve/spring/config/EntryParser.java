@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,15 +13,12 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.Profiles;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -29,17 +27,14 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  * Turns the entries below one prefix into properties. An entry is a YAML or properties document if
  * its key is directly below the prefix, and is {@code data} or has the extension of such a file.
  * Any other entry is one property.
- *
- * @param profiles the active profiles; the last one wins
  */
-record EntryParser(String prefix, List<String> profiles) {
+record EntryParser(String prefix, Activation activation) {
   /** Spring Cloud Consul keeps a document under this key, and its name does not tell the format. */
   private static final String DATA = "data";
 
   private static final Pattern DOCUMENT =
       Pattern.compile("data|(?:application-([^/]+)|[^/]+)\\.(?:ya?ml|properties)");
   private static final Pattern ASSIGNMENT = Pattern.compile("[^:=]+=.*");
-  private static final String ACTIVATION = "spring.config.activate.";
 
   private record KeyOrigin(String key) implements Origin {
     @Override
@@ -52,7 +47,7 @@ record EntryParser(String prefix, List<String> profiles) {
   List<PropertySource<?>> parse(List<VarveEntry> entries) throws InvalidConfigurationException {
     List<PropertySource<?>> sources = new ArrayList<>();
     Map<String, List<PropertySource<?>>> byProfile = new LinkedHashMap<>();
-    profiles.forEach(profile -> byProfile.put(profile, new ArrayList<>()));
+    activation.profiles().forEach(profile -> byProfile.put(profile, new ArrayList<>()));
     Map<String, Object> single = new LinkedHashMap<>();
     for (VarveEntry entry : entries) {
       String key = text(entry, entry.key()::text);
@@ -92,10 +87,10 @@ record EntryParser(String prefix, List<String> profiles) {
     try {
       for (PropertySource<?> document :
           isProperties ? loadProperties(key, text) : loadYaml(key, text)) {
-        if (isActive(document)) {
+        if (activation.includes(document)) {
           Map<String, Object> properties =
               new LinkedHashMap<>(((MapPropertySource) document).getSource());
-          properties.keySet().removeIf(name -> name.startsWith(ACTIVATION));
+          properties.keySet().removeIf(name -> name.startsWith(Activation.PREFIX));
           active.add(new OriginTrackedMapPropertySource(document.getName(), properties, true));
         }
       }
@@ -129,7 +124,9 @@ record EntryParser(String prefix, List<String> profiles) {
       throws IOException {
     String ascii =
         text.chars()
-            .mapToObj(c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c))
+            .mapToObj(
+                c ->
+                    c < 0x80 ? Character.toString(c) : "\\u" + HexFormat.of().toHexDigits((char) c))
             .collect(Collectors.joining());
     return new PropertiesPropertySourceLoader().load(key, resource(key, ascii));
   }
@@ -151,14 +148,5 @@ record EntryParser(String prefix, List<String> profiles) {
 
   private static ByteArrayResource resource(String key, String text) {
     return new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8), key);
-  }
-
-  private boolean isActive(PropertySource<?> document) {
-    return new Binder(ConfigurationPropertySources.from(document))
-        .bind(ACTIVATION + "on-profile", String[].class)
-        .map(
-            expressions ->
-                expressions.length == 0 || Profiles.of(expressions).matches(profiles::contains))
-        .orElseGet(() -> true);
   }
 }

@@ -9,9 +9,6 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MutablePropertySources;
@@ -24,11 +21,13 @@ final class PropertySourceSwap {
   private final ConfigurableApplicationContext context;
   private final BeanRefresher refresher;
   private final TrialBinder trial;
+  private final PropertiesRebinder rebinder;
 
   PropertySourceSwap(ConfigurableApplicationContext context, BeanRefresher refresher) {
     this.context = context;
     this.refresher = refresher;
     this.trial = new TrialBinder(context);
+    this.rebinder = new PropertiesRebinder(context, trial);
   }
 
   /**
@@ -55,6 +54,7 @@ final class PropertySourceSwap {
     for (String name : scoped) {
       trial.checkValues(name, change);
     }
+    Runnable setLogLevels = checkLogLevels(change);
     PropertySource<?> previous = Objects.requireNonNull(sources.get(next.getName()));
     try {
       install(next, change, affected);
@@ -63,10 +63,18 @@ final class PropertySourceSwap {
       undo(previous, change, affected);
       throw new InvalidConfigurationException(explain(e));
     }
+    setLogLevels.run();
     affected.stream()
-        .filter(bean -> isSingleton(bean) && !isMutable(bean))
+        .filter(bean -> isSingleton(bean) && !rebinder.canRebind(bean))
         .forEach(PropertySourceSwap::warnOfOldValues);
     return change.names();
+  }
+
+  /** Returns what puts the new levels in force. */
+  private Runnable checkLogLevels(ConfigurationChange change) throws InvalidConfigurationException {
+    LogLevels before = LogLevels.of(change.before());
+    LogLevels after = LogLevels.of(change.after());
+    return () -> after.apply(before, context);
   }
 
   private boolean tryCreate(String beanName) {
@@ -90,10 +98,10 @@ final class PropertySourceSwap {
       ConfigurationChange change,
       List<ConfigurationPropertiesBean> affected) {
     context.getEnvironment().getPropertySources().replace(source.getName(), source);
-    List<ConfigurationPropertiesBean> mutable =
-        affected.stream().filter(bean -> isSingleton(bean) && isMutable(bean)).toList();
-    mutable.forEach(bean -> resetRemoved(bean, change));
-    refresher.refresh(change.names(), mutable);
+    affected.stream()
+        .filter(bean -> isSingleton(bean) && rebinder.canRebind(bean))
+        .forEach(bean -> rebinder.rebind(bean, change));
+    refresher.refresh(change.names());
   }
 
   private void undo(
@@ -110,33 +118,8 @@ final class PropertySourceSwap {
     }
   }
 
-  private void resetRemoved(ConfigurationPropertiesBean bean, ConfigurationChange change) {
-    List<ConfigurationPropertyName> removed = change.removedBelow(bean.getAnnotation().prefix());
-    try {
-      if (!removed.isEmpty()) {
-        Object fresh = trial.bind(bean, change.after());
-        removed.forEach(
-            name ->
-                RemovedProperties.reset(Objects.requireNonNull(bean.getInstance()), fresh, name));
-      }
-    } catch (BeansException | BindException e) {
-      log.warn(
-          "The bean "
-              + bean.getName()
-              + " may keep the values of the removed properties "
-              + removed
-              + " until a restart, because its defaults cannot be set. Put it into @RefreshScope.");
-    }
-  }
-
   private boolean isSingleton(ConfigurationPropertiesBean bean) {
     return context.isSingleton(bean.getName());
-  }
-
-  /** A resource, such as a pool of connections, takes its settings only before it is opened. */
-  private static boolean isMutable(ConfigurationPropertiesBean bean) {
-    return bean.asBindTarget().getBindMethod() != BindMethod.VALUE_OBJECT
-        && !(bean.getInstance() instanceof AutoCloseable);
   }
 
   private static void warnOfOldValues(ConfigurationPropertiesBean bean) {

@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 
 /**
  * Sets removed properties of a bean back to their defaults. Spring Boot binds only the properties
- * that exist, so a bean would keep the value of a deleted key; Spring Cloud 4.3 does not mend that.
+ * that exist, so a bean would keep the value of a deleted key.
  */
 final class RemovedProperties {
   private RemovedProperties() {}

@@ -54,7 +54,7 @@ record StoredConfiguration(long revision, Map<String, List<VarveEntry>> entriesB
     List<PropertySource<?>> sources = new ArrayList<>();
     for (String prefix : resource.prefixes()) {
       List<VarveEntry> entries = entriesByPrefix.getOrDefault(prefix, List.of());
-      sources.addAll(new EntryParser(prefix, resource.profiles()).parse(entries));
+      sources.addAll(new EntryParser(prefix, resource.activation()).parse(entries));
     }
     Collections.reverse(sources);
     return sources;

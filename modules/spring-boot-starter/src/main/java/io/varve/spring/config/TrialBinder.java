@@ -6,10 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -105,11 +108,30 @@ final class TrialBinder {
 
   /** Returns a new object of the bean's class, with the properties of {@code environment}. */
   Object bind(ConfigurationPropertiesBean bean, ConfigurableEnvironment environment) {
-    Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(bean.getInstance()));
-    Bindable<?> target =
-        bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
-            ? Bindable.of(type)
-            : Bindable.ofInstance(BeanUtils.instantiateClass(type));
+    Object instance = Objects.requireNonNull(bean.getInstance());
+    Class<?> type = AopUtils.getTargetClass(instance);
+    if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
+      return bind(bean, Bindable.of(type), environment);
+    }
+    // The method that creates a resource may also open it.
+    Object fresh =
+        instance instanceof AutoCloseable
+            ? BeanUtils.instantiateClass(type)
+            : UnboundBeanFactory.create(context, bean.getName());
+    if (isSame(fresh, instance)) {
+      throw new BeanCreationException(bean.getName(), "Its method always returns the same object.");
+    }
+    return bind(bean, Bindable.ofInstance(fresh), environment);
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isSame(Object fresh, Object instance) {
+    return fresh == instance || fresh == AopProxyUtils.getSingletonTarget(instance);
+  }
+
+  /** Binds the properties of {@code environment} to {@code target}, and returns the object. */
+  Object bind(
+      ConfigurationPropertiesBean bean, Bindable<?> target, ConfigurableEnvironment environment) {
     var converters = new ApplicationConversionService();
     ApplicationConversionService.addBeans(converters, beans);
     var binder =
@@ -124,10 +146,13 @@ final class TrialBinder {
     if (!annotation.ignoreUnknownFields()) {
       handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
     }
-    return binder.bindOrCreate(
-        annotation.prefix(),
-        target,
-        new ValidationBindHandler(handler, validators(bean).toArray(Validator[]::new)));
+    handler = new ValidationBindHandler(handler, validators(bean).toArray(Validator[]::new));
+    Supplier<?> instance = target.getValue();
+    if (instance == null) {
+      return binder.bindOrCreate(annotation.prefix(), target, handler);
+    }
+    binder.bind(annotation.prefix(), target, handler);
+    return instance.get();
   }
 
   private List<Validator> validators(ConfigurationPropertiesBean bean) {

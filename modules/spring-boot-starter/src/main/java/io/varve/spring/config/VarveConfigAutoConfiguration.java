@@ -33,7 +33,7 @@ public final class VarveConfigAutoConfiguration {
       ObjectProvider<BeanRefresher> cloud,
       VarveConfigProperties properties) {
     return new LiveConfiguration(
-        context, cloud.getIfAvailable(() -> new BootBeanRefresher(context)), properties.watch());
+        context, cloud.getIfAvailable(BootBeanRefresher::new), properties.watch());
   }
 
   static final class OnImport implements Condition {

@@ -49,7 +49,7 @@ final class VarveConfigDataLocationResolver
     return List.of(
         new VarveConfigDataResource(
             prefix.endsWith("/") ? prefix : prefix + "/",
-            profiles.getAccepted(),
+            Activation.of(profiles.getAccepted(), binder),
             location.isOptional(),
             properties,
             name -> bundle(binder, name)));

@@ -13,21 +13,21 @@ import org.springframework.boot.ssl.SslBundle;
 /** The keys that a location {@code varve:PREFIX} names. Equal prefixes are imported once. */
 final class VarveConfigDataResource extends ConfigDataResource {
   private final String prefix;
-  private final List<String> profiles;
+  private final Activation activation;
   private final boolean isOptional;
   private final VarveClientProperties connection;
   private final Function<String, SslBundle> bundles;
 
-  /** {@code prefix} ends with a slash. Of the active {@code profiles}, the last one wins. */
+  /** {@code prefix} ends with a slash. */
   VarveConfigDataResource(
       String prefix,
-      List<String> profiles,
+      Activation activation,
       boolean isOptional,
       VarveClientProperties connection,
       Function<String, SslBundle> bundles) {
     super(isOptional);
     this.prefix = prefix;
-    this.profiles = List.copyOf(profiles);
+    this.activation = activation;
     this.isOptional = isOptional;
     this.connection = connection;
     this.bundles = bundles;
@@ -41,12 +41,13 @@ final class VarveConfigDataResource extends ConfigDataResource {
   List<String> prefixes() {
     String stem = prefix.substring(0, prefix.length() - 1);
     return Stream.concat(
-            Stream.of(prefix), profiles.stream().map(profile -> stem + "," + profile + "/"))
+            Stream.of(prefix),
+            activation.profiles().stream().map(profile -> stem + "," + profile + "/"))
         .toList();
   }
 
-  List<String> profiles() {
-    return profiles;
+  Activation activation() {
+    return activation;
   }
 
   boolean mayBeMissing() {

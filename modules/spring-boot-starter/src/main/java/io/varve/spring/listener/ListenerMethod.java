@@ -85,7 +85,7 @@ final class ListenerMethod {
       // Jackson's message is left out, because it may quote the value.
       throw new RejectJobException(
           e instanceof VarveException mismatch
-              ? mismatch.problem().detail()
+              ? mismatch.problem().detail().replace(" Read it without a type.", "")
               : "The value cannot be read as a " + type.getTypeName() + '.');
     }
   }
