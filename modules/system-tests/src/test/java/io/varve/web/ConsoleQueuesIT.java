@@ -75,6 +75,10 @@ final class ConsoleQueuesIT {
 
   private void open(String place) {
     browser.openConsole(port, "");
+    // The console forgets the stored token when the server refuses its first call.
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(browser::text, text -> text.contains("Sign in") || text.contains("Overview"));
     browser.run("sessionStorage.setItem('varve.token', 'team-token')");
     browser.openConsole(port, place);
   }
