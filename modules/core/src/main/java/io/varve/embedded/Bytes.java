@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A key or a value: a sequence of bytes, ordered as unsigned bytes. Immutable and thread-safe. */
+/**
+ * An immutable sequence of bytes, which is used as a key or as a value. Sequences are ordered lexicographically, with each byte compared as an unsigned number. This class is thread-safe.
+ */
 public final class Bytes implements Comparable<Bytes> {
   private final byte[] bytes;
 
@@ -14,12 +16,16 @@ public final class Bytes implements Comparable<Bytes> {
     this.bytes = bytes;
   }
 
-  /** Returns the UTF-8 bytes of {@code text}. */
+/**
+ * Returns the UTF-8 encoding of {@code text}.
+ */
   public static Bytes of(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns a copy of {@code bytes}. */
+/**
+ * Returns an instance that contains a copy of {@code bytes}. Later changes to the array do not affect the instance.
+ */
   public static Bytes copyOf(byte[] bytes) {
     return new Bytes(bytes.clone());
   }
@@ -45,12 +51,16 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length;
   }
 
-  /** Returns a copy of the bytes. */
+/**
+ * Returns the bytes in a new array.
+ */
   public byte[] toByteArray() {
     return bytes.clone();
   }
 
-  /** Decodes the bytes as UTF-8. Each malformed sequence becomes the character U+FFFD. */
+/**
+ * Decodes the bytes as UTF-8 text. Each malformed byte sequence becomes the replacement character U+FFFD.
+ */
   public String text() {
     return new String(bytes, StandardCharsets.UTF_8);
   }
@@ -70,7 +80,9 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(bytes);
   }
 
-  /** Shows only the length, so that no value reaches a log by accident. See {@link #text}. */
+/**
+ * Returns a string that shows only the length, so that a stored value cannot appear in a log by accident. To get the content, call {@link #text}.
+ */
   @Override
   public String toString() {
     return "Bytes[" + bytes.length + "]";

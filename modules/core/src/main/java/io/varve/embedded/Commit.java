@@ -11,15 +11,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one commit has changed in the range of a {@link Watch}. Immutable and thread-safe.
- *
+ * The changes that one commit has made within the range of a {@link Watch}. This record is immutable and thread-safe.
  * @param revision the revision of the commit
- * @param time the time of the commit
- * @param deletedRanges the ranges whose keys were deleted; apply these before {@code changes}
- * @param changes the keys that were put or deleted, in the order of the keys
+ * @param time the time of the commit, with a resolution of one millisecond
+ * @param deletedRanges the ranges in which the commit deleted all keys; to update a copy of the data, apply these deletions before {@code changes}
+ * @param changes the individual keys that the commit has put or deleted, in key order
  */
 public record Commit(long revision, Instant time, List<Range> deletedRanges, List<Change> changes) {
-  /** Creates a commit with copies of the lists. */
+/**
+ * Creates an instance that holds unmodifiable copies of the two lists.
+ */
   public Commit {
     deletedRanges = List.copyOf(deletedRanges);
     changes = List.copyOf(changes);
@@ -33,7 +34,9 @@ public record Commit(long revision, Instant time, List<Range> deletedRanges, Lis
    */
   public record Change(Bytes key, @Nullable Bytes value) {}
 
-  /** Returns the part of {@code event} in {@code range}, without writes that only renew a key. */
+/**
+ * Returns the changes of {@code event} that lie in {@code range}. Writes that only renew the expiry of a key are left out.
+ */
   static Commit from(FeedEvent event, KeyRange range) {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < event.size(); i++) {

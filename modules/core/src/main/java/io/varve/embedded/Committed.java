@@ -4,9 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a transaction that has committed.
- *
- * @param result what the function of the transaction has returned
- * @param revision the revision of the commit; the revision that was read, if nothing was written
+ * @param result the value that the transaction's function has returned
+ * @param revision the revision of the commit; if the transaction wrote nothing, the revision that the transaction has read
  * @param wrote whether the transaction has changed anything
  * @param <T> the type of the result
  */

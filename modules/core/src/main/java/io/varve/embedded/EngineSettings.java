@@ -23,7 +23,9 @@ import java.time.InstantSource;
 final class EngineSettings {
   private static final long MEBIBYTE = 1L << 20;
 
-  /** Limits of interactive transactions, which only the server has. */
+/**
+ * The limits of interactive transactions. The engine requires these limits, although only the server offers interactive transactions.
+ */
   private static final RegistrySettings REGISTRY =
       new RegistrySettings(
           Duration.ofMinutes(5),

@@ -82,7 +82,9 @@ final class Maintenance {
     repeat(monitors, WriteMonitor.INTERVAL, monitorRunner::runIfDue);
   }
 
-  /** Starts no further runs. Closing the store waits for a flush or a prune that is running. */
+/**
+ * Stops scheduling the jobs. A flush or a prune that is already running continues, and closing the store waits for it.
+ */
   void stop() {
     List.of(monitors, expiries, prunes, flushes).forEach(ScheduledExecutorService::shutdown);
   }

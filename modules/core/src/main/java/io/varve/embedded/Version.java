@@ -6,10 +6,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version in the history of a key. Immutable and thread-safe.
- *
+ * One version in the history of a key. This record is immutable and thread-safe.
  * @param revision the revision of the commit that wrote the version
- * @param time the time of that commit
+ * @param time the time of the commit that wrote the version
  * @param value the value, or null if the commit deleted the key
  */
 public record Version(long revision, Instant time, @Nullable Bytes value) {

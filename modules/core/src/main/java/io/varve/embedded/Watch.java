@@ -19,12 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Follows the commits that change a range, in their order, without gaps or repeats. A commit
- * arrives once it is durable. A slow watch delays no writer, because it reads the commit log at its
- * own pace. A watch must be closed. Thread-safe.
+ * Delivers the commits that change a range of keys, in revision order, without gaps or duplicates. A commit is delivered only after it has become durable. A slow watch delays no writer, because the watch reads the commit log at its own pace.
+ *
+ * <p>{@link Varve#watch} creates a watch, and the caller must close it. This class is thread-safe.
  */
 public final class Watch implements AutoCloseable {
-  /** A poll waits in steps, so that another thread can close the watch. */
+/**
+ * The longest single wait of a poll. A poll waits in short steps so that it notices when another thread closes the watch.
+ */
   private static final long STEP_NANOS = Duration.ofMillis(50).toNanos();
 
   private final StoreManager stores;
@@ -48,16 +50,13 @@ public final class Watch implements AutoCloseable {
     this.watcher = session.feed().watch(range, after);
   }
 
-  /**
-   * Returns the next commit, and waits up to {@code timeout} for it. The result is empty if no
-   * commit has come by then, or if this watch is closed.
-   *
-   * @throws io.varve.model.StoreException {@code REVISION_PRUNED} if the commit log no longer has
-   *     the next commit, {@code REVISION_LOST} after a restore, and {@code SHUTTING_DOWN} once the
-   *     store is closed. {@code STORE_UNAVAILABLE} means that the store is being reopened; a later
-   *     call continues the watch.
-   * @throws InterruptedException if the thread is interrupted; a later call continues the watch
-   */
+/**
+ * Returns the next commit, and waits for a commit if none is available yet.
+ * @param timeout the maximum time to wait
+ * @return the next commit, or an empty result if no commit has arrived within the timeout or if this watch is closed
+ * @throws StoreException with {@code REVISION_PRUNED} if the commit log no longer contains the next commit; with {@code REVISION_LOST} if a checkpoint was restored; with {@code SHUTTING_DOWN} if the store is closed; or with {@code STORE_UNAVAILABLE} while the store is being reopened. After {@code STORE_UNAVAILABLE}, a later call continues the watch.
+ * @throws InterruptedException if the calling thread is interrupted; a later call continues the watch
+ */
   public Optional<Commit> poll(Duration timeout) throws InterruptedException {
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long startNanos = System.nanoTime();
@@ -104,7 +103,9 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  /** Continues in the store that was reopened after an error. */
+/**
+ * Continues the watch after the store was reopened because of an error.
+ */
   @GuardedBy("lock")
   private void resume() {
     StoreSession session = stores.current();
@@ -119,7 +120,9 @@ public final class Watch implements AutoCloseable {
     watcher = next;
   }
 
-  /** Ends the watch, and a {@link #poll} of another thread. Idempotent. */
+/**
+ * Ends the watch. If another thread is waiting in {@link #poll}, that call returns an empty result. A second call of this method has no effect.
+ */
   @Override
   public void close() {
     isClosed = true;
