@@ -123,7 +123,7 @@ final class DamageCase {
     }
     StoreException refused =
         catchThrowableOfType(StoreException.class, () -> swept.start("varve.restore=" + id));
-    assertThat(refused).hasMessageContaining("Use another one");
+    assertThat(refused).hasMessageContaining("Use another checkpoint");
     assertUnchanged();
     assertRestores(image.checkpoints.getFirst());
     remedies.add("another checkpoint");

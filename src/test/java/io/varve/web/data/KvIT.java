@@ -250,9 +250,9 @@ final class KvIT {
                 "Revision is pruned",
                 "Revision "
                     + first
-                    + " is pruned; the oldest that can be read is "
+                    + " is pruned; the oldest revision that can be read without a hold is "
                     + second
-                    + ", unless it is held. A history may still list older versions of a key.",
+                    + ". The history of a key may still list older versions.",
                 "/v1/kv/pruned")
             .with("\"requested\":" + first + ",\"oldestRevision\":" + second));
     assertThat(api.get("/v1/kv/pruned").body()).isEqualTo("2");

@@ -43,8 +43,7 @@ final class BackupErrors {
             + (problems.size() > MAX_LISTED
                 ? " There are %s more.".formatted(problems.size() - MAX_LISTED)
                 : "")
-            + " A running server uploads again what its store still has. Otherwise put back intact"
-            + " copies, or restore to another moment; see \"Errors\" in docs/operate/backup.md.");
+            + " A running server uploads the objects again if its store still has their data." + " Otherwise put back intact copies, or restore to another moment; see" + " \"Errors\" in docs/operate/backup.md.");
   }
 
   static StoreException forked(long revision, long agreed) {
@@ -106,13 +105,13 @@ final class BackupErrors {
 
   static StoreException lost(RestoreTarget target, long last) {
     return notFound(
-        "The store lost its state of %s in a crash. The last revision before the loss is %s; restore to that one."
+        ("The store lost its state of %s in a crash. The last revision before the loss" + " is %s; restore to that revision.")
             .formatted(target, last));
   }
 
   static StoreException skipped(RestoreTarget target, long before) {
     return notFound(
-        "The store skipped %s. The revision before it is %s; restore to that one."
+        "The store skipped %s. The revision before it is %s; restore to that revision."
             .formatted(target, before));
   }
 

@@ -110,7 +110,7 @@ final class BackupHealer {
     for (BackupCatalog.Break missing :
         catalog.readBreaksAfter(kept.getFirst().revision(), objects)) {
       if (uploader.fill(missing, source)) {
-        log.warn("{} They were uploaded again", missing.describe(storeId));
+        log.warn("{} The missing log records were uploaded again", missing.describe(storeId));
       }
     }
     boolean isIntact = true;
@@ -174,7 +174,7 @@ final class BackupHealer {
     try {
       files = BackupManifest.readEither(objects, storeId, newest).files();
     } catch (StoreException e) {
-      log.warn("{} A new checkpoint follows", BackupErrors.damageOf(e));
+      log.warn("{} A new checkpoint will be uploaded", BackupErrors.damageOf(e));
       return false;
     }
     damagedFiles.retainAll(
@@ -188,7 +188,7 @@ final class BackupHealer {
           file.read(objects, storeId, () -> _ -> {});
         }
       } catch (StoreException e) {
-        log.warn("{} A new checkpoint follows", BackupErrors.damageOf(e));
+        log.warn("{} A new checkpoint will be uploaded", BackupErrors.damageOf(e));
         damagedFiles.add(file.sha256());
       }
     }

@@ -236,7 +236,7 @@ record BackupRestore(
       } catch (IOException failed) {
         throw cannotWrite(failed);
       }
-      log.warn("{} The restore does not need it", damage);
+      log.warn("{} The restore does not need this object", damage);
       return path;
     }
   }

@@ -9,9 +9,7 @@ final class ForeignContentException extends RuntimeException {
   /** Creates the exception; {@code difference} is a clause that says which records. */
   ForeignContentException(StoreId storeId, String difference) {
     super(
-        ("The backup of store %s has other content than this store: %s. A copy of the store writes"
-                + " there too, or this one has lost commits. Restore the backup, or restart with"
-                + " another varve.backup.url.")
+        ("The backup of store %s has other content than this store: %s. A copy of the" + " store writes there too, or this store has lost commits. Restore the backup, or" + " restart with another varve.backup.url.")
             .formatted(storeId, difference));
   }
 }

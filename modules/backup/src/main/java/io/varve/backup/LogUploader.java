@@ -158,8 +158,7 @@ final class LogUploader {
     if (!others.isEmpty() && !hasWarned) {
       hasWarned = true;
       log.warn(
-          "Store {} begins its backup beside {}, and was not restored from them. If it should have"
-              + " their data, restore it: see docs/operate/backup.md",
+          "Store {} begins its backup beside {}, and was not restored from those backups." + " If this store should have their data, restore a backup: see" + " docs/operate/backup.md",
           storeId,
           others);
     }
@@ -297,7 +296,7 @@ final class LogUploader {
       LogRecord next = cursor.next();
       if (next == null) {
         throw StoreErrors.unavailable(
-            "The log ends at revision %s, before %s.".formatted(previous, newest));
+            "The log ends at revision %s, but should reach revision %s.".formatted(previous, newest));
       } else if (next.previous() != previous) {
         throw new ForeignContentException(
             storeId, "it has revision " + previous + ", which this store skipped");
@@ -356,9 +355,7 @@ final class LogUploader {
       mark(BackupCatalog.GAPS, catalog.lastRevision(), newest);
       counters.gaps.increment();
       log.warn(
-          "The backup has a gap after revision {} and before {}: the log was trimmed before its"
-              + " upload, for its size or for disk space. A new checkpoint follows. To bridge"
-              + " longer outages, raise varve.backup.max-log-bytes, and provide that space",
+          "The backup has a gap after revision {} and before {}: the log was trimmed" + " before its upload, because it had reached its size limit or the disk was full." + " A new checkpoint will be uploaded. To bridge longer outages, raise" + " varve.backup.max-log-bytes, and provide that space",
           catalog.lastRevision(),
           newest);
     }

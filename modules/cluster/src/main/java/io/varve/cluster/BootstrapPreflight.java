@@ -125,8 +125,7 @@ public final class BootstrapPreflight {
   }
 
   private static String otherData(Member node) {
-    return ("Node %s has the data of another cluster. If that is not needed, start the node with an"
-            + " empty data directory; on Kubernetes, delete its claim and its pod")
+    return ("Node %s has the data of another cluster. If that data is not needed, start the" + " node with an empty data directory; on Kubernetes, delete its claim and its" + " pod")
         .formatted(node.describe());
   }
 }

@@ -108,9 +108,7 @@ final class ClockSkewCheck {
     isSkewed = !isConfirmed;
     if (isSkewed && !wasWrong) {
       log.warn(
-          "The clock of this node is more than 10 s away from those of other nodes, which are ahead"
-              + " by {} ms. Node {} cannot be the leader until a majority agrees with its clock."
-              + " Synchronize the system clocks with NTP",
+          "The clock of this node is more than 10 s away from the clocks of other nodes," + " which are ahead by {} ms. Node {} cannot be the leader until a majority agrees" + " with its clock. Synchronize the system clocks with NTP",
           aheadMs,
           nodeId);
     }

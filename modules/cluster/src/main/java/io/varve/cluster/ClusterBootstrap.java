@@ -160,9 +160,7 @@ final class ClusterBootstrap {
               .formatted(settings.nodeId()));
     } else if (!inCluster.isEmpty()) {
       logOnce(
-          ("Node %s does not bootstrap a cluster, because node %s already belongs to one. If this"
-               + " node has lost its disk, the leader must add it again. If its store is the right"
-               + " one, empty the data directories of the other nodes")
+          ("Node %s does not bootstrap a cluster, because node %s already belongs to one." + " If this node has lost its disk, the leader must add it again. If this node has" + " the right store, empty the data directories of the other nodes")
               .formatted(settings.nodeId(), inCluster.getFirst()));
     } else {
       bootstrap();

@@ -612,8 +612,7 @@ public final class ClusterNode implements AutoCloseable {
         .transfer
         .hasResponsiveMajorityWithout(id)) { // it could neither be made nor taken back
       throw StoreErrors.unavailable(
-          ("Cannot remove node %s: most of the remaining members do not respond, so the cluster"
-                  + " could commit no writes. Start them first.")
+          ("Cannot remove node %s: most of the remaining members do not respond, so the" + " cluster could commit no writes. Start those members first.")
               .formatted(id));
     }
     running().bootstrap.remove(List.of(id));

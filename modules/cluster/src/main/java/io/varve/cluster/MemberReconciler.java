@@ -139,8 +139,7 @@ final class MemberReconciler implements AutoCloseable {
     List<String> leaving = leaving(listed);
     if (!leaving.isEmpty()) {
       throw StoreErrors.unavailable(
-          ("The nodes %s stopped before they were removed, and the cluster has no leader. List"
-                  + " them again, and start them with their data.")
+          ("The nodes %s stopped before they were removed, and the cluster has no leader." + " List these nodes again, and start them with their data.")
               .formatted(leaving));
     }
   }

@@ -364,8 +364,7 @@ public final class CheckpointService {
       }
     }
     log.warn(
-        "No checkpoint is valid, so the old ones are not deleted. Check the disk, and create a new"
-            + " checkpoint.");
+        "No checkpoint is valid, so the old checkpoints are not deleted. Check the" + " disk, and create a new checkpoint.");
     return null;
   }
 
@@ -420,7 +419,7 @@ public final class CheckpointService {
     CheckpointManifest manifest = ManifestFile.read(pathOf(id));
     if (!found.ok() || manifest == null) {
       throw StoreErrors.checkpointDamaged(
-          id.text(), found.ok() ? "Its manifest is gone." : found.problems().getFirst());
+          id.text(), found.ok() ? "Its manifest is missing." : found.problems().getFirst());
     }
     return manifest;
   }
@@ -494,8 +493,7 @@ public final class CheckpointService {
 
   private void logNotRestored(String what) {
     log.info(
-        "{} was restored by an earlier start and is not restored again. Remove the setting"
-            + " varve.restore; to restore it once more, delete the file {} first.",
+        "{} was restored by an earlier start and is not restored again. Remove the" + " setting varve.restore; to repeat the restore, delete the file {} first.",
         what,
         restorer.markFile());
   }

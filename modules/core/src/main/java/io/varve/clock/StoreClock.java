@@ -139,10 +139,7 @@ public final class StoreClock implements InstantSource {
       return;
     }
     log.warn(
-        "The system clock has stepped, or the machine was suspended: it is now {} s {} the store's"
-            + " clock, which does not follow steps. If the system clock is wrong, correct it. If it"
-            + " is right and no cluster confirms it, restart the service; see \"Clocks\" in"
-            + " docs/operate/operations.md",
+        "The system clock has stepped, or the machine was suspended: it is now {} s {}" + " the store's clock, which does not follow steps. If the system clock is wrong," + " correct it. If the system clock is right, restart the service, unless a" + " cluster confirms the new time; see \"Clocks\" in docs/operate/operations.md",
         Math.round((double) Math.abs(offsetMicros) / MICROS_PER_SECOND),
         offsetMicros > 0 ? "ahead of" : "behind");
   }

@@ -158,7 +158,7 @@ public final class ErasureJob implements Job<Long> {
     }
     if (progress.erasedTo > before) {
       log.info(
-          "This node holds no copy of what the erasures up to revision {} name", progress.erasedTo);
+          "This node has removed all its copies of the data that the erasures up to" + " revision {} cover", progress.erasedTo);
     }
     return progress.erasedTo;
   }
@@ -188,7 +188,7 @@ public final class ErasureJob implements Job<Long> {
     if (!isRaftLogClean) {
       obstacles.add(
           Erasure.Obstacle.work(
-              "The Raft log, or a copy for another node, is still to be deleted."));
+              "The Raft log, or a copy for another node, has not been deleted yet."));
     }
     long erasedTo = isRaftLogClean ? Math.min(inStore, found.erasedTo()) : 0;
     return new Progress(eraser, Math.max(before, erasedTo), newest, obstacles);
@@ -220,7 +220,7 @@ public final class ErasureJob implements Job<Long> {
         (node, erasedTo) -> {
           if (revision > erasedTo) {
             String detail =
-                "Node %s is down, or has not finished. To learn what it waits for, run varve erasures on that node."
+                ("Node %s is down, or has not finished. To see what the erasure waits for, run" + " varve erasures on that node.")
                     .formatted(node);
             obstacles.add(new Erasure.Obstacle(Erasure.Obstacle.Kind.NODE, node, detail));
           }

@@ -16,7 +16,7 @@ public record SegmentReport(long bytes, List<Damage> damage) {
     @Override
     public String toString() {
       return above == upTo
-          ? "a header at byte %s is damaged, but no record.".formatted(position)
+          ? "a header at byte %s is damaged, but no record is damaged.".formatted(position)
           : "revisions %s to %s cannot be read, from byte %s on."
               .formatted(above + 1, upTo, position);
     }

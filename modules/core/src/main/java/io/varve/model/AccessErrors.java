@@ -19,13 +19,13 @@ public final class AccessErrors {
   public static StoreException revoked() {
     return StoreErrors.of(
         ErrorCode.UNAUTHENTICATED,
-        "The credentials have expired or were revoked during this call. Continue with valid ones.");
+        "The credentials have expired or were revoked during this call. Continue with" + " valid credentials.");
   }
 
   /** The caller of a running call has lost a right. */
   public static StoreException rightsLost() {
     return StoreErrors.of(
-        ErrorCode.FORBIDDEN, "The caller has lost a right during this call." + NO_GRANT);
+        ErrorCode.FORBIDDEN, "The caller has lost a permission during this call." + NO_GRANT);
   }
 
   /** The client has no grant for an action on keys; {@code verb} names the action. */
@@ -50,7 +50,7 @@ public final class AccessErrors {
   public static StoreException reservedForEtcd(Key prefix) {
     return StoreErrors.of(
         ErrorCode.RANGE_IS_RESERVED,
-        "Keys with the prefix %s belong to the etcd API. Write them with a client of etcd, or bring back earlier values with a revert."
+        ("Keys with the prefix %s belong to the etcd API. Write them with an etcd" + " client, or bring back earlier values with a revert.")
             .formatted(prefix));
   }
 
@@ -69,8 +69,8 @@ public final class AccessErrors {
     if (start != null && end != null && end.equals(start.successor())) {
       return "the key " + start;
     }
-    String from = start == null ? "the first one" : start.toString();
-    String to = end == null ? "the last one" : "before " + end;
+    String from = start == null ? "the first key" : start.toString();
+    String to = end == null ? "the last key" : "before " + end;
     return start == null && end == null
         ? "all keys; limit the request to a prefix that your token covers"
         : "all keys from " + from + " to " + to;

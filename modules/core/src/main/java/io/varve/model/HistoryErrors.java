@@ -66,9 +66,7 @@ public final class HistoryErrors {
     return read.code() == ErrorCode.REVISION_PRUNED
         ? error(
             read.code(),
-            "The history of some keys is pruned or erased at this commit, and the commit may have"
-                + " changed them. Nothing was reverted. To take back the keys that varve show"
-                + " lists, add --whole, or set whole to true.",
+            "The commit may have changed keys whose history at that revision is pruned or" + " erased. Nothing was reverted. To take back the keys that varve show lists, add" + " --whole, or set whole to true.",
             read.context())
         : ofRevertTarget(read);
   }
@@ -77,8 +75,7 @@ public final class HistoryErrors {
   public static StoreException changedAfterCommit(Key key, Revision commit) {
     return error(
         ErrorCode.PRECONDITION_FAILED,
-        ("Commit %s cannot be taken back, because key %s has changed since. Nothing was reverted."
-                + " Take back the later commits of that key first, or revert it to a revision.")
+        ("Commit %s cannot be taken back, because key %s has changed since. Nothing was" + " reverted. Take back the later commits of that key first, or revert the key to" + " a revision.")
             .formatted(commit, key),
         context("key", key.toString()));
   }
@@ -87,9 +84,7 @@ public final class HistoryErrors {
   public static StoreException revertTooLarge(long keys, long bytes, long maxKeys, long maxBytes) {
     return error(
         ErrorCode.TRANSACTION_TOO_LARGE,
-        ("The revert would write %s keys and %s bytes; a transaction may write %s keys and %s"
-                + " bytes. Nothing was reverted. Revert smaller ranges, as varve revert --in-parts"
-                + " does. For a large commit, use --prefix, and --revision with the one before it.")
+        ("The revert would write %s keys and %s bytes; a transaction may write %s keys" + " and %s bytes. Nothing was reverted. Revert smaller ranges, as varve revert" + " --in-parts does. For a large commit, use --prefix, and --revision with the" + " revision before that commit.")
             .formatted(keys, bytes, maxKeys, maxBytes),
         keys > maxKeys
             ? context("limit", maxKeys, "actual", keys)
@@ -108,7 +103,7 @@ public final class HistoryErrors {
                   + " Nothing was reverted. Revert to a later state, or restore a backup"
                   + " elsewhere and copy the keys from there.";
           case REVISION_IN_FUTURE ->
-              "The state to go back to is in the future; the newest revision is %s. Revert to an earlier state."
+              ("The target of the revert is in the future; the newest revision is %s. Revert" + " to an earlier state.")
                   .formatted(read.context().get("current"));
           default -> null;
         };

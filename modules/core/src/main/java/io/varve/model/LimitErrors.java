@@ -54,7 +54,7 @@ public final class LimitErrors {
   public static StoreException largeWriteStall(long waitedMs) {
     return error(
         ErrorCode.WRITE_STALL,
-        "The large commits before this one have not been written within %s ms. Try again later."
+        "Earlier large commits have not been written within %s ms. Try again later."
             .formatted(waitedMs),
         context("retryAfterMs", waitedMs));
   }
@@ -72,10 +72,7 @@ public final class LimitErrors {
   public static StoreException diskFull(long freeBytes, long pendingBytes, long reserveBytes) {
     return error(
         ErrorCode.DISK_FULL,
-        ("The disk of the store has %s bytes free, %s of which are reserved for pending writes; %s"
-                + " must stay free. Free some space, or delete keys, prune with keepVersions 1 and"
-                + " keepAge PT0S, which also removes their history, and compact. Writes resume"
-                + " automatically.")
+        ("The disk of the store has %s bytes free, %s of which are reserved for pending" + " writes; %s must stay free. Free some space on the disk. Alternatively, delete" + " keys, then prune with keepVersions 1 and keepAge PT0S (which also removes the" + " history), and then compact. Writes resume automatically.")
             .formatted(freeBytes, pendingBytes, reserveBytes),
         context("freeBytes", freeBytes, "pendingBytes", pendingBytes, "limit", reserveBytes));
   }
@@ -84,10 +81,7 @@ public final class LimitErrors {
   public static StoreException storeFull(long storeBytes, long maxBytes, long resumeBytes) {
     return error(
         ErrorCode.DISK_FULL,
-        ("The store has reached varve.disk.max-store-bytes, which allows %s bytes. It has %s bytes"
-                + " now, and writes resume automatically below %s. Raise the limit, or delete keys,"
-                + " prune with keepVersions 1 and keepAge PT0S, which also removes their history,"
-                + " and compact.")
+        ("The store has reached varve.disk.max-store-bytes, which allows %s bytes. It" + " has %s bytes now, and writes resume automatically below %s. Raise the limit." + " Alternatively, delete keys, then prune with keepVersions 1 and keepAge PT0S" + " (which also removes the history), and then compact.")
             .formatted(maxBytes, storeBytes, resumeBytes),
         context("actual", storeBytes, "limit", maxBytes));
   }

@@ -16,8 +16,7 @@ public final class MirrorErrors {
   public static StoreException overlapping(MirroredRange range, MirroredRange other) {
     return error(
         ErrorCode.RANGE_IS_MIRRORED,
-        ("The range of the mirror %s overlaps with that of %s. Choose another `into`, or detach"
-                + " that mirror.")
+        ("The range of the mirror %s overlaps with the range of %s. Choose another" + " `into`, or detach that mirror.")
             .formatted(range.mirror(), other.mirror()),
         other.mirror());
   }
@@ -43,8 +42,7 @@ public final class MirrorErrors {
   public static StoreException detached(MirroredRange range) {
     return error(
         ErrorCode.RANGE_IS_MIRRORED,
-        ("The mirror %s was detached, and would replace the keys with the prefix %s. Remove it from"
-                + " the settings, or call resync to let it replace them.")
+        ("The mirror %s was detached, and would replace the keys with the prefix %s." + " Remove the mirror from the settings, or call resync to let it replace these" + " keys.")
             .formatted(range.mirror(), range.prefix()),
         range.mirror());
   }
@@ -52,8 +50,7 @@ public final class MirrorErrors {
   public static StoreException sourceReplaced(String mirror) {
     return error(
         ErrorCode.REVISION_LOST,
-        ("The source of the mirror %s was restored or replaced, and may lack keys that are here."
-                + " Call resync to make the range equal to the source, or detach to keep the keys.")
+        ("The source of the mirror %s was restored or replaced, and may lack keys that" + " this store has. Call resync to make the range equal to the source, or detach" + " to keep the keys.")
             .formatted(mirror),
         mirror);
   }
@@ -98,7 +95,7 @@ public final class MirrorErrors {
         ErrorCode.RANGE_NOT_WHOLE,
         "The source is still copying the range from its own source, with its mirror "
             + range.mirror()
-            + ". If this never ends, the ranges form a cycle.",
+            + ". If that copy never ends, the mirrored ranges form a cycle.",
         range.mirror());
   }
 

@@ -89,8 +89,7 @@ public final class RevisionKey {
     }
     throw StoreErrors.malformed(
         "key",
-        "A key of this prefix ends with 9999999999999999-999999, so none can be generated after it."
-            + " Use another prefix.");
+        "A key of this prefix ends with 9999999999999999-999999, so no key can be" + " generated after it. Use another prefix.");
   }
 
   /** Formats a revision as in these keys. */

@@ -72,8 +72,7 @@ public final class StoreErrors {
   public static StoreException revisionPruned(Revision requested, Revision oldest) {
     return error(
         ErrorCode.REVISION_PRUNED,
-        ("Revision %s is pruned; the oldest that can be read is %s, unless it is held. A history"
-                + " may still list older versions of a key.")
+        ("Revision %s is pruned; the oldest revision that can be read without a hold is" + " %s. The history of a key may still list older versions.")
             .formatted(requested, oldest),
         context("requested", requested.value(), "oldestRevision", oldest.value()));
   }
@@ -153,8 +152,7 @@ public final class StoreErrors {
   public static StoreException timeLost(Revision from, Revision to) {
     return error(
         ErrorCode.REVISION_LOST,
-        ("The state at this time was lost in a crash or replaced by a restore, like all revisions"
-                + " above %s up to %s. Read an earlier time, or one after the restart.")
+        ("The state at this time was lost in a crash or replaced by a restore, like all" + " revisions above %s up to %s. Read an earlier time, or a time after the" + " restart.")
             .formatted(from, to),
         context("lostAbove", from.value(), "lostUpTo", to.value()));
   }
@@ -212,16 +210,13 @@ public final class StoreErrors {
   public static StoreException storeNotNamed() {
     return of(
         ErrorCode.PRECONDITION_REQUIRED,
-        "The request must name the store that it replaces, so that a late retry cannot replace the"
-            + " next one. Send the id from GET /v1/status as If-Match: \"<store id>\", or in a"
-            + " JSON body as {\"storeId\":\"<store id>\"}.");
+        "The request must name the store that it replaces, so that a late retry cannot" + " replace the restored store. Send the id from GET /v1/status as If-Match:" + " \"<store id>\", or in a JSON body as {\"storeId\":\"<store id>\"}.");
   }
 
   public static StoreException otherStore(StoreId current) {
     return error(
         ErrorCode.PRECONDITION_FAILED,
-        ("The open store is %s, not the one that the request names. It may have been restored"
-                + " since. Read GET /v1/status before you retry.")
+        ("The open store is %s, not the one that the request names. The store may have" + " been restored since. Read GET /v1/status before you retry.")
             .formatted(current),
         Map.of("currentStoreId", current.toString()));
   }
@@ -267,7 +262,7 @@ public final class StoreErrors {
   public static StoreException checkpointDamaged(String id, String problem) {
     return error(
         ErrorCode.CHECKPOINT_DAMAGED,
-        "Checkpoint %s is damaged: %s Use another one. To see all problems, verify this one."
+        ("Checkpoint %s is damaged: %s Use another checkpoint. To see all problems," + " verify the damaged checkpoint.")
             .formatted(id, problem),
         Map.of("checkpoint", id));
   }
@@ -303,7 +298,7 @@ public final class StoreErrors {
   public static StoreException unknownFormat(int found, int known) {
     String remedy =
         isUpgradable(found)
-            ? "Open it once with Varve 0.2.0 built from commit 43d0736, which upgrades it."
+            ? "Open it once with Varve 0.2.0, which upgrades it."
             : "Run the version of Varve that wrote it.";
     return error(
         ErrorCode.UNKNOWN_FORMAT,
@@ -316,8 +311,7 @@ public final class StoreErrors {
   public static StoreException unknownCheckpointFormat(String id, int found, int known) {
     String remedy =
         isUpgradable(found)
-            ? "Restore it with Varve 0.2.0 built from commit 43d0736, which upgrades the restored"
-                + " store."
+            ? "Restore it with Varve 0.2.0, which upgrades the restored store."
             : "Restore it with the version of Varve that wrote it.";
     return error(
         ErrorCode.UNKNOWN_FORMAT,
@@ -333,7 +327,7 @@ public final class StoreErrors {
   public static StoreException storeLocked(String directory, @Nullable Throwable cause) {
     return new StoreException(
         ErrorCode.STORE_LOCKED,
-        "The store in %s is open in another process. Stop that one, or use another varve.data-dir."
+        ("The store in %s is open in another process. Stop that process, or use another" + " varve.data-dir.")
             .formatted(directory),
         Map.of("directory", directory),
         cause);

@@ -63,7 +63,7 @@ public final class TransactionErrors {
   public static StoreException savepointNotFound(int savepoint) {
     return StoreErrors.of(
         ErrorCode.NOT_FOUND,
-        "The transaction has no savepoint %s. A rollback to a savepoint removes all later ones."
+        ("The transaction has no savepoint %s. A rollback to a savepoint removes all" + " later savepoints.")
             .formatted(savepoint));
   }
 
@@ -113,7 +113,7 @@ public final class TransactionErrors {
   public static StoreException callSuperseded(long sequence, long latest) {
     return StoreErrors.of(
             ErrorCode.CALL_FINISHED,
-            "The slot of call %s is at call %s, so the call does not run any more. Use a slot for one call at a time."
+            ("Call %s does not run, because its slot has already been used for call %s. Use" + " a slot for one call at a time.")
                 .formatted(sequence, latest))
         .withUnknownOutcome();
   }
@@ -122,7 +122,7 @@ public final class TransactionErrors {
   public static StoreException wrongStep(long step, long next) {
     return StoreErrors.of(
         ErrorCode.WRONG_STEP,
-        "This is step %s of the transaction, but step %s is next: a request was repeated on its way. Roll the transaction back, and run it again."
+        ("This is step %s of the transaction, but step %s is next: a request was" + " duplicated or delayed in transit. Roll the transaction back, and run it again.")
             .formatted(step, next));
   }
 

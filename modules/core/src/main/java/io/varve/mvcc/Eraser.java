@@ -206,7 +206,7 @@ public final class Eraser {
             .map(Eraser::obstacleOf)
             .toList();
     String reader =
-        "An open transaction or scan still reads an older revision. It ends at its timeout.";
+        "An open transaction or scan still reads an older revision. That reader ends at" + " its timeout, at the latest.";
     return holds.isEmpty()
         ? Stream.of(new Erasure.Obstacle(Erasure.Obstacle.Kind.READER, null, reader))
         : holds.stream();
@@ -254,7 +254,7 @@ public final class Eraser {
     purge.files.retainAll(storage.unlistedFiles());
     return log.bounds().base() < purge.sealed || log.hasTrimmedFiles() || !purge.files.isEmpty()
         ? Erasure.Obstacle.work(
-            "Replaced files are being deleted. A scan or a watch may still read one.")
+            "Replaced files are being deleted. A scan or a watch may still be reading such" + " a file.")
         : null;
   }
 }

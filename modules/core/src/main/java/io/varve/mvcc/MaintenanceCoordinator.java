@@ -134,7 +134,7 @@ final class MaintenanceCoordinator {
       var _ = log.local().seal();
       var _ = flush();
     } catch (StoreException e) { // a prune must work on a full disk; it is then not complete
-      logger.warn("The newest file of the commit log stays after this prune. {}", e.getMessage());
+      logger.warn("Cannot trim the newest file of the commit log, so a watch may still replay pruned" + " values. {}", e.getMessage());
     }
   }
 

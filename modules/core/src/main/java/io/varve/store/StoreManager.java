@@ -55,7 +55,7 @@ public final class StoreManager implements AutoCloseable {
 
   private static final String REOPENING =
       "The store is being reopened after an error. Try again later.";
-  private static final String WAITING = "It is reopened once its disk takes writes again. ";
+  private static final String WAITING = "The store is reopened once its disk accepts writes again. ";
   private static final String RESTORING = "The store is being replaced by a copy. Try again later.";
 
   private final BiFunction<MvccListener, @Nullable ReopenState, MvccStore> opening;

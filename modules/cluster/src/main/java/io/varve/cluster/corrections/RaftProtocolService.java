@@ -101,7 +101,7 @@ final class RaftProtocolService extends RaftServerProtocolServiceImplBase {
       RaftRpcRequestProto header = headerOf.apply(request);
       if (!header.getReplyId().equals(self.toByteString())) {
         String reason =
-            "The request is for node %s, but node %s has this address. Remove the former from its cluster."
+            ("The request is for node %s, but node %s has this address. Remove the node that" + " no longer has this address from its cluster.")
                 .formatted(header.getReplyId().toStringUtf8(), self);
         close(Status.FAILED_PRECONDITION.withDescription(reason).asException());
         return;

@@ -126,9 +126,7 @@ final class TlsHandshakes {
     if (System.nanoTime() - nextNanos >= 0) {
       nextNanos = System.nanoTime() + PAUSE_NANOS;
       log.warn(
-          "The cluster port has refused a connection from {}, because its TLS handshake failed"
-              + " ({}); that is refusal {} since the start. If it is a node, check its"
-              + " certificate.",
+          "The cluster port has refused a connection from {}, because its TLS handshake" + " failed ({}); that is refusal {} since the start. If the client is a node," + " check its certificate.",
           client.getHostAddress(),
           failure.getClass().getSimpleName(),
           refusals);

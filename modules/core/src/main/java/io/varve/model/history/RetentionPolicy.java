@@ -72,7 +72,7 @@ public record RetentionPolicy(
   private static List<Rule> sorted(List<Rule> rules) {
     if (rules.size() > MAX_RULES) {
       throw new IllegalArgumentException(
-          "There are %s retention rules, and at most %s are allowed. Join some under one prefix."
+          ("There are %s retention rules, and at most %s are allowed. Combine several" + " rules into a rule for their common prefix.")
               .formatted(rules.size(), MAX_RULES));
     }
     List<Rule> sorted = rules.stream().sorted(Comparator.comparing(Rule::prefix)).toList();

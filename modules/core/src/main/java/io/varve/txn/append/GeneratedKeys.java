@@ -124,8 +124,7 @@ public final class GeneratedKeys {
         if (highest.compareTo(RevisionKey.pending(prefix, 0)) >= 0 || splits(range, highest)) {
           throw StoreErrors.malformed(
               "deleteRange",
-              "The range may or may not contain a key that this transaction has yet to generate."
-                  + " Delete the range before the put.");
+              "The range contains some, but not all, of the keys that this transaction may" + " generate at its commit. Delete the range before the put that generates a key.");
         }
       }
     }

@@ -239,7 +239,7 @@ public final class TransactionRegistry {
               + bytes
               + " bytes; the limit is "
               + settings.maxOpenBytes()
-              + ", of which one caller gets at most 90 %. Finish one or try later.",
+              + ", of which one caller gets at most 90 %. Finish a transaction, or try again" + " later.",
           settings.maxOpenBytes(),
           RETRY_MS);
     }
@@ -322,7 +322,7 @@ public final class TransactionRegistry {
   private CommittedTransaction commit(OpenTransaction called, FinalStep last) {
     if (called.needsSlot() && !last.isInSlot()) {
       throw StoreErrors.malformed(
-          "Varve-Call-Id", "This transaction began as numbered, so its commit needs this header.");
+          "Varve-Call-Id", "This transaction was begun with numbered=true, so its commit needs this" + " header.");
     }
     Transaction transaction = called.transaction();
     last.writes().accept(transaction);
