@@ -30,7 +30,7 @@ final class SimulationTest {
   private static final int ENOUGH_SEEDS = 200;
 
   /**
-   * Seeds that showed a bug, by docs/reports/bugs-found.md; they run whatever the number of seeds.
+   * Seeds that showed a bug, by docs/internals/bugs-found.md; they run with any number of seeds.
    */
   private static final long[] FIXED_SEEDS = {26, 216, 496, 936};
 
