@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An append-only log: many writers, and one order that every reader sees the same.
+# An append-only log: several writers append entries, and every reader sees the entries in the same order.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 # append TEXT: adds an entry and prints its key.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An adaptive bulk load: chunks grow while the throughput is steady and shrink when it is not.
+# A bulk load. The server commits larger chunks while the throughput is steady, and smaller chunks when it varies.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 LINES_TO_LOAD="${LINES_TO_LOAD:-200000}"
 
@@ -11,7 +11,7 @@ awk -v lines="$LINES_TO_LOAD" 'BEGIN {
   }' |
   curl -sSfN -X POST "$VARVE_URL/v1/bulk?expected=$LINES_TO_LOAD" \
     -H 'Content-Type: application/x-ndjson' -H 'Expect:' -T - |
-  # The status says only that the load has begun. The last line says whether it is complete.
+  # The HTTP status shows only that the load has begun. The last line of the response shows whether it is complete.
   awk '{ print; fflush(); last = $0 } END { exit last !~ /^\{"done":true/ }'
 
 say "The first of them"

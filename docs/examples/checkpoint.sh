@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A checkpoint, a mistake, and the way back.
+# Creates a checkpoint, overwrites a key by mistake, and restores the checkpoint.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 say "A value, and a checkpoint"

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Varve from Node.js 20 or newer, with the standard library alone.
+// A Varve client for Node.js 20 or newer that needs only the standard library.
 // Usage: client.mjs increment | watch | lock    (reads VARVE_URL and VARVE_TOKEN)
 import {randomUUID} from 'node:crypto';
 import {createInterface} from 'node:readline/promises';
@@ -10,10 +10,10 @@ if (!/^https?:/.test(url)) throw new Error(`VARVE_URL is ${url}. It must begin w
 const auth = process.env.VARVE_TOKEN ? {Authorization: `Bearer ${process.env.VARVE_TOKEN}`} : {};
 const isTemporary = status => [429, 502, 503, 504].includes(status);
 
-/** The server has refused a request, and would refuse it again. */
+/** Thrown if the server has refused a request, and would refuse the same request again. */
 class Refusal extends Error {}
 
-/** Runs a transaction, and retries it for 2 minutes. With once, the server applies it only once. */
+/** Runs a transaction, and retries for up to 2 minutes. If `once` is true, the server applies it at most once. */
 async function txn(body, {once = true} = {}) {
   const headers = {...auth, 'Content-Type': 'application/json', ...(once && {'Idempotency-Key': randomUUID()})};
   for (const deadline = performance.now() + 120_000; performance.now() < deadline; await sleep(500)) {
@@ -36,7 +36,10 @@ async function txn(body, {once = true} = {}) {
   throw new Error(`No response from ${url}. The transaction may or may not be committed.`);
 }
 
-/** Reads keys, and writes the object that work returns for their values, unless one has changed: then it retries. */
+/**
+ * Reads the keys, passes their values to `work`, and writes the keys and values of the object that `work` returns.
+ * Starts again if another client has changed one of the keys in the meantime.
+ */
 async function transact(keys, work) {
   for (;; await sleep(Math.random() * 5)) {
     const read = await txn({success: keys.map(key => ({get: {key}}))}, {once: false});
@@ -49,8 +52,9 @@ async function transact(keys, work) {
 }
 
 /**
- * Yields the events of keys, such as {prefix: 'a/'}, and resumes after each failure. Without a position, or if the
- * server no longer has it, it yields {reset: true} and a snapshot. The parts of a commit above 1 MiB may repeat.
+ * Yields the watch events for `keys`, such as {prefix: 'a/'}, and resumes the watch after each failure. If there is
+ * no start position, or the server cannot resume there, yields {reset: true} and then a snapshot of the keys.
+ * After a failure, the parts of a commit that is larger than 1 MiB may be yielded a second time.
  */
 async function* watch(keys, after) {
   for (;; await sleep(500)) {
@@ -85,7 +89,10 @@ async function* watch(keys, after) {
   }
 }
 
-/** Runs work under the lock that Java's VarveClient.lock(name) uses. It gets the fencing token, and a condition for txn. */
+/**
+ * Runs `work` while holding the lock `name`, which is the same lock as Java's VarveClient.lock(name). `work` receives
+ * the fencing token, and a condition that makes a `txn` fail if the lock has been lost.
+ */
 async function withLock(name, owner, work) {
   const me = `${randomUUID()} ${owner}`, holder = `${name}/_holder`, leases = `${name}/_leases/`;
   const fence = {key: holder, value: {eq: me}}, held = {key: holder, value: me, ttl: 'PT15S'};
@@ -101,14 +108,15 @@ async function withLock(name, owner, work) {
         failure: [touch, {scan: {...ahead, reverse: true, limit: 1}}],
       }, {once: false});
       if (claim.succeeded) {
-        // The holder's key expires with the lease. Once it is rewritten, its content type has the token.
+        // Rewrites the holder's key so that it expires with the lease. The rewrite changes the key's revision, so
+        // the fencing token is stored in the content type.
         const extend = {put: {...held, contentType: `text/plain;token=${claim.revision}`}};
         renewals = setInterval(() => txn({compare: [fence], success: [touch, extend]}, {once: false}).catch(console.error), 5_000);
         return await work(claim.revision, fence);
       }
       const [{touch: {touched}}, {scan: {entries: [predecessor]}}] = claim.results;
       if (touched && predecessor) {
-        // Any event will do: at least one comes every 5 s, in time for the next renewal.
+        // Waits for any event. A progress event arrives every 5 s, so the loop renews the lease in time.
         for await (const _ of watch({key: predecessor.key}, claim.revision)) break;
       } else {
         lease = undefined;

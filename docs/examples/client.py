@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Varve from Python 3, with the standard library alone.
+"""A Varve client for Python 3 that needs only the standard library.
 
 Usage: client.py increment | watch | lock    (reads VARVE_URL and VARVE_TOKEN)
 """
@@ -11,7 +11,7 @@ AUTH = {"Authorization": "Bearer " + os.environ["VARVE_TOKEN"]} if "VARVE_TOKEN"
 
 
 def request(path, body=None, headers=None):
-    """Returns the open response; None, after a pause, if the server may respond later."""
+    """Sends a request, and returns the open response. After a temporary failure, pauses and returns None."""
     try:
         return urllib.request.urlopen(urllib.request.Request(URL + path, body, {**AUTH, **(headers or {})}), timeout=15)
     except urllib.error.HTTPError as error:
@@ -24,7 +24,7 @@ def request(path, body=None, headers=None):
 
 
 def txn(compare=(), success=(), failure=(), once=True):
-    """Runs a transaction, and retries it for 2 minutes. With once, the server applies it only once."""
+    """Runs a transaction, and retries for up to 2 minutes. If `once` is true, the server applies it at most once."""
     body = json.dumps({"compare": compare, "success": success, "failure": failure}).encode()
     headers = {"Content-Type": "application/json", **({"Idempotency-Key": str(uuid.uuid4())} if once else {})}
     deadline = time.monotonic() + 120
@@ -42,7 +42,10 @@ def txn(compare=(), success=(), failure=(), once=True):
 
 
 def transact(keys, function):
-    """Reads keys, and writes the dict that function returns for their values, unless one has changed: then it retries."""
+    """Reads the keys, passes their values to `function`, and writes the dict that `function` returns.
+
+    Starts again if another client has changed one of the keys in the meantime.
+    """
     while True:
         read = txn(success=[{"get": {"key": key}} for key in keys], once=False)
         entries = [result["get"]["entry"] for result in read["results"]]
@@ -55,10 +58,10 @@ def transact(keys, function):
 
 
 def watch(keys, after=None):
-    """Yields the events of keys, such as {"prefix": "a/"}, and resumes after each failure.
+    """Yields the watch events for `keys`, such as {"prefix": "a/"}, and resumes the watch after each failure.
 
-    Without a position, or if the server no longer has it, it yields {"reset": True} and a snapshot.
-    The parts of a commit above 1 MiB may repeat.
+    If `after` is None, or the server cannot resume there, yields {"reset": True} and then a snapshot of the keys.
+    After a failure, the parts of a commit that is larger than 1 MiB may be yielded a second time.
     """
     while True:
         start = {"snapshot": "true"} if after is None else {"after": after}
@@ -84,14 +87,18 @@ def watch(keys, after=None):
 
 @contextlib.contextmanager
 def lock(name, owner):
-    """Waits for the lock that Java's VarveClient.lock(name) uses. Yields its fencing token, and a condition for txn."""
+    """Acquires the lock `name`, which is the same lock as Java's VarveClient.lock(name).
+
+    Yields the fencing token, and a condition that makes a `txn` fail if the lock has been lost.
+    """
     me, holder, leases = f"{uuid.uuid4()} {owner}", name + "/_holder", name + "/_leases/"
     fence, lease, released = {"key": holder, "value": {"eq": me}}, None, threading.Event()
     held = {"key": holder, "value": me, "ttl": "PT15S"}
 
     def renew():
         while not released.wait(5):
-            # The holder's key expires with the lease. Once it is rewritten, its content type has the token.
+            # Rewrites the holder's key so that it expires with the lease. The rewrite changes the key's revision, so
+            # the fencing token is stored in the content type.
             txn([fence], [touch, {"put": {**held, "contentType": f"text/plain;token={claim['revision']}"}}], once=False)
 
     try:
@@ -107,7 +114,7 @@ def lock(name, owner):
                 break
             renewal, scan = claim["results"]
             if renewal["touch"]["touched"] and scan["scan"]["entries"]:
-                # Any event will do: at least one comes every 5 s, in time for the next renewal.
+                # Waits for any event. A progress event arrives every 5 s, so the loop renews the lease in time.
                 next(watch({"key": scan["scan"]["entries"][0]["key"]}, claim["revision"]))
             else:
                 lease = None

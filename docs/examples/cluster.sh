@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Three nodes on this machine: writes through one, reads at another, kills the leader, and goes on.
-# Build first: ./mvnw -DskipTests package. JAR names another file, JAVA another JDK.
+# Starts a cluster of three nodes on this machine, writes through one node, and reads from another node.
+# Then kills the leader, and shows that the cluster still accepts writes.
+# Build Varve first with ./mvnw -DskipTests package. Set JAR to run another jar, and JAVA to use another java command.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -8,7 +9,8 @@ java="${JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}"
 jar="${JAR:-$(find target -maxdepth 1 -name 'varve-*.jar' ! -name '*-client.jar' | head -n 1)}"
 [[ -f $jar ]] || { echo "Build first: ./mvnw -DskipTests package" >&2; exit 1; }
 work="$(mktemp -d)"
-first="${PORT:-18080}" # HTTP on this port and the next two, the cluster on the three after them
+# The nodes use this port and the next two ports for HTTP, and the following three ports for the cluster.
+first="${PORT:-18080}"
 pids=()
 
 clean_up() {
@@ -29,12 +31,12 @@ for i in 1 2 3; do
   pids+=($!)
 done
 
-# ask NODE METHOD PATH [BODY]: waits until the node responds to it.
+# ask NODE METHOD PATH [BODY]: repeats the request until the node responds.
 ask() {
   until curl -sf -X "$2" "localhost:$((first - 1 + $1))$3" ${4:+-d "$4"}; do sleep 0.2; done
 }
 
-# leader NODE: who leads, as this node knows.
+# leader NODE: prints the leader, according to the given node.
 leader() {
   local found=""
   until [[ -n $found ]]; do

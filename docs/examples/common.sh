@@ -1,4 +1,4 @@
-# What the examples share: where the service is, and two ways to ask it. Sourced by them.
+# The examples source this file. It sets the URL of the server, and defines helper functions.
 set -euo pipefail
 VARVE_URL="${VARVE_URL:-http://127.0.0.1:8080}"
 
@@ -6,7 +6,7 @@ say() {
   printf '\n== %s\n' "$*"
 }
 
-# call METHOD PATH [BODY]: sends JSON and prints the response; a response of 400 or more ends the example.
+# call METHOD PATH [BODY]: sends a JSON request, and prints the response. Fails if the status is 400 or higher.
 call() {
   local response status
   response="$(curl -sS -X "$1" "$VARVE_URL$2" -H 'Content-Type: application/json' ${3:+--data-binary "$3"} \
@@ -19,7 +19,7 @@ call() {
   fi
 }
 
-# field NAME: the value of a number or a text in the JSON that is read.
+# field NAME: reads JSON from standard input, and prints the number or string in the field NAME.
 field() {
   sed -n 's/.*"'"$1"'":"\{0,1\}\([^",}]*\).*/\1/p'
 }

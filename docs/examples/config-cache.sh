@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# A cache of configuration that follows a prefix, and misses nothing when its connection breaks. Needs bash 4.
+# A cache that watches the configuration keys below a prefix, and misses no change when its connection breaks.
+# Needs bash 4.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 declare -A config=()
-revision=0 # the cache holds everything up to here
+revision=0 # the cache has applied all commits up to this revision
 
-# change NAME VALUE…: what another client does: sets all of them in one commit. Prints its revision.
+# change NAME VALUE…: acts as another client, which writes the given settings in one commit. Prints the revision.
 change() {
   local operations=""
   while (($#)); do
@@ -15,12 +16,12 @@ change() {
   call POST /v1/batch "{\"operations\":[$operations]}" | field revision
 }
 
-# connect BEGIN: opens a watch, whose events are read from descriptor 3.
+# connect BEGIN: opens a watch on file descriptor 3. BEGIN is the query parameter that says where the watch starts.
 connect() {
   exec 3< <(curl -sfN "$VARVE_URL/v1/watch?prefix=config-demo/&progress=PT1S&$1")
 }
 
-# follow_to REVISION: applies events until the cache holds this revision.
+# follow_to REVISION: applies events until the cache has reached the given revision.
 follow_to() {
   local event change name
   while ((revision < $1)); do
@@ -36,7 +37,8 @@ follow_to() {
         echo "  $name is ${config[$name]}"
       fi
     done < <(grep -o '{"key":[^}]*}' <<<"$event")
-    # An event that begins with a number is one to resume after; an entry of the snapshot is not.
+    # If the first field of an event is a number, that number is a revision after which the watch can resume.
+    # An entry of the snapshot has no such revision.
     if [[ "$event" =~ ^\{\"[a-zA-Z]+\":([0-9]+) ]]; then
       revision="${BASH_REMATCH[1]}"
     fi

@@ -1,23 +1,23 @@
 #!/usr/bin/env bash
 # Starts a development chain, deploys Token.sol, reads last week's balance, and mirrors the balances to a second store.
-# Build first: ./mvnw -DskipTests package. JAR names another file, JAVA another JDK.
+# Build Varve first with ./mvnw -DskipTests package. Set JAR to run another jar, and JAVA to use another java command.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 java="${JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}"
 jar="${JAR:-$(find target -maxdepth 1 -name 'varve-*.jar' ! -name '*-client.jar' | head -n 1)}"
 [[ -f $jar ]] || { echo "Build first: ./mvnw -DskipTests package" >&2; exit 1; }
-port="${PORT:-18080}" # the mirror takes the next one
+port="${PORT:-18080}" # the mirror listens on the next port
 VARVE_URL="http://127.0.0.1:$port"
 mirror="http://127.0.0.1:$((port + 1))"
 work="$(mktemp -d)"
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 
-# Two accounts of every development chain, which has their keys and signs for them.
+# Two accounts that every development chain has. The chain knows their private keys, and signs their transactions.
 ada=0xf39fd6e51aad88f6f4ce6ab8827279cfffb92266
 ben=0x70997970c51812dc3a010c7d01b50e0d17dc79c8
 
-# start PORT SETTING...: starts a store and waits until it is ready.
+# start PORT SETTING...: starts a server, and waits until the server is ready.
 start() {
   "$java" -Xmx300m -jar "$jar" --server.port="$1" --varve.data-dir="$work/$1" "${@:2}" >"$work/$1.log" 2>&1 &
   until curl -sf "127.0.0.1:$1/actuator/health/readiness" >/dev/null; do
@@ -26,7 +26,7 @@ start() {
   done
 }
 
-# rpc METHOD [PARAMETERS]: prints the response of the chain; an error ends the example.
+# rpc METHOD [PARAMETERS]: calls a JSON-RPC method, and prints the response. Fails if the response is an error.
 rpc() {
   local response
   response="$(call POST /v1/evm/dev '{"jsonrpc":"2.0","id":1,"method":"'"$1"'","params":['"${2:-}"']}')"
@@ -49,7 +49,7 @@ balance_of_ben() {
   printf %d "$(rpc eth_call '{"to":"'"$token"'","data":"0x70a08231'"$(word $ben)"'"},"'"$1"'"' | field result)"
 }
 
-# key TEXT HEX: a key of text and bytes, in base64url.
+# key TEXT HEX: prints the key that consists of TEXT followed by the bytes HEX, encoded as base64url.
 key() {
   printf '%s%b' "$1" "$(sed 's/../\\x&/g' <<<"${2#0x}")" | base64 | tr '+/' '-_' | tr -d '=\n'
 }
@@ -81,7 +81,8 @@ start $((port + 1)) --varve.mirrors.token.url="$VARVE_URL" \
 pay_ben 25
 paid="$(rpc eth_getBlockByNumber '"latest",false' | field revision)"
 until [[ "$(curl -sSf "$mirror/v1/admin/mirrors" | field revision)" -ge $paid ]]; do sleep 0.2; done
-# Solidity keeps balanceOf[ben] in the slot keccak256(ben, 0). Its key ends in the length of the slot (0x20) and the slot.
+# Solidity stores balanceOf[ben] in the slot keccak256(ben, 0). Varve's key for a slot ends with the length of the
+# slot (0x20), followed by the slot.
 slot="$(rpc web3_sha3 "\"0x$(word $ben)$(word 0)\"" | field result)"
 value="$(curl -sSf "$mirror/v1/kv-b64/$(key token/ "20${slot#0x}")" | od -An -tx1 | tr -d ' \n')"
 echo "In the mirror, Ben has $((0x$value))."

@@ -1,23 +1,23 @@
 #!/usr/bin/env bash
-# A job queue: two workers take jobs one at a time, and sleep on a watch while there are none.
+# A job queue: two workers each take one job at a time, and wait on a watch while the queue is empty.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# take JOB WORKER: moves a job from the queue to the taken ones, where it stays even if the worker dies.
-# Fails if another worker has taken it.
+# take JOB WORKER: moves a job from the queue to the list of taken jobs, so the job survives if the worker dies.
+# Fails if another worker has already taken the job.
 take() {
   call POST /v1/txn "{\"compare\":[{\"key\":\"jobs-demo/queue/$1\",\"exists\":true}],\"success\":[
     {\"delete\":{\"key\":\"jobs-demo/queue/$1\"}},
     {\"put\":{\"key\":\"jobs-demo/taken/$1\",\"value\":\"$2\"}}]}" | grep -q '"succeeded":true'
 }
 
-# await_change REVISION: sleeps until a commit after this revision changes the queue.
+# await_change REVISION: waits until a commit after the given revision changes the queue.
 await_change() {
   local event
   while read -r event && [[ "$event" != *'"changes"'* ]]; do :; done \
     < <(curl -sN "$VARVE_URL/v1/watch?prefix=jobs-demo/queue/&after=$1&values=false&progress=PT1S")
 }
 
-# work WORKER: does jobs until it gets one that tells it to stop.
+# work WORKER: processes jobs until the worker takes a stop job.
 work() {
   local first job=""
   until [[ "$job" == stop-* ]]; do

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# A leader lease: one of two servers leads, until it no longer renews. A term, which is a revision, keeps a
-# leader that has been away from writing as if nothing had happened.
+# A leader lease: one of two servers is the leader for as long as it renews its lease. Each leader has a term, which
+# is the revision of its election. Every write checks the term, so a former leader can no longer write.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# lead NAME: takes the lease if it is free, and prints its term.
+# lead NAME: takes the lease if the lease is free, and prints the new term.
 lead() {
   local response
   response="$(call POST /v1/txn "{\"compare\":[{\"key\":\"leader-demo/leader\",\"exists\":false}],\"success\":[
@@ -12,7 +12,7 @@ lead() {
   grep -q '"succeeded":true' <<<"$response" && field durableRevision <<<"$response"
 }
 
-# write TERM VALUE: writes for the leader of this term, and renews its lease.
+# write TERM VALUE: writes the value and renews the lease, but only if TERM is still the current term.
 write() {
   call POST /v1/txn "{\"compare\":[{\"key\":\"leader-demo/term\",\"revision\":{\"eq\":$1}}],\"success\":[
     {\"put\":{\"key\":\"leader-demo/work\",\"value\":\"$2\"}},

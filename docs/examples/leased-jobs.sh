@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Jobs that come back: a worker takes a job for two seconds, and it is another's if it is not done by then.
+# Jobs with leases: a worker leases a job for two seconds. If the job is not done by then, another worker can take it.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# take WORKER: takes the first job that no worker has, and prints its name and the revision of the lease.
+# take WORKER: leases the first job that has no lease, and prints the job's name and the revision of the lease.
 take() {
   local job response
   for job in $(call GET '/v1/entries?prefix=lease-demo/jobs/&keysOnly=true' | grep -o 'job-[0-9]*'); do
@@ -14,7 +14,7 @@ take() {
   return 1
 }
 
-# finish JOB REVISION: takes a job that is done out of the queue, unless its lease is over.
+# finish JOB REVISION: removes a finished job from the queue. Fails if the lease with that revision has expired.
 finish() {
   call POST /v1/txn "{\"compare\":[{\"key\":\"lease-demo/leases/$1\",\"revision\":{\"eq\":$2}}],\"success\":[
     {\"delete\":{\"key\":\"lease-demo/jobs/$1\"}},{\"delete\":{\"key\":\"lease-demo/leases/$1\"}}]}" |
@@ -29,7 +29,7 @@ done
 lost="$(take one)" && echo "one takes ${lost% *}, and its machine dies"
 for _ in 1 2; do
   until taken="$(take two)"; do sleep 0.2; done
-  # shellcheck disable=SC2086 # a name and a number
+  # shellcheck disable=SC2086 # the variable holds two arguments: the job and the revision
   finish $taken && echo "two has done ${taken% *}"
 done
 # shellcheck disable=SC2086

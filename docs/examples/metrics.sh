@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Metrics over HTTP: some work, and what the meters say of it.
+# Sends some requests to the server, and prints the metrics that measure those requests.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 meters() {

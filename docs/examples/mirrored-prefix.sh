@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# A prefix of one store, mirrored by another one. That one is at VARVE_MIRROR_URL and has the settings
+# Writes keys to one server, and shows them arriving at a second server that mirrors their prefix.
+# The second server must run at VARVE_MIRROR_URL, with these settings:
 #   varve.mirrors.settings.url=<VARVE_URL>
 #   varve.mirrors.settings.prefix=settings/
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 VARVE_MIRROR_URL="${VARVE_MIRROR_URL:-http://127.0.0.1:8081}"
 
-# mirror METHOD PATH [BODY]: as call, but asks the mirror.
+# mirror METHOD PATH [BODY]: works like call, but sends the request to the mirror.
 mirror() {
   VARVE_URL="$VARVE_MIRROR_URL" call "$@"
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Pruning: 150 versions of each of 10 keys, then three of each.
+# Writes 150 versions of each of 10 keys, and then prunes all but the newest three versions of each key.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 versions() {

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# A rate limiter: three requests of a client in two seconds, on however many servers.
+# A rate limiter that allows each client three requests in two seconds. Any number of servers can share the limit.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# allowed CLIENT: counts a request; fails if there were too many since the first one of these two seconds.
+# allowed CLIENT: counts a request, and fails if the client has exceeded the limit. The count expires two seconds
+# after the client's first request.
 allowed() {
   local response
   response="$(call POST /v1/txn "{\"compare\":[{\"key\":\"rate-demo/$1\",\"exists\":true}],

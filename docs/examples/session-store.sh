@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# A session store: sessions end by themselves, and each request lets its session last longer.
+# A session store: each session expires automatically, and each request extends its session.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# visit SESSION: lets it last for two more seconds; fails if it has ended.
+# visit SESSION: sets the session to expire two seconds from now. Fails if the session has already expired.
 visit() {
   call POST /v1/txn "{\"success\":[{\"touch\":{\"key\":\"sessions-demo/$1\",\"ttl\":\"PT2S\"}}]}" |
     grep -q '"touched":true'
