@@ -1,4 +1,4 @@
-# To try Varve out, on a cluster of your own: no volume, no authentication, little memory.
+# Values for trying Varve on a private Kubernetes cluster: no volume, no authentication, and little memory.
 #   helm install varve helm/varve -f helm/varve/values-development.yaml
 security:
   mode: none

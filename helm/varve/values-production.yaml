@@ -1,12 +1,13 @@
-# A store that matters: three nodes in different zones, with TLS. Put your own values into a second file; what they
-# usually are is marked here. It needs the Prometheus Operator, unless serviceMonitor and prometheusRule are turned off.
+# Values for production: three nodes in different zones, with TLS. Put your own values into a second file. The comments that
+# begin with "Yours" mark the values that you usually need to set. These values need the Prometheus Operator, unless you turn
+# off serviceMonitor and prometheusRule.
 #   helm install varve helm/varve -f helm/varve/values-production.yaml -f my-values.yaml --wait
 # Yours: image.registry, and image.digest of the image that you have tested.
 replicaCount: 3
 
 security:
   tokens:
-    # Yours: a token for each application, and its keys. The chart generates it, into the Secret varve-token-app.
+    # Yours: a token for each application, with its key prefixes. The chart generates this token in the Secret varve-token-app.
     app:
       roles: [writer]
       prefixes: [app/]
@@ -20,11 +21,11 @@ persistence:
   size: 100Gi
 
 topologySpreadConstraints:
-  # A preference, because nodes without a zone would otherwise get no pod.
+  # Only a preference, because a strict constraint would exclude Kubernetes nodes that have no zone label.
   - maxSkew: 1
     topologyKey: topology.kubernetes.io/zone
     whenUnsatisfiable: ScheduleAnyway
-  # Two pods share a host only if every host that they may use has one.
+  # Two pods share a host only if every eligible host already has a pod of this release.
   - maxSkew: 1
     topologyKey: kubernetes.io/hostname
     whenUnsatisfiable: DoNotSchedule
@@ -38,10 +39,11 @@ resources:
     cpu: "2"
     memory: 4Gi
   limits:
-    # As much as is requested: the service sizes its heap by it, and is never the first to be evicted for memory.
+    # The server derives its heap size from this limit. It equals the request, so that the pod is not among the first
+    # to be evicted when memory is short.
     memory: 4Gi
 
-# Yours: backup.url, and backup.existingSecret or serviceAccount.annotations. Without them no copy leaves the volumes.
+# Yours: backup.url, and backup.existingSecret or serviceAccount.annotations. Without these values, there is no backup.
 checkpoints:
   interval: 6h
   keep: 8
@@ -49,7 +51,7 @@ checkpoints:
 metrics:
   serviceMonitor:
     enabled: true
-    # Yours: what your Prometheus selects by.
+    # Yours: the labels by which your Prometheus selects ServiceMonitors and rules.
     labels:
       release: kube-prometheus-stack
   prometheusRule:
@@ -61,7 +63,7 @@ metrics:
 
 networkPolicy:
   enabled: true
-  # Yours: who may use the store.
+  # Yours: the pods that may connect to the API.
   clients:
     - podSelector:
         matchLabels:

@@ -1,104 +1,112 @@
-# The comments that begin with "--" are the table of values in README.md; a test holds the two together.
+# The comments that begin with "--" are the source of the table of values in README.md. ChartReadmeTest checks the table.
 
-# -- Replaces the name of the chart in the names of objects. Fixed at the installation.
+# -- Replaces the name of the chart in the names of objects. Cannot be changed after the installation.
 nameOverride: ""
-# -- Replaces the whole name of objects; at most 40 characters count. Fixed at the installation.
+# -- Replaces the whole name of objects, and is truncated to 40 characters. Cannot be changed after the installation.
 fullnameOverride: ""
 # -- Labels of every object and of the pods.
 commonLabels: {}
 # -- Annotations of every object.
 commonAnnotations: {}
-# -- Domain of the cluster, for the names in a certificate.
+# -- DNS domain of the Kubernetes cluster, which is used for the host names in the certificate.
 clusterDomain: cluster.local
 
-# -- Pods: 1 for a single store, 3 or 5 for a cluster that keeps working without one or two of them. See "Scale".
+# -- Number of pods: 1 for a single server, 3 for a cluster that survives the loss of one pod, or 5 for a cluster that
+# survives the loss of two pods. See "Scale".
 replicaCount: 1
-# -- `RollingUpdate`: an update replaces the pods one after the other. `OnDelete`: it replaces each pod when you delete it.
-# See "Upgrade with a pod down".
+# -- With `RollingUpdate`, an upgrade replaces the pods one after the other. With `OnDelete`, a pod is replaced only when you
+# delete it. See "Upgrade with a pod down".
 updateStrategy: RollingUpdate
 
 image:
-  # -- Registry before the repository, such as `registry.example.com`; none for what the nodes are set to.
+  # -- Registry of the image, such as `registry.example.com`. If empty, the Kubernetes nodes use their default registry.
   registry: ""
   # -- Repository of the image.
   repository: varve
-  # -- Tag of the image; the `appVersion` of the chart if it is empty.
+  # -- Tag of the image. If empty, the `appVersion` of the chart is used.
   tag: ""
-  # -- Digest such as `sha256:…`; it wins over the tag.
+  # -- Digest of the image, such as `sha256:…`. A digest takes precedence over the tag.
   digest: ""
-  # -- When the image is pulled.
+  # -- Pull policy of the image.
   pullPolicy: IfNotPresent
-# -- Secrets for the registry, such as `[{name: registry}]`.
+# -- Secrets with credentials for the registry, such as `[{name: registry}]`.
 imagePullSecrets: []
 
 security:
-  # -- `token`: every request except health needs a known token. `jwt`: it needs a token signed by an OAuth 2 server.
-  # `none`: no authentication; every client that reaches the Service can read and write everything.
+  # -- With `token`, every request except health checks needs a configured token. With `jwt`, these requests need a token
+  # that an OAuth 2 server has signed. With `none`, every client that reaches the Service can read and write everything.
   mode: token
-  # -- In mode `none`: confirm that anonymous access is intended. Otherwise the service refuses to start.
+  # -- Confirms that anonymous access is intended. Mode `none` is refused without this confirmation.
   allowAnonymous: false
-  # -- In mode `token`: Secret whose keys are settings, `varve.security.tokens.<name>.sha256` with the hashes, and `.roles`
-  # of those that are not in `tokens`. If it is empty, the chart generates tokens: see "Tokens".
+  # -- In mode `token`, the Secret with your own tokens. Its keys are settings: `varve.security.tokens.<name>.sha256` for the
+  # hash of each token, and `.roles` for each token that is not listed in `tokens`. If empty, the chart generates the tokens.
+  # See "Tokens".
   existingSecret: ""
-  # -- In mode `token`: by the name of a token its `roles`, some of `reader`, `writer`, `operator`, `admin` and `metrics`, and if it is
-  # limited `prefixes`, `writePrefixes` and `expiresAt`. Its hash is here as `sha256`, a list of them during a rotation, or in the Secret; otherwise it is generated.
-  # With `certificateSubject`, a client certificate identifies the caller too, and the hash may be left out.
+  # -- In mode `token`, the tokens by name. Each token needs `roles`, chosen from `reader`, `writer`, `operator`, `admin` and
+  # `metrics`. `prefixes`, `writePrefixes` and `expiresAt` optionally restrict the token. Give the hash of the token in
+  # `sha256` (a list of hashes during a rotation) or in `existingSecret`; otherwise the chart generates the token. With
+  # `certificateSubject`, a client certificate also identifies the caller, and the hash is optional.
   tokens: {}
-  # In mode jwt. What is empty is left to the service's own default.
+  # Applies in mode jwt. An empty value selects the server's default.
   jwt:
-    # -- The issuer, to the letter as tokens name it. It tells where its keys are, unless one of the next two does.
+    # -- URI of the issuer, exactly as it appears in the tokens. The server finds the signing keys through this URI, unless
+    # `jwkSetUri` or `publicKeyLocation` is set.
     issuerUri: ""
-    # -- Where the keys of the issuer are.
+    # -- URI of the issuer's signing keys.
     jwkSetUri: ""
-    # -- File with the one key of the issuer, as PEM, such as `/etc/varve-issuer/key.pem`; mount it by `extraVolumes`.
+    # -- PEM file with the issuer's public key, such as `/etc/varve-issuer/key.pem`. Mount the file with `extraVolumes`.
     publicKeyLocation: ""
-    # -- Names of this service; a token must be meant for one of them.
+    # -- Accepted audiences. A token must name at least one of these audiences.
     audiences: []
-    # -- Algorithms of signatures that are accepted.
+    # -- Accepted signature algorithms.
     algorithms: []
-    # -- Claim that tells who the caller is.
+    # -- Claim that identifies the caller.
     principalClaim: ""
-    # -- Claim with the roles; dots lead into nested ones.
+    # -- Claim that contains the roles. Use dots to name a nested claim.
     rolesClaim: ""
-    # -- What the roles of this service begin with in that claim.
+    # -- Prefix of Varve's roles in the roles claim, such as `varve-`.
     rolesPrefix: ""
-    # -- Claim with the prefixes that a reader or writer is limited to.
+    # -- Claim with the key prefixes that a reader or a writer may access.
     prefixesClaim: ""
-    # -- Claim with the prefixes of keys that a writer may write, where they are fewer.
+    # -- Claim with the key prefixes that a writer may write, if the writer may write fewer keys than it may read.
     writePrefixesClaim: ""
-    # -- Whether a token without that claim of prefixes opens no keys. Off: it opens all of them.
+    # -- If true, a token without the prefixes claim cannot access any key. If false, such a token can access all keys.
     prefixesRequired: true
-    # -- By how much the clock of the issuer may differ.
+    # -- Largest accepted difference between the clocks of the issuer and the server.
     clockSkew: ""
-  # -- In mode `jwt`: further issuers by name, each with the values of `security.jwt`. All issuers then need an `issuerUri`.
+  # -- In mode `jwt`, additional issuers by name. Each issuer takes the same values as `security.jwt`. With additional
+  # issuers, every issuer needs an `issuerUri`.
   issuers: {}
   testTokenSecret:
-    # -- Secret with a token for `helm test`, unless the mode is `none`; empty for the generated admin token. It needs
-    # the role `writer`, for keys that begin with `varve-smoke-test/`.
+    # -- Secret with the token that `helm test` uses, unless the mode is `none`. If empty, the test uses the generated admin
+    # token. The token needs the role `writer` for the prefix `varve-smoke-test/`.
     name: ""
-    # -- Key of the token in it.
+    # -- Key of the token in the Secret for `helm test`.
     key: token
 
 tls:
-  # -- HTTPS on the port of the API. The nodes always use TLS between them; the port of metrics and probes stays plain HTTP.
+  # -- Enables HTTPS on the API port. Connections between the nodes always use TLS, and the port for metrics and probes
+  # always uses plain HTTP.
   enabled: false
-  # -- Secret of type `kubernetes.io/tls` for the nodes and the API; generated if neither this nor `certManager` is set.
-  # See "Certificates".
+  # -- Secret of type `kubernetes.io/tls` with the certificate for the nodes and the API. If neither this value nor
+  # `certManager` is set, the chart generates a certificate. See "Certificates".
   existingSecret: ""
   ca:
-    # -- Secret with the certificate authority, for the nodes and the pod of `helm test`; the one of TLS if it is empty.
+    # -- Secret with the certificate authority that the nodes and the pod of `helm test` trust. If empty, the authority is
+    # read from the Secret that contains the certificate.
     existingSecret: ""
-    # -- Key of the certificate authority in it.
+    # -- Key under which the Secret contains the certificate authority.
     key: ca.crt
   clients:
-    # -- PEM file with the authorities of client certificates, and in a cluster that of the nodes; mount it by `extraVolumes`.
-    # With it the API asks clients for a certificate, but does not require one.
+    # -- PEM file with the authorities that sign client certificates. In a cluster, the file must also contain the authority
+    # of the nodes. Mount the file with `extraVolumes`. If this value is set, the API asks clients for a certificate, but
+    # does not require a certificate.
     caLocation: ""
-    # -- In a cluster whose callers have certificates: the subject of the nodes' certificate, such as `CN=varve-nodes`.
-    # cert-manager is asked for this subject.
+    # -- Subject of the nodes' certificate, such as `CN=varve-nodes`. A cluster needs this value if callers authenticate with
+    # certificates. With cert-manager, the chart requests a certificate with this subject.
     nodeSubject: ""
   certManager:
-    # -- Let cert-manager make the Secret.
+    # -- Lets cert-manager issue the certificate and create its Secret.
     enabled: false
     issuerRef:
       # -- Name of the issuer.
@@ -107,116 +115,129 @@ tls:
       kind: ClusterIssuer
       # -- API group of the issuer.
       group: cert-manager.io
-    # -- Names in the certificate beside those of the Services.
+    # -- Host names to include in the certificate, in addition to the names of the Services.
     dnsNames: []
     # -- How long a certificate is valid.
     duration: 2160h
-    # -- How long before its end it is renewed.
+    # -- How long before its expiry the certificate is renewed.
     renewBefore: 720h
 
 durability:
-  # -- `wal-on`: a commit is in the log before it is acknowledged. `wal-off`: a crash loses what is not flushed.
+  # -- With `wal-on`, each commit is written to the commit log before it is acknowledged. With `wal-off`, a crash loses the
+  # commits that are not flushed.
   profile: wal-on
-  # -- With `wal-on`: `commit` waits for stable storage, `interval` does not.
+  # -- Applies to `wal-on`. With `commit`, each commit waits until the commit log is synced to disk. With `interval`, commits
+  # do not wait for the sync.
   sync: commit
-  # -- With sync `interval`: how often the log is synced. Empty, here and below: the service's own default.
+  # -- Time between two syncs of the commit log if `sync` is `interval`. For this value and the following values, an empty
+  # value selects the server's default.
   syncInterval: ""
 flush:
   # -- Time between two flushes, such as `60s`.
   interval: ""
-  # -- Unflushed bytes of heap at which a flush begins, such as `64MB`. The default follows the memory limit.
+  # -- Size of unflushed data in the heap at which a flush begins, such as `64MB`. The default depends on the memory limit.
   maxBytes: ""
-  # -- With `wal-on`: the timer leaves less than this unflushed.
+  # -- With `wal-on`, a scheduled flush is postponed for up to two minutes while less than this amount of data is unflushed.
   minBytes: ""
 prune:
   # -- Time between two prunes.
   interval: ""
-  # -- How long a version stays after it was superseded. Empty keeps the store's value, at first 7 days.
+  # -- How long a version is retained after it was overwritten or deleted. If empty, the store keeps its current setting,
+  # which is initially 7 days.
   keepAge: ""
-  # -- Newest versions of a key that stay at any age. 0 keeps the store's value, at first 10.
+  # -- Number of the newest versions of each key that are retained regardless of their age. If 0, the store keeps its current
+  # setting, which is initially 10.
   keepVersions: 0
-  # -- Bound on history, such as `50GB`. Empty keeps the store's value, at first 10 GB or a quarter of the volume or quota.
+  # -- Maximum size of history, such as `50GB`. If empty, the store keeps its current setting, which is initially 10 GB, but
+  # at most a quarter of the volume or the quota.
   maxHistoryBytes: ""
   # -- Retention by prefix, such as `[{prefix: config/, keepAge: 365d}]`. `null` keeps the store's rules, and `[]` removes them.
   rules: null
 disk:
-  # -- What must stay free on the volume, but never more than an eighth of it; below it writes get 507.
+  # -- Space that must stay free on the volume; writes get 507 when less space is free. The server reserves at most an eighth
+  # of the volume.
   reserve: ""
-  # -- How large the store may become before writes get 507. Without persistence the default is a third of `sizeLimit`.
+  # -- Size of the store at which writes get 507. Without persistence, the default is a third of
+  # `persistence.emptyDir.sizeLimit`.
   maxStoreBytes: ""
 perCaller:
-  # -- Requests per second of each caller on each pod; 0 for no limit.
+  # -- Maximum requests per second for each caller on each pod; 0 for no limit.
   requestsPerSecond: 0
-  # -- Bytes per second of each caller on each pod, such as `10MB`; empty for no limit.
+  # -- Maximum bytes per second for each caller on each pod, such as `10MB`; empty for no limit.
   bytesPerSecond: ""
-  # -- Open transactions of each caller; 0 for no limit.
+  # -- Maximum number of open transactions for each caller; 0 for no limit.
   transactions: 0
-  # -- Watchers of each caller on each pod; 0 for the service's own default.
+  # -- Maximum number of watchers for each caller on each pod; 0 for the server's default.
   watchers: 0
-# -- Mirrors of ranges of other stores, by name. Each has `url` and `prefix`, and optionally `into`, `overwrite: true`, and
-# `tokenSecret`, a Secret whose key `token` holds a token for the source.
+# -- Mirrors of key ranges of other stores, by name. Each mirror has a `url` and a `prefix`, and optionally `into`,
+# `overwrite: true` and `tokenSecret`. `tokenSecret` names a Secret whose key `token` contains a token for the source.
 mirrors: {}
 evm:
   # -- Runs Ethereum contracts on the store, with JSON-RPC at `/v1/evm/<chain>`. See "Contracts".
   enabled: false
-  # -- Name of the chain. Its keys begin with `evm/<chain>/`.
+  # -- Name of the chain. The keys of the chain begin with `evm/<chain>/`.
   chain: main
   # -- The chain id that transactions are signed for.
   chainId: 1337
-  # -- Rules of the machine: `shanghai`, `cancun`, `prague` or `osaka`.
+  # -- Ethereum fork whose rules the EVM follows: `shanghai`, `cancun`, `prague` or `osaka`.
   fork: osaka
-  # -- Makes a development chain: it funds accounts whose keys are public, and every writer can rewind it.
+  # -- Creates a development chain. Such a chain funds accounts whose private keys are public, and every writer can rewind
+  # the chain.
   dev: false
-  # -- Keeps a Merkle-Patricia trie, for state roots and `eth_getProof`.
+  # -- Maintains a Merkle-Patricia trie, which is needed for state roots and `eth_getProof`.
   stateRoot: false
-  # -- Wei of each account in the first block, by address. Put both in quotes, or YAML reads them as numbers.
+  # -- Initial balance of each account in wei, by address. Put both the address and the balance in quotes, because YAML
+  # otherwise reads them as numbers.
   balances: {}
   block:
-    # -- Time between two blocks, such as `1s`; empty for one block for each transaction.
+    # -- Time between two blocks, such as `1s`. If empty, each transaction gets its own block.
     interval: ""
-    # -- Gas limit of a block; 0 for the service's own default.
+    # -- Gas limit of a block; 0 for the server's default.
     gasLimit: 0
 etcd:
-  # -- Serves etcd's v3 gRPC API, with the TLS, the tokens and the clients of the API. See "etcd clients".
+  # -- Serves etcd's v3 gRPC API, with the same TLS, tokens and allowed clients as the HTTP API. See "etcd clients".
   enabled: false
-  # -- Its port in the Service. The pods listen on 2379.
+  # -- Port of the etcd API in the Service. The pods always listen on 2379.
   port: 2379
-  # -- Its port on the nodes for `NodePort` and `LoadBalancer`; 0 lets the cluster choose.
+  # -- Node port of the etcd API, for the Service types `NodePort` and `LoadBalancer`. If 0, Kubernetes chooses the port.
   nodePort: 0
-  # -- URL that the member list gives to clients, such as that of a load balancer; empty for the name of each pod.
+  # -- URL that etcd's member list gives to clients, such as the URL of a load balancer. If empty, the list has the host name
+  # of each pod.
   advertiseUrl: ""
-# -- Any settings of the service, as in `application.yml`; they win over those above. No secrets: they are an
-# annotation of the pod.
+# -- Any settings of the server, written as in `application.yml`. These settings override the values above. Do not put
+# secrets here, because the settings are stored in an annotation of the pod.
 config: {}
 # -- `text`, or `json` for logs in the Elastic Common Schema.
 logFormat: text
-# -- Options of the JVM. The heap follows the memory limit by itself.
+# -- Options for the JVM. You need not set the heap size, because it is derived from the memory limit.
 javaOptions: ""
 tracing:
-  # -- URL with path that takes traces as OTLP over HTTP, such as `http://collector.tracing:4318/v1/traces`; empty
-  # for none.
+  # -- URL, including the path, of a collector that accepts traces as OTLP over HTTP, such as
+  # `http://collector.tracing:4318/v1/traces`. If empty, tracing is off.
   endpoint: ""
-  # -- Part of the requests that is traced, 0 to 1; empty for the service's own default.
+  # -- Fraction of the requests that are traced, from 0 to 1; empty for the server's default.
   sampling: ""
 
 scrub:
-  # -- Least time between two passes that verify all files; `0s` for none, empty for the service's own default.
+  # -- Minimum time between two runs of the scrub, which verifies all files. `0s` turns the scrub off, and an empty value
+  # selects the server's default.
   interval: ""
-  # -- What the scrub reads in a second, such as `32MB`; empty for the service's own default.
+  # -- Bytes that the scrub reads per second, such as `32MB`; empty for the server's default.
   rate: ""
 
 backup:
-  # -- Where the store is backed up continuously: `s3://bucket/path`, or `file:/path` on one of `extraVolumes`; empty for no backup.
-  # See "Backups".
+  # -- Destination of the continuous backup: `s3://bucket/path`, or `file:/path` on a volume from `extraVolumes`. If empty,
+  # the store is not backed up. See "Backups".
   url: ""
   # -- URL of an S3 server other than Amazon's, such as `https://s3.example.com`. Also used by `restore`.
   endpoint: ""
   # -- Region of the bucket. Also used by `restore`.
   region: ""
-  # -- Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`; empty for the identity of the ServiceAccount. Also used by
-  # `restore`.
+  # -- Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. If empty, the pods use the identity of their
+  # ServiceAccount. Also used by `restore`.
   existingSecret: ""
-  # -- Time between two uploaded checkpoints, such as `6h`. Empty, here and below: the service's own default.
+  # -- Time between two uploaded checkpoints, such as `6h`. For this value and the following values, an empty value selects
+  # the server's default.
   interval: ""
   # -- Longest time between two uploads of the commit log, such as `10s`.
   logInterval: ""
@@ -225,58 +246,63 @@ backup:
   # -- How much of the commit log each pod keeps while the bucket is unreachable, such as `2GB`.
   maxLogBytes: ""
 restore:
-  # -- Backup from which a new release starts, such as `s3://bucket/path/STORE_ID`. It never replaces a store. See "Start from a backup".
+  # -- Backup from which a new release starts, such as `s3://bucket/path/STORE_ID`. An existing store is never replaced. See
+  # "Start from a backup".
   from: ""
-  # -- Time in RFC 3339 or revision to restore; empty for the newest that the backup has.
+  # -- Time (in RFC 3339 format) or revision to restore. If empty, the newest moment in the backup is restored.
   to: ""
-  # -- Seconds that the startup probe waits longer while `restore.from` is set.
+  # -- Additional seconds that the startup probe allows while `restore.from` is set.
   timeoutSeconds: 86400
 
 checkpoints:
-  # -- The service makes a checkpoint so often by itself, such as `6h`; empty for never.
+  # -- Time between two scheduled checkpoints, such as `6h`. If empty, the server creates no scheduled checkpoints.
   interval: ""
-  # -- Scheduled checkpoints that stay; 0 for the service's own default.
+  # -- Number of scheduled checkpoints to retain; 0 for the server's default.
   keep: 0
-  # -- Whether each is verified once it is made.
+  # -- Whether the server verifies each checkpoint after creating it.
   verify: true
   volume:
-    # -- Keep checkpoints on a volume of their own. Files are copied then, not linked. Off: in the volume of the data.
+    # -- Keeps checkpoints on a separate volume, where each checkpoint is a full copy of the store. If false, checkpoints are
+    # on the data volume, and consist of hard links.
     enabled: false
-    # -- Claim to use instead of a new one.
+    # -- Existing volume claim to use for checkpoints, instead of creating a claim.
     existingClaim: ""
-    # -- Storage class of the new claim; empty for the default of the cluster, `-` for none.
+    # -- Storage class of the claim for checkpoints. An empty value selects the default storage class, and `-` selects no
+    # storage class.
     storageClass: ""
-    # -- Access modes of the new claim.
+    # -- Access modes of the claim for checkpoints.
     accessModes:
       - ReadWriteOnce
-    # -- Size of the new claim.
+    # -- Size of the claim for checkpoints.
     size: 20Gi
-    # -- Annotations of the new claim. It stays when the release is deleted.
+    # -- Annotations of the claim for checkpoints. The claim stays when the release is deleted.
     annotations: {}
 
 persistence:
-  # -- Off: data lives in an `emptyDir` and goes with the pod.
+  # -- Keeps the data on a persistent volume. If false, the data is in an `emptyDir`, and is lost when the pod is deleted.
   enabled: true
-  # -- Claim to use instead of a new one.
+  # -- Existing volume claim to use for the data, instead of creating a claim.
   existingClaim: ""
-  # -- Storage class; empty for the default of the cluster, `-` for none.
+  # -- Storage class of the data volume. An empty value selects the default storage class, and `-` selects no storage class.
   storageClass: ""
-  # -- Access modes. `ReadWriteOncePod` also keeps pods of others on the same node away.
+  # -- Access modes of the data volume. `ReadWriteOncePod` also prevents other pods on the same Kubernetes node from mounting
+  # the volume.
   accessModes:
     - ReadWriteOnce
-  # -- Size. A StatefulSet cannot change it later: see "Grow a volume".
+  # -- Size of the data volume. An upgrade cannot simply change the size; see "Grow a volume".
   size: 10Gi
-  # -- Annotations of the claim; as fixed as the size.
+  # -- Annotations of the volume claim. An upgrade cannot change them.
   annotations: {}
-  # -- Selector of the volume; as fixed as the size.
+  # -- Selector for the persistent volume. An upgrade cannot change the selector.
   selector: {}
   retentionPolicy:
     # -- What happens to the claim when the StatefulSet is deleted: `Retain` or `Delete`.
     whenDeleted: Retain
-    # -- What happens to it when the StatefulSet is scaled down. Only `Retain` is accepted.
+    # -- What happens to the claim when the StatefulSet is scaled down. Only `Retain` is accepted.
     whenScaled: Retain
   emptyDir:
-    # -- Bound of the `emptyDir`; a pod that exceeds it is evicted, so writes get 507 well before.
+    # -- Size limit of the `emptyDir`. Kubernetes evicts a pod that exceeds this limit, so the server refuses writes with 507
+    # well before the limit is reached.
     sizeLimit: 2Gi
     # -- `Memory` for a RAM disk, which counts against the memory limit.
     medium: ""
@@ -286,7 +312,7 @@ service:
   type: ClusterIP
   # -- Port of the API.
   port: 8080
-  # -- Port on the nodes for `NodePort` and `LoadBalancer`; 0 lets the cluster choose.
+  # -- Node port of the API, for the Service types `NodePort` and `LoadBalancer`. If 0, Kubernetes chooses the port.
   nodePort: 0
   # -- Annotations of the Service.
   annotations: {}
@@ -294,109 +320,122 @@ service:
   loadBalancerClass: ""
   # -- Addresses that may reach the load balancer.
   loadBalancerSourceRanges: []
-  # -- `Local` keeps the addresses of clients; empty for the default.
+  # -- `Local` preserves the IP addresses of clients; empty for the default of Kubernetes.
   externalTrafficPolicy: ""
 
 ingress:
-  # -- An Ingress for the API. With `tls.enabled` tell the controller that the backend speaks HTTPS.
+  # -- Creates an Ingress for the API. If `tls.enabled` is set, configure the ingress controller to connect to the backend
+  # with HTTPS.
   enabled: false
   # -- Class of the Ingress.
   className: ""
   # -- Annotations of the Ingress.
   annotations: {}
-  # -- Hosts, each with `host` and `paths` of `path` and `pathType`.
+  # -- Hosts of the Ingress. Each entry has a `host` and a list of `paths`, and each path has a `path` and a `pathType`.
   hosts: []
   # -- Certificates of the Ingress, as in its `spec.tls`.
   tls: []
 
 metrics:
-  # -- The Service of the port of metrics. The port itself is always there.
+  # -- Creates a Service for the metrics port. The pods serve metrics on that port even without the Service.
   enabled: true
   service:
-    # -- Annotations of the Service of metrics.
+    # -- Annotations of the metrics Service.
     annotations: {}
   serviceMonitor:
-    # -- A ServiceMonitor for the Prometheus Operator.
+    # -- Creates a ServiceMonitor for the Prometheus Operator.
     enabled: false
-    # -- Namespace of the ServiceMonitor; that of the release if it is empty. The Secret of the token must be there too.
+    # -- Namespace of the ServiceMonitor; empty for the namespace of the release. The Secret with the token must be in the
+    # same namespace as the ServiceMonitor.
     namespace: ""
-    # -- Labels that the Prometheus selects by.
+    # -- Labels by which your Prometheus selects the ServiceMonitor.
     labels: {}
     # -- Time between two scrapes.
     interval: 15s
     # -- How long a scrape may take.
     scrapeTimeout: 10s
     tokenSecret:
-      # -- Secret with a token of the role `metrics`; empty for a generated one.
+      # -- Secret with a token that has the role `metrics`. If empty, the chart generates such a token.
       name: ""
-      # -- Key of the token in it.
+      # -- Key of the metrics token in its Secret.
       key: token
-    # -- Relabelings after those of the chart.
+    # -- Relabelings of targets, which are applied after the chart's own relabelings.
     relabelings: []
     # -- Relabelings of metrics.
     metricRelabelings: []
   prometheusRule:
-    # -- The alert rules. They cover all releases that a Prometheus scrapes, so enable them in one release.
+    # -- Creates a PrometheusRule with the alert rules. Enable the rules in only one release, because they cover all releases
+    # that a Prometheus scrapes.
     enabled: false
-    # -- Namespace of the rules; that of the release if it is empty.
+    # -- Namespace of the PrometheusRule; empty for the namespace of the release.
     namespace: ""
-    # -- Labels that the Prometheus selects by.
+    # -- Labels by which your Prometheus selects the PrometheusRule.
     labels: {}
-    # -- Address of the runbooks, up to the `#`, such as `https://git.example.com/varve/blob/main/docs/monitoring/runbooks.md`.
+    # -- URL of the page with the runbooks, without a `#` fragment, such as
+    # `https://git.example.com/varve/blob/main/docs/monitoring/runbooks.md`.
     runbookUrl: ""
   dashboard:
-    # -- A ConfigMap with the dashboard, for the sidecar of Grafana. As with the rules, one is enough.
+    # -- Creates a ConfigMap with the dashboard, for Grafana's sidecar. Enable the dashboard in only one release.
     enabled: false
-    # -- Namespace of the ConfigMap; that of the release if it is empty.
+    # -- Namespace of the dashboard's ConfigMap; empty for the namespace of the release.
     namespace: ""
-    # -- Labels that the sidecar selects by.
+    # -- Labels by which Grafana's sidecar selects the ConfigMap.
     labels:
       grafana_dashboard: "1"
-    # -- Annotations, such as the folder in Grafana.
+    # -- Annotations of the dashboard's ConfigMap, for instance to choose the folder in Grafana.
     annotations: {}
 
 networkPolicy:
-  # -- Allow only what is named here. Needs a network plugin that enforces policies.
+  # -- Creates a NetworkPolicy that allows only the connections in the following values. Needs a network plugin that enforces
+  # policies.
   enabled: false
-  # -- Who may reach the API and the etcd port; pods of the release always may. The default is every pod of the namespace.
+  # -- Peers that may connect to the API port and the etcd port. The default is every pod in the namespace. The pods of the
+  # release may always connect.
   clients:
     - podSelector: {}
-  # -- Who may reach the port of metrics.
+  # -- Peers that may connect to the metrics port.
   monitoring:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: monitoring
-  # -- Where DNS is; everywhere if it is empty.
+  # -- Peers that provide DNS. If empty, the pods may send DNS queries to any address.
   dns:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: kube-system
-  # -- Where the collector of traces is; everywhere, on the port of `tracing.endpoint`, if it is empty.
+  # -- Peers that run the trace collector. If empty, the pods may connect to any address on the port of `tracing.endpoint`.
   tracing: []
-  # -- Where the sources of `mirrors` are; everywhere, on the ports of their URLs, if it is empty.
+  # -- Peers that run the sources of `mirrors`. If empty, the pods may connect to any address on the ports in the URLs of the
+  # sources.
   sources: []
-  # -- Where the S3 server is, and without `backup.existingSecret` the token service; everywhere, on their ports, if it is empty.
+  # -- Peers that run the S3 server and, if `backup.existingSecret` is empty, the token service that issues the credentials.
+  # If empty, the pods may connect to any address on the ports of these services.
   backup: []
-  # -- In mode `jwt`: where the OAuth 2 server is; everywhere, on the port of its URI, if it is empty.
+  # -- In mode `jwt`, peers that run the OAuth 2 server. If empty, the pods may connect to any address on the port in the
+  # issuer's URI.
   issuer: []
-  # -- More rules for what comes in.
+  # -- Additional rules for incoming connections.
   extraIngress: []
-  # -- More rules for what goes out.
+  # -- Additional rules for outgoing connections.
   extraEgress: []
 
 podDisruptionBudget:
-  # -- Allow drains to evict one pod at a time: never a second node of a cluster, and always a single store.
+  # -- Creates a PodDisruptionBudget that lets a drain evict one pod at a time. A drain then cannot evict a second pod of a
+  # cluster while one pod is down, but can always evict a single server.
   enabled: true
 
 serviceAccount:
-  # -- A ServiceAccount for the pods. Varve never talks to the API of Kubernetes and gets no token for it.
+  # -- Creates a ServiceAccount for the pods. The pods get no token for the Kubernetes API, because Varve never calls that
+  # API.
   create: true
-  # -- Its name; made from that of the release if it is empty, `default` if none is created.
+  # -- Name of the ServiceAccount. If empty, the name is derived from the name of the release, or is `default` if the chart
+  # creates no ServiceAccount.
   name: ""
-  # -- Its annotations, such as `eks.amazonaws.com/role-arn` for the bucket of `backup`.
+  # -- Annotations of the ServiceAccount, such as `eks.amazonaws.com/role-arn` for access to the backup bucket.
   annotations: {}
 
-# -- Resources. The service sizes its heap and caches by the memory limit; 256Mi is the smallest that works, and 384Mi in a cluster.
+# -- Resources of the server's container. The server derives the sizes of its heap and caches from the memory limit, which
+# must be at least 256Mi for a single server and 384Mi in a cluster.
 resources:
   requests:
     cpu: 500m
@@ -404,7 +443,7 @@ resources:
   limits:
     memory: 1536Mi
 
-# -- Security of the pod.
+# -- Security context of the pods.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -413,7 +452,7 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
-# -- Security of every container of the chart.
+# -- Security context of every container of the chart.
 containerSecurityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
@@ -426,77 +465,82 @@ containerSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
-# -- Times of the startup probe. Nothing listens before the log is replayed: ten minutes for that.
+# -- Timing of the startup probe. The default allows ten minutes, because the server does not listen until it has replayed
+# its commit log.
 startupProbe:
   periodSeconds: 1
   timeoutSeconds: 3
   failureThreshold: 600
   terminationGracePeriodSeconds: 15
-# -- Times of the liveness probe. It says nothing about the store: a restart frees no disk space. Its own grace
-# period keeps a hung container from using that of the pod.
+# -- Timing of the liveness probe. The probe ignores the state of the store, because a restart would not solve a problem such
+# as a full disk. The probe has its own short grace period, so that a hung container is not given the long grace period of
+# the pod.
 livenessProbe:
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
   terminationGracePeriodSeconds: 15
-# -- Times of the readiness probe.
+# -- Timing of the readiness probe.
 readinessProbe:
   periodSeconds: 1
   timeoutSeconds: 3
   failureThreshold: 15
 
 shutdown:
-  # -- Seconds that a stopping node keeps working at most, until the others have a majority without it.
+  # -- Maximum number of seconds for which a stopping pod keeps working while it waits for the other pods to have a majority
+  # without it.
   stopTimeoutSeconds: 900
-  # -- Seconds for each of three phases: running requests, jobs, the last flush.
+  # -- Seconds allowed for each of the three phases of a shutdown: finishing the running requests, finishing the background
+  # jobs, and the last flush.
   phaseTimeoutSeconds: 20
-  # -- Seconds that the pod still serves after it is taken out of the Services, before it is told to stop.
+  # -- Seconds for which a pod keeps serving after it was removed from the Services, before the server is told to stop.
   preStopSleepSeconds: 5
-# -- Seconds for the stop itself; above three phases and the sleep before them. The grace period of the pod is this
-# plus `shutdown.stopTimeoutSeconds`.
+# -- Seconds allowed for the shutdown. Must exceed three times `shutdown.phaseTimeoutSeconds` plus
+# `shutdown.preStopSleepSeconds`. The grace period of the pod is this value plus `shutdown.stopTimeoutSeconds`.
 terminationGracePeriodSeconds: 75
 
 # -- Size of the `emptyDir` at /tmp.
 tmpSizeLimit: 64Mi
-# -- Run `sleep` instead of the service, to look at a volume. See "Inspect a pod that does not start".
+# -- Runs `sleep` instead of the server, so that you can inspect the volume. See "Inspect a pod that does not start".
 diagnosticMode: false
 
-# -- Nodes to run on.
+# -- Node selector of the pods.
 nodeSelector: {}
-# -- Taints to tolerate.
+# -- Tolerations of the pods.
 tolerations: []
 # -- Affinity of the pod.
 affinity: {}
-# -- Spread of the pods; by default over hosts. A constraint without `labelSelector` selects the pods of the release.
+# -- Topology spread constraints of the pods. By default, the pods are spread over hosts. A constraint without
+# `labelSelector` selects the pods of the release.
 topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: kubernetes.io/hostname
     whenUnsatisfiable: ScheduleAnyway
-# -- Priority of the pod.
+# -- Priority class of the pods.
 priorityClassName: ""
 # -- Annotations of the pod.
 podAnnotations: {}
 # -- Labels of the pod.
 podLabels: {}
-# -- Environment variables, as in a container.
+# -- Additional environment variables of the server, in the format of a container's `env`.
 extraEnv: []
-# -- ConfigMaps and Secrets as environment variables, as in a container.
+# -- ConfigMaps and Secrets to load as environment variables, in the format of a container's `envFrom`.
 extraEnvFrom: []
-# -- More volumes of the pod.
+# -- Additional volumes of the pod.
 extraVolumes: []
-# -- More mounts of the container.
+# -- Additional volume mounts of the server's container.
 extraVolumeMounts: []
-# -- More containers of the pod.
+# -- Additional containers of the pod.
 extraContainers: []
-# -- Containers that run first.
+# -- Init containers, which run before the server starts.
 initContainers: []
-# -- More objects, as maps or as text; both may be templates.
+# -- Additional Kubernetes objects, each given as a map or as a string. Both forms may contain Helm templates.
 extraDeploy: []
 
 tests:
-  # -- The pod of `helm test`.
+  # -- Includes the pod that `helm test` runs.
   enabled: true
-  # -- Resources of that pod, and of the one that checks a rollback.
+  # -- Resources of the pod of `helm test`, and of the pod that checks a rollback.
   resources:
     requests:
       cpu: 10m

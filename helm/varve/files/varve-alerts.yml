@@ -1,5 +1,5 @@
 # Alert rules of Varve, for Prometheus 2.42 and newer. docs/monitoring/runbooks.md explains each alert and what to do about it.
-# Each alert reports harm that an operator must act on. Causes, such as slow syncs or busy processors, are on the dashboard.
+# Each alert reports a problem that an operator must act on. Possible causes, such as slow syncs, are on the dashboard.
 #
 # runbook_url is relative to this repository. If your tools need absolute URLs, replace the base, which is the same in
 # every rule:
@@ -11,13 +11,14 @@
 # Prometheus renames Varve's own label "job" to "exported_job" unless the scrape configuration has honor_labels: true.
 # The rules about jobs work either way.
 #
-# There are no series of 5xx before the first one, so the rules about them use 0 * sum(varve_build_info) instead.
+# The series for 5xx responses do not exist before the first such response, so the rules about errors fall back to
+# 0 * sum(varve_build_info).
 # Ratios have a lower bound for the denominator, clamp_min(...), so that one failure among few requests raises no alert.
-# sgn(x) is 1 if a quota or an interval is set, and 0 if it is 0, which means none.
+# sgn(x) is 1 if a quota or an interval is set, and 0 if the quota or the interval is turned off.
 #
-# The rules of varve-cluster treat the instances of one scrape job in one namespace as the nodes of one cluster. So scrape
-# each cluster by a separate job, as the Helm chart does: in a shared job, one cluster would hide the loss of another's node.
-# A standalone store has none of their series.
+# The rules of varve-cluster treat the instances of one scrape job in one namespace as the nodes of one cluster. Scrape each
+# cluster with a separate job, as the Helm chart does, because in a shared job the nodes of one cluster would hide the loss of
+# a node in another cluster. A single server exports none of the series that these rules use.
 groups:
   - name: varve-availability
     rules:
@@ -58,7 +59,7 @@ groups:
           severity: warning
         annotations:
           summary: The scrub has found corrupt or unreadable files on {{ $labels.instance }}.
-          description: The log of the service names them. The disk may be failing.
+          description: The server's log names the files. The disk may be failing.
           runbook_url: docs/monitoring/runbooks.md#varvestoredamaged
 
       - alert: VarveWritesRefused
@@ -77,13 +78,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A write to the log hangs on {{ $labels.instance }}.
+          summary: A write to the commit log hangs on {{ $labels.instance }}.
           description: The disk has not completed a write for a minute. Commits wait, and then get 503 with an unknown outcome.
           runbook_url: docs/monitoring/runbooks.md#varvewritesstuck
 
   - name: varve-requests
     rules:
-      # Without scans, history and bulk loads, whose duration depends on how much they are asked for.
+      # Excludes scans, history and bulk loads, because their duration depends on the amount of data.
       - alert: VarveRequestsSlow
         expr: >-
           histogram_quantile(0.99, sum by (namespace, instance, le) (rate(http_server_requests_seconds_bucket{
@@ -94,7 +95,7 @@ groups:
           severity: critical
         annotations:
           summary: Requests are slow on {{ $labels.instance }}.
-          description: One short request in a hundred takes {{ $value | humanizeDuration }} or more.
+          description: The slowest 1 % of short requests take {{ $value | humanizeDuration }} or more.
           runbook_url: docs/monitoring/runbooks.md#varverequestsslow
 
       - alert: VarveErrorRatio
@@ -146,7 +147,7 @@ groups:
           severity: warning
         annotations:
           summary: The table {{ $labels.table }} on {{ $labels.instance }} is nearly full.
-          description: "{{ $value | humanizePercentage }} of it is used. From 90 %, new work of its largest caller may be refused."
+          description: "{{ $value | humanizePercentage }} of the table is used. From 90 %, new requests of the caller that uses the most may be refused."
           runbook_url: docs/monitoring/runbooks.md#varvetablenearlyfull
 
       - alert: VarveQuotaNearlyFull
@@ -158,7 +159,7 @@ groups:
           severity: critical
         annotations:
           summary: The store on {{ $labels.instance }} has nearly used up its quota.
-          description: It uses {{ $value | humanize1024 }}B, more than 95 % of varve.disk.max-store-bytes. At that limit writes get 507.
+          description: The store uses {{ $value | humanize1024 }}B, more than 95 % of varve.disk.max-store-bytes. At that limit, writes get 507.
           runbook_url: docs/monitoring/runbooks.md#varvequotanearlyfull
 
       - alert: VarveDiskLow
@@ -168,7 +169,7 @@ groups:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.instance }} is filling up.
-          description: "{{ $value | humanizePercentage }} of it is free."
+          description: "{{ $value | humanizePercentage }} of the disk is free."
           runbook_url: docs/monitoring/runbooks.md#varvedisklow
 
       - alert: VarveDiskLow
@@ -178,7 +179,7 @@ groups:
           severity: critical
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full.
-          description: "{{ $value | humanizePercentage }} of it is free. Below varve.disk.reserve writes get 507."
+          description: "{{ $value | humanizePercentage }} of the disk is free. When less than varve.disk.reserve is free, writes get 507."
           runbook_url: docs/monitoring/runbooks.md#varvedisklow
 
       - alert: VarveMemoryHigh
@@ -190,10 +191,10 @@ groups:
           severity: warning
         annotations:
           summary: Varve on {{ $labels.instance }} uses more memory than its budget.
-          description: Its resident memory is {{ $value | humanize1024 }}B, a quarter more than its settings should need.
+          description: The resident memory of the process is {{ $value | humanize1024 }}B, over 25 % more than the server should need with its settings.
           runbook_url: docs/monitoring/runbooks.md#varvememoryhigh
 
-      # The budget may be nearly the whole limit of a container, and may be used up, so a lower threshold would mislead.
+      # A lower threshold would cause false alerts, because a healthy server may use nearly all of its container's limit.
       - alert: VarveMemoryHigh
         expr: >-
           max by (namespace, instance) (varve_process_rss_bytes)
@@ -203,7 +204,7 @@ groups:
           severity: critical
         annotations:
           summary: Varve on {{ $labels.instance }} has nearly reached its memory limit.
-          description: Its resident memory is {{ $value | humanize1024 }}B, more than 95 % of the limit. Above the limit the process is killed.
+          description: The resident memory of the process is {{ $value | humanize1024 }}B, more than 95 % of the limit. Above the limit, the process is killed.
           runbook_url: docs/monitoring/runbooks.md#varvememoryhigh
 
   - name: varve-jobs
@@ -226,7 +227,7 @@ groups:
           severity: warning
         annotations:
           summary: The job {{ $labels.job }} fails on {{ $labels.instance }}.
-          description: It has failed three times in a row, or has not succeeded for three intervals and a quarter of an hour.
+          description: The job has failed three times in a row, or has not succeeded for three of its intervals plus 15 minutes.
           runbook_url: docs/monitoring/runbooks.md#varvejobfailing
 
       - alert: VarveVerifyFailed
@@ -251,7 +252,7 @@ groups:
           severity: warning
         annotations:
           summary: The backup of {{ $labels.instance }} is behind.
-          description: The newest moment that it can restore was {{ $value | humanizeDuration }} ago.
+          description: The newest moment that can be restored was {{ $value | humanizeDuration }} ago.
           runbook_url: docs/monitoring/runbooks.md#varvebackupstale
 
       - alert: VarveBackupStale
@@ -263,12 +264,12 @@ groups:
           severity: critical
         annotations:
           summary: The backup of {{ $labels.instance }} is more than an hour behind.
-          description: The newest moment that it can restore was {{ $value | humanizeDuration }} ago.
+          description: The newest moment that can be restored was {{ $value | humanizeDuration }} ago.
           runbook_url: docs/monitoring/runbooks.md#varvebackupstale
 
   - name: varve-security
     rules:
-      # The time is 0 without a certificate. The Helm chart has cert-manager renew 30 days before the end.
+      # The metric is 0 if the server has no certificate. With the Helm chart, cert-manager renews 30 days before the expiry.
       - alert: VarveCertificateExpiring
         expr: >-
           max by (namespace, instance) (varve_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
@@ -278,7 +279,7 @@ groups:
           severity: warning
         annotations:
           summary: A certificate of {{ $labels.instance }} expires within two weeks.
-          description: It has {{ $value | humanizeDuration }} left. After that, clients and other nodes refuse to connect.
+          description: The remaining validity of the certificate is {{ $value | humanizeDuration }}. After its expiry, clients and other nodes refuse to connect.
           runbook_url: docs/monitoring/runbooks.md#varvecertificateexpiring
 
       - alert: VarveCertificateExpiring
@@ -290,7 +291,7 @@ groups:
           severity: critical
         annotations:
           summary: A certificate of {{ $labels.instance }} expires within three days, or has expired.
-          description: It has {{ $value | humanizeDuration }} left. After that, clients and other nodes refuse to connect.
+          description: The remaining validity of the certificate is {{ $value | humanizeDuration }}. After its expiry, clients and other nodes refuse to connect.
           runbook_url: docs/monitoring/runbooks.md#varvecertificateexpiring
 
       - alert: VarveReloadFailing
@@ -300,7 +301,7 @@ groups:
           severity: warning
         annotations:
           summary: Varve on {{ $labels.instance }} cannot reload its {{ $labels.type }}.
-          description: Changes do not take effect, so a revoked token or key may still be accepted. The log has the reason.
+          description: Changes do not take effect, so a revoked token or key may still be accepted. The server's log has the reason.
           runbook_url: docs/monitoring/runbooks.md#varvereloadfailing
 
       - alert: VarveClockOffset
@@ -310,7 +311,7 @@ groups:
           severity: warning
         annotations:
           summary: The system clock of {{ $labels.instance }} differs from the clock of its store.
-          description: They are {{ $value | humanizeDuration }} apart. Find out which one is right before the next restart, which takes the system clock.
+          description: The clocks are {{ $value | humanizeDuration }} apart. Find out which clock is right before you restart the server, because the store adopts the system time at each start.
           runbook_url: docs/monitoring/runbooks.md#varveclockoffset
 
   - name: varve-mirrors
@@ -322,7 +323,7 @@ groups:
           severity: warning
         annotations:
           summary: A mirror on {{ $labels.instance }} is blocked.
-          description: The mirror is not updated until an operator fixes the problem. GET /v1/admin/mirrors names it.
+          description: The mirror is not updated until an operator fixes the problem. GET /v1/admin/mirrors gives the reason.
           runbook_url: docs/monitoring/runbooks.md#varvemirrorblocked
 
       - alert: VarveMirrorLag
@@ -347,8 +348,8 @@ groups:
           description: Writes and reads of the latest state get 503 on every node. Reads at a revision continue.
           runbook_url: docs/monitoring/runbooks.md#varvenoleader
 
-      # A majority is two of three nodes, or three of five. A cluster of one never has a margin. The second
-      # condition covers what the leader does not notice, such as a broken link between two followers.
+      # A majority is two of three nodes, or three of five. A cluster of one node is excluded. The second
+      # condition covers problems that the leader does not notice, such as a broken link between two followers.
       - alert: VarveNoMargin
         expr: >-
           (max by (namespace, job) (varve_cluster_reachable)
@@ -364,7 +365,7 @@ groups:
           description: If one more node fails, writes may stop. GET /v1/cluster lists the reasons in failoverProblems.
           runbook_url: docs/monitoring/runbooks.md#varvenomargin
 
-      # While the lead changes, two nodes may report it for a moment.
+      # During a change of leader, two nodes may briefly report that they lead.
       - alert: VarveSeveralLeaders
         expr: sum by (namespace, job) (varve_cluster_leading) > 1
         for: 1m
@@ -375,7 +376,7 @@ groups:
           description: "{{ $value }} nodes accept writes, so they are in different clusters, and their stores diverge."
           runbook_url: docs/monitoring/runbooks.md#varveseveralleaders
 
-      # A repair at the start of a process has ended before the first scrape, so its counter never rises.
+      # The last condition finds a repair during the start, which ends before the first scrape and so causes no increase.
       - alert: VarveNodeRepair
         expr: >-
           max by (namespace, job, instance) (varve_cluster_repairing) == 1
@@ -387,7 +388,7 @@ groups:
           severity: warning
         annotations:
           summary: The store on {{ $labels.instance }} differed from its cluster or was corrupt.
-          description: The node needs a copy from another node, or has taken one within fifteen minutes. Check its hardware.
+          description: The node is replacing its store with a copy from another node, or has done so in the last 15 minutes. Check the node's hardware.
           runbook_url: docs/monitoring/runbooks.md#varvenoderepair
 
       - alert: VarveNodesDisagree
@@ -396,6 +397,6 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The nodes of the cluster {{ $labels.job }} have no majority for one state.
-          description: Their stores differ, or too few nodes took part in the last comparison. No node is repaired.
+          summary: No majority of the nodes of the cluster {{ $labels.job }} has the same data.
+          description: The stores of the nodes differ, or too few nodes took part in the last comparison. No node is repaired.
           runbook_url: docs/monitoring/runbooks.md#varvenodesdisagree

@@ -1,6 +1,6 @@
 {{/*
-Compares the values with what runs, and refuses a change that would fail halfway, lose the store or cost the majority.
-Each message names a way that works. Under "helm template" lookup finds nothing, so nothing is refused here.
+Compares the values with the running release, and refuses a change that would fail halfway, lose the store or cost the majority.
+Each message names the remedy. Under "helm template" lookup finds nothing, so nothing is refused here.
 */}}
 {{- define "varve.guard" -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "varve.fullname" .) -}}
@@ -16,7 +16,7 @@ Each message names a way that works. Under "helm template" lookup finds nothing,
 {{- include "varve.guard.scaling" $state -}}
 {{- else if and $state.outdated (eq .Values.updateStrategy "RollingUpdate") -}}
 {{- if $state.leaving -}}
-{{- fail (printf "The pods %s are still leaving the cluster, and need the others for that. Upgrade when they are gone." (join ", " $state.leaving)) -}}
+{{- fail (printf "The pods %s are still leaving the cluster, and need the remaining pods to keep running. Upgrade when the leaving pods are gone." (join ", " $state.leaving)) -}}
 {{- else if gt $state.to 1 -}}
 {{- include "varve.guard.transport" $state -}}
 {{- include "varve.guard.majority" $state -}}
@@ -48,7 +48,7 @@ Each message names a way that works. Under "helm template" lookup finds nothing,
 {{- else if ne $was.name $is.name -}}
 {{- fail (printf "These values change the label app.kubernetes.io/name from %s to %s, but the selector of a StatefulSet is immutable. Keep nameOverride as it was." $was.name $is.name) -}}
 {{- else if ne $was.volume $is.volume -}}
-{{- fail (printf "The store is in %s, and these values would start another one in %s. Keep persistence.enabled and persistence.existingClaim as they were, or uninstall the release and install it again." $was.volume $is.volume) -}}
+{{- fail (printf "The store is in %s, and these values would start another store in %s. Keep persistence.enabled and persistence.existingClaim as they were, or uninstall the release and install it again." $was.volume $is.volume) -}}
 {{- end -}}
 {{- end -}}
 
@@ -66,7 +66,7 @@ annotations: {{ toJson .metadata.annotations | quote }}
 {{- range dig "spec" "volumeClaimTemplates" list .set -}}
 {{- range $field, $was := include "varve.guard.claimFields" . | fromYaml -}}
 {{- if ne $was (get $is $field) -}}
-{{- fail (printf "persistence.%s differs from the claim template of the StatefulSet, which is immutable. Keep the value as it was, or first run: kubectl -n %s delete statefulset %s --cascade=orphan. That changes no existing claim: see \"Grow a volume\" in the chart's README." $field $.root.Release.Namespace $.set.metadata.name) -}}
+{{- fail (printf "persistence.%s differs from the claim template of the StatefulSet, which is immutable. Keep the value as it was, or first run: kubectl -n %s delete statefulset %s --cascade=orphan. That command does not change existing claims: see \"Grow a volume\" in the chart's README." $field $.root.Release.Namespace $.set.metadata.name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -100,7 +100,7 @@ annotations: {{ toJson .metadata.annotations | quote }}
 {{- define "varve.guard.authority" -}}
 {{- with lookup "v1" "Secret" .Release.Namespace (include "varve.caSecret" .) -}}
 {{- if not (hasKey (default dict .data) $.Values.tls.ca.key) -}}
-{{- fail (printf "The Secret %s has no key %s, and the pods need the certificate authority. Add it, or name it in tls.ca.existingSecret and tls.ca.key." .metadata.name $.Values.tls.ca.key) -}}
+{{- fail (printf "The Secret %s has no key %s, and the pods need the certificate authority. Add the authority under that key, or give its location in tls.ca.existingSecret and tls.ca.key." .metadata.name $.Values.tls.ca.key) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -146,12 +146,12 @@ A pod that has only begun to terminate is still ready, and counts: the next pod 
 
 {{- define "varve.guard.scaling" -}}
 {{- if .outdated -}}
-{{- fail (printf "replicaCount changes from %d to %d while pods have to be replaced (%s), but a change of the members needs them running. Upgrade with replicaCount=%d first, wait until the pods are replaced, and then change replicaCount alone." .from .to (join ", " .outdated) .from) -}}
+{{- fail (printf "replicaCount changes from %d to %d while pods have to be replaced (%s), but the pods must keep running while the members change. Upgrade with replicaCount=%d first, wait until the pods are replaced, and then change replicaCount alone." .from .to (join ", " .outdated) .from) -}}
 {{- end -}}
 {{- if lt .to .from -}}
 {{- range $i := until .to -}}
 {{- if not (has (printf "%s-%d" $.name $i) $.ready) -}}
-{{- fail (printf "replicaCount goes down from %d to %d, but %s-%d, which would remain, is not ready and may lack the last writes. Repair it first." $.from $.to $.name $i) -}}
+{{- fail (printf "replicaCount goes down from %d to %d, but %s-%d, which would remain, is not ready and may lack the last writes. Repair that pod first." $.from $.to $.name $i) -}}
 {{- end -}}
 {{- end -}}
 {{- else if and (eq .from 1) .ready -}}
@@ -178,7 +178,7 @@ A pod that has only begun to terminate is still ready, and counts: the next pod 
 {{- $https = not (empty (dig "server" "ssl" "bundle" "" (fromYaml .))) -}}
 {{- end -}}
 {{- if or (ne $authority (include "varve.caSecret" $.root)) (ne $https $.root.Values.tls.enabled) -}}
-{{- fail (printf "TLS or its authority changes, so a replaced pod could not reach %s. Upgrade with --set updateStrategy=OnDelete, and then restart all pods at once: kubectl -n %s delete pod -l app.kubernetes.io/instance=%s,app.kubernetes.io/component=server" $name $.root.Release.Namespace $.root.Release.Name) -}}
+{{- fail (printf "These values change tls.enabled or the certificate authority, so a replaced pod could not reach %s. Upgrade with --set updateStrategy=OnDelete, and then restart all pods at once: kubectl -n %s delete pod -l app.kubernetes.io/instance=%s,app.kubernetes.io/component=server" $name $.root.Release.Namespace $.root.Release.Name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -190,7 +190,7 @@ does not look at the pods that it has not reached yet.
 {{- define "varve.guard.majority" -}}
 {{- $majority := add1 (div .to 2) -}}
 {{- $count := len .ready -}}
-{{- $remedy := "Wait for the other pods, or repair them. If they need this change, upgrade with --set updateStrategy=OnDelete and delete them." -}}
+{{- $remedy := "Wait until the other pods are ready, or repair them. If those pods need this upgrade to become ready, upgrade with --set updateStrategy=OnDelete, and then delete only those pods." -}}
 {{- if lt $count $majority -}}
 {{- fail (printf "Only %d of %d pods are ready. Without a majority a replaced pod does not become ready, so the rolling update would stall. %s" $count .to $remedy) -}}
 {{- end -}}
@@ -199,7 +199,7 @@ does not look at the pods that it has not reached yet.
 {{- if not (has $name $.ready) -}}
 {{- $count = add1 $count -}}
 {{- else if and (has $name $.outdated) (le $count $majority) -}}
-{{- fail (printf "The rolling update would stop %s and cost the majority: only %s are ready. %s" $name (join ", " $.ready) $remedy) -}}
+{{- fail (printf "The rolling update would stop %s and leave the cluster without a majority: only %s are ready. %s" $name (join ", " $.ready) $remedy) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -1,4 +1,4 @@
-{{/* What no schema can say: values that do not go together. Each message names the ways out. */}}
+{{/* Refuses combinations of values that the schema cannot check. Each message names the remedy. */}}
 {{- define "varve.validate" -}}
 {{- include "varve.validate.backup" . -}}
 {{- include "varve.validate.security" . -}}
@@ -11,10 +11,10 @@
 {{- include "varve.validate.etcd" . -}}
 {{- end -}}
 {{- if and .Values.metrics.serviceMonitor.enabled (not .Values.metrics.enabled) -}}
-{{- fail "metrics.serviceMonitor needs the Service of metrics: set metrics.enabled=true." -}}
+{{- fail "metrics.serviceMonitor needs the metrics Service: set metrics.enabled=true." -}}
 {{- end -}}
 {{- if eq .Values.persistence.retentionPolicy.whenScaled "Delete" -}}
-{{- fail "With persistence.retentionPolicy.whenScaled=Delete, kubectl scale would delete the store. Set it to Retain, and delete the claims of removed pods yourself." -}}
+{{- fail "With persistence.retentionPolicy.whenScaled=Delete, kubectl scale would delete the store. Set whenScaled to Retain, and delete the claims of removed pods yourself." -}}
 {{- end -}}
 {{- if and .Values.ingress.enabled (not .Values.ingress.hosts) -}}
 {{- fail "ingress.enabled needs at least one entry in ingress.hosts." -}}
@@ -23,21 +23,21 @@
 
 {{- define "varve.validate.backup" -}}
 {{- if not (and .Values.backup .Values.restore) -}}
-{{- fail "The values backup and restore are not set. After --reuse-values the defaults of this chart are missing: use --reset-then-reuse-values." -}}
+{{- fail "The values backup and restore are not set. The option --reuse-values omits the new defaults of this chart: use --reset-then-reuse-values instead." -}}
 {{- end -}}
 {{- if .Values.checkpoints.cronJob -}}
 {{- fail "checkpoints.cronJob was removed. Delete it from your values. Set backup.url for a continuous backup, or checkpoints.interval for checkpoints on the volume." -}}
 {{- end -}}
 {{- range $name, $url := dict "backup.url" .Values.backup.url "backup.endpoint" .Values.backup.endpoint "restore.from" .Values.restore.from -}}
 {{- if regexMatch "^(s3|https?)://.*[@?]" $url -}}
-{{- fail (printf "%s must have no credentials and no query, because it becomes an annotation of the pod. Put the credentials into the Secret of backup.existingSecret." $name) -}}
+{{- fail (printf "%s must have no credentials and no query, because the URL is stored in an annotation of the pod. Put the credentials into a Secret, and name that Secret in backup.existingSecret." $name) -}}
 {{- end -}}
 {{- end -}}
 {{- if and (toString .Values.restore.to) (not .Values.restore.from) -}}
 {{- fail "restore.to needs restore.from, the backup to start from." -}}
 {{- end -}}
 {{- if and .Values.restore.from (dig "varve" "restore" (get .Values.config "varve.restore") .Values.config) -}}
-{{- fail "restore.from fills a new release, and config.varve.restore replaces an existing store: remove one of them." -}}
+{{- fail "restore.from and config.varve.restore are both set: remove one of them. Use restore.from to start a new release from a backup, or config.varve.restore to replace an existing store." -}}
 {{- end -}}
 {{- end -}}
 
@@ -48,44 +48,44 @@
 {{- else if eq $mode "jwt" -}}
 {{- include "varve.validate.jwt" .Values.security -}}
 {{- else if not .Values.security.allowAnonymous -}}
-{{- fail "\n\nWith security.mode=none every client that reaches the Service can read and write everything. The service refuses to\nstart unless this is intended. Either\n\n  1. use tokens: --set security.mode=token,\n  2. or confirm it: --set security.allowAnonymous=true.\n" -}}
+{{- fail "\n\nWith security.mode=none every client that reaches the Service can read and write everything. The server refuses to\nstart unless you confirm that. Either\n\n  1. use tokens: --set security.mode=token,\n  2. or confirm anonymous access: --set security.allowAnonymous=true.\n" -}}
 {{- end -}}
 {{- if and (ne $mode "none") .Values.metrics.serviceMonitor.enabled (not (include "varve.metricsToken" .)) -}}
-{{- fail (printf "With security.mode=%s a scrape needs a token too: set metrics.serviceMonitor.tokenSecret.name to a Secret with one of the role metrics." $mode) -}}
+{{- fail (printf "With security.mode=%s Prometheus needs a token to scrape the metrics: set metrics.serviceMonitor.tokenSecret.name to a Secret that contains a token with the role metrics." $mode) -}}
 {{- end -}}
 {{- end -}}
 
-{{/* The service refuses a token without a role. What a Secret has cannot be seen here. */}}
+{{/* The server refuses a token without a role. The roles in the user's Secret cannot be checked here. */}}
 {{- define "varve.validate.tokens" -}}
 {{- range $name, $token := .tokens -}}
 {{- if not $token.roles -}}
-{{- fail (printf "security.tokens.%s names no role, so the token could do nothing: set its roles to some of reader, writer, operator, admin and metrics." $name) -}}
+{{- fail (printf "security.tokens.%s names no role, so the token could do nothing: give the token at least one of the roles reader, writer, operator, admin and metrics." $name) -}}
 {{- end -}}
 {{- if and $token.writePrefixes (not (has "writer" $token.roles)) -}}
-{{- fail (printf "security.tokens.%s has writePrefixes, but is no writer: add the role writer, or remove them." $name) -}}
+{{- fail (printf "security.tokens.%s has writePrefixes, but does not have the role writer: add that role, or remove writePrefixes." $name) -}}
 {{- end -}}
 {{- if and $token.prefixes (not (has "writer" $token.roles)) (not (has "reader" $token.roles)) -}}
-{{- fail (printf "security.tokens.%s has prefixes, but neither reads nor writes: add the role reader or writer, or remove them." $name) -}}
+{{- fail (printf "security.tokens.%s has prefixes, but has no role that can access keys: add the role reader or writer, or remove prefixes." $name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
-{{/* Tokens of this mode are not known beforehand; whose signature to trust must be. */}}
+{{/* In this mode the server does not know the tokens, so it must know which issuer to trust. */}}
 {{- define "varve.validate.jwt" -}}
 {{- if .tokens -}}
-{{- fail "security.tokens belongs to security.mode=token; with security.mode=jwt the OAuth 2 server says who may do what. Remove one of the two." -}}
+{{- fail "security.tokens belongs to security.mode=token. With security.mode=jwt, the OAuth 2 server grants the roles. Remove security.tokens, or change the mode." -}}
 {{- end -}}
 {{- if not (or .jwt.issuerUri .jwt.jwkSetUri .jwt.publicKeyLocation) -}}
-{{- fail "security.mode=jwt needs to know whose tokens to trust: set security.jwt.issuerUri or publicKeyLocation." -}}
+{{- fail "security.mode=jwt needs an issuer to trust: set security.jwt.issuerUri or publicKeyLocation." -}}
 {{- end -}}
 {{- if and .jwt.jwkSetUri .jwt.publicKeyLocation -}}
-{{- fail "security.jwt.jwkSetUri and security.jwt.publicKeyLocation both say where the keys are: remove one of them." -}}
+{{- fail "security.jwt.jwkSetUri and security.jwt.publicKeyLocation both give the location of the issuer's keys: remove one of them." -}}
 {{- end -}}
 {{- if and .jwt.jwkSetUri (not .jwt.issuerUri) -}}
 {{- fail "security.jwt.jwkSetUri needs security.jwt.issuerUri, because several issuers may share a key set." -}}
 {{- end -}}
 {{- if not .jwt.audiences -}}
-{{- fail "security.mode=jwt needs security.jwt.audiences, the names that the issuer has for this service: without them a token made for another service would open this one." -}}
+{{- fail "security.mode=jwt needs security.jwt.audiences, because Varve would otherwise accept tokens that were issued for other services. Set the value to the audience that the issuer uses for Varve." -}}
 {{- end -}}
 {{- end -}}
 
@@ -102,25 +102,25 @@
 {{- fail "tls.certManager.enabled needs tls.certManager.issuerRef.name." -}}
 {{- end -}}
 {{- if not (or .Values.tls.existingSecret .Values.tls.certManager.enabled .Values.tls.ca.existingSecret (eq .Values.tls.ca.key "ca.crt")) -}}
-{{- fail "The generated certificate has its authority under the key ca.crt: leave tls.ca.key at that, or set tls.ca.existingSecret." -}}
+{{- fail "The generated certificate has its authority under the key ca.crt: set tls.ca.key=ca.crt, or set tls.ca.existingSecret." -}}
 {{- end -}}
 {{- end -}}
 
 {{- define "varve.validate.cluster" -}}
 {{- if and .Values.diagnosticMode (ne .Values.updateStrategy "OnDelete") -}}
-{{- fail "With replicaCount above 1, diagnosticMode needs --set updateStrategy=OnDelete. Then only the pod that you delete sleeps, and the others keep the majority." -}}
+{{- fail "With replicaCount above 1, diagnosticMode needs --set updateStrategy=OnDelete. Then only the pod that you delete sleeps, and the other pods keep the majority." -}}
 {{- end -}}
 {{- if dig "varve" "restore" (get .Values.config "varve.restore") .Values.config -}}
-{{- fail "With replicaCount above 1 no checkpoint can be restored: remove config.varve.restore first, in an upgrade of its own. A new cluster starts from a backup with restore.from." -}}
+{{- fail "A cluster (replicaCount above 1) cannot restore a checkpoint: remove config.varve.restore first, in a separate upgrade. To start a new cluster from a backup, use restore.from." -}}
 {{- end -}}
 {{- if or (not .Values.persistence.enabled) .Values.persistence.existingClaim -}}
-{{- fail "With replicaCount above 1 each pod needs a claim of its own, which outlives it: set persistence.enabled=true and leave persistence.existingClaim empty." -}}
+{{- fail "With replicaCount above 1, each pod needs its own persistent volume claim: set persistence.enabled=true and leave persistence.existingClaim empty." -}}
 {{- end -}}
 {{- if or (ne .Values.durability.profile "wal-on") (ne .Values.durability.sync "commit") -}}
-{{- fail "With replicaCount above 1 every commit is synced: set durability.profile=wal-on and durability.sync=commit." -}}
+{{- fail "With replicaCount above 1, every commit must be synced to disk: set durability.profile=wal-on and durability.sync=commit." -}}
 {{- end -}}
 {{- if .Values.checkpoints.volume.enabled -}}
-{{- fail "With replicaCount above 1 each pod makes checkpoints of its own, in the volume of its data: set checkpoints.volume.enabled=false. For copies elsewhere, set backup.url." -}}
+{{- fail "With replicaCount above 1, each pod keeps its checkpoints on its own data volume: set checkpoints.volume.enabled=false. For a copy outside the volumes, set backup.url." -}}
 {{- end -}}
 {{- end -}}
 
@@ -134,9 +134,9 @@
 {{- end -}}
 
 {{- define "varve.validate.shutdown" -}}
-{{- $_ := required "shutdown.stopTimeoutSeconds is not set. After --reuse-values the defaults of this chart are missing: use --reset-then-reuse-values." .Values.shutdown.stopTimeoutSeconds -}}
+{{- $_ := required "shutdown.stopTimeoutSeconds is not set. The option --reuse-values omits the new defaults of this chart: use --reset-then-reuse-values instead." .Values.shutdown.stopTimeoutSeconds -}}
 {{- $least := add (mul 3 (int .Values.shutdown.phaseTimeoutSeconds)) (int .Values.shutdown.preStopSleepSeconds) -}}
 {{- if le (int .Values.terminationGracePeriodSeconds) (int $least) -}}
-{{- fail (printf "terminationGracePeriodSeconds is %d, but a stop may take %d seconds: preStopSleepSeconds and three times phaseTimeoutSeconds. Raise it above that, or the last flush is killed." (int .Values.terminationGracePeriodSeconds) (int $least)) -}}
+{{- fail (printf "terminationGracePeriodSeconds is %d, but a stop may take %d seconds (preStopSleepSeconds plus three times phaseTimeoutSeconds). Raise terminationGracePeriodSeconds above that time, or the pod may be killed during its last flush." (int .Values.terminationGracePeriodSeconds) (int $least)) -}}
 {{- end -}}
 {{- end -}}

@@ -20,7 +20,7 @@ spec:
         - |
           refuse() {
             echo "$1"
-            echo "Helm now shows it as pending. End that with: helm -n {{ .Release.Namespace }} rollback {{ .Release.Name }}"
+            echo "Helm now shows the rollback as pending. Clear that state with: helm -n {{ .Release.Namespace }} rollback {{ .Release.Name }}"
             echo "$2"
             exit 1
           }

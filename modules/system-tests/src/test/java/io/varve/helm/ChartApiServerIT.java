@@ -279,8 +279,8 @@ final class ChartApiServerIT {
     Release release = running("identity");
     release.assertRefused("rename the StatefulSet from varve to other", "fullnameOverride=other");
     release.assertRefused("from varve to kv", "fullnameOverride=varve", "nameOverride=kv");
-    release.assertRefused("another one in an emptyDir", "persistence.enabled=false");
-    release.assertRefused("another one in the claim old", "persistence.existingClaim=old");
+    release.assertRefused("another store in an emptyDir", "persistence.enabled=false");
+    release.assertRefused("another store in the claim old", "persistence.existingClaim=old");
     // This is what remains where the chart is rendered without a cluster.
     assertThat(release.send("PATCH", "ConfigMap", "varve-varve-identity", "data: {name: kv}"))
         .satisfies(response -> assertThat(response.body()).contains("field is immutable"));
@@ -367,7 +367,7 @@ final class ChartApiServerIT {
   void rollingUpdate_thatWouldCostTheMajority_isRefused() throws Exception {
     Release release = running("majority", THREE);
     release.setReady(0, false);
-    release.assertRefused("would stop varve-2 and cost the majority", THREE, CHANGE);
+    release.assertRefused("stop varve-2 and leave the cluster without a majority", THREE, CHANGE);
     release.apply(THREE, "service.port=80");
 
     // OnDelete replaces no pod, but the return from it does.
@@ -435,7 +435,7 @@ final class ChartApiServerIT {
     Node cluster = release.get("StatefulSet", "varve");
 
     Release.Result refused = release.rollBackWithHook(1);
-    assertThat(refused.output()).contains("End that with: helm -n rollback rollback varve");
+    assertThat(refused.output()).contains("that state with: helm -n rollback rollback varve");
     assertThat(refused.succeeded()).isFalse();
     assertThat(release.get("StatefulSet", "varve")).isEqualTo(cluster);
 

@@ -68,7 +68,7 @@ final class ChartNotesTest {
   void others_areToldWhatIsSpecial() {
     assertThat(Chart.notes("ci/diagnostic-values.yaml")).contains("DIAGNOSTIC MODE");
     assertThat(Chart.notes("ci/minimal-values.yaml"))
-        .contains("\"helm test\" fails until", "one whose hash is known");
+        .contains("\"helm test\" fails until", "whose hash you have configured");
     assertThat(Chart.notes("ci/jwt-values.yaml"))
         .contains("get secret varve-client", "Authorization: Bearer $TOKEN");
     assertThat(Chart.notes("ci/existing-claims-values.yaml"))

@@ -102,11 +102,11 @@ final class ChartRefusalsTest {
           security.mode=jwt security.jwt.jwkSetUri=https://login                      | jwkSetUri needs security.jwt.issuerUri
           security.mode=jwt security.jwt.issuerUri=https://login                      | security.jwt.audiences
           security.mode=jwt security.jwt.jwkSetUri=https://login security.jwt.publicKeyLocation=/key.pem | remove one of them
-          security.mode=jwt security.jwt.issuerUri=https://login security.jwt.audiences[0]=varve metrics.serviceMonitor.enabled=true | one of the role metrics
+          security.mode=jwt security.jwt.issuerUri=https://login security.jwt.audiences[0]=varve metrics.serviceMonitor.enabled=true | a token with the role metrics
           metrics.serviceMonitor.enabled=true                                         | metrics.serviceMonitor.tokenSecret.name
           metrics.serviceMonitor.enabled=true metrics.serviceMonitor.tokenSecret.name=t metrics.enabled=false | metrics.enabled=true
           tls.enabled=true tls.certManager.enabled=true                               | tls.certManager.issuerRef.name
-          tls.ca.key=root.crt                                                         | leave tls.ca.key at that
+          tls.ca.key=root.crt                                                         | set tls.ca.key=ca.crt
           security.existingSecret= metrics.serviceMonitor.enabled=true metrics.serviceMonitor.namespace=other | metrics.serviceMonitor.tokenSecret.name
           shutdown.stopTimeoutSeconds=null                                            | --reset-then-reuse-values
           replicaCount=3 diagnosticMode=true                                          | updateStrategy=OnDelete
@@ -117,7 +117,7 @@ final class ChartRefusalsTest {
           replicaCount=3 persistence.enabled=false                                    | persistence.enabled=true
           replicaCount=3 persistence.existingClaim=my-data                            | leave persistence.existingClaim empty
           replicaCount=3 config.varve.restore=20270131T000000Z-r1                     | remove config.varve.restore
-          persistence.retentionPolicy.whenScaled=Delete                               | Set it to Retain
+          persistence.retentionPolicy.whenScaled=Delete                               | Set whenScaled to Retain
           replicaCount=3 durability.profile=wal-off                                   | durability.profile=wal-on
           replicaCount=3 durability.sync=interval                                     | durability.sync=commit
           replicaCount=3 checkpoints.volume.enabled=true                              | set backup.url
