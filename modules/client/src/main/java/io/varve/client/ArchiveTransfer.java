@@ -15,7 +15,7 @@ final class ArchiveTransfer {
 
   private ArchiveTransfer() {}
 
-  /** Returns the number of bytes. */
+  /** Writes the backup to {@code target}, and returns the number of bytes written. */
   static long download(HttpTransport transport, OutputStream target, TransferListener listener)
       throws IOException {
     StreamedResponse response = transport.open(DOWNLOAD, VarveAdmin.NO_TIMEOUT);
@@ -59,7 +59,10 @@ final class ArchiveTransfer {
     }
   }
 
-  /** A failure of the file must not pass for a failure of the connection. */
+  /**
+   * Reads a block of the file. A failure is rethrown unchecked, so that it is not mistaken for a
+   * failure of the connection.
+   */
   private static int read(InputStream archive, byte[] block) {
     try {
       return archive.read(block, 0, block.length);
@@ -68,7 +71,10 @@ final class ArchiveTransfer {
     }
   }
 
-  /** Tells a listener how many bytes have been read. Both transfers read arrays only. */
+  /**
+   * Reports to a listener how many bytes have been read. Only reads into arrays are counted,
+   * because downloads and uploads use no other kind of read.
+   */
   private static final class ReportingStream extends FilterInputStream {
     private final long totalBytes;
     private final TransferListener listener;

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each attempt at a call the token, the application's headers and its observer. Thread-safe.
+ * Creates the attempts at a call. It adds the token and the application's headers to each attempt,
+ * and reports each attempt to the observer. Thread-safe.
  */
 final class AttemptFactory {
   private static final Pattern NAME = Pattern.compile("[-!#$%&'*+.^_`|~0-9A-Za-z]+");
@@ -21,7 +22,10 @@ final class AttemptFactory {
   private static final Set<String> RESERVED =
       Set.of("connection", "content-length", "expect", "host", "transfer-encoding", "upgrade");
 
-  /** Headers that differ from call to call, and so travel with their call in a shared request. */
+  /**
+   * The trace headers. Because they differ from call to call, each call in a shared request carries
+   * its own trace headers.
+   */
   private static final Set<String> OF_A_TRACE =
       Set.of("traceparent", "tracestate", "baggage", "b3");
 
@@ -32,7 +36,8 @@ final class AttemptFactory {
   }
 
   /**
-   * Creates an attempt. Throws {@link VarveException} if there is no token, or no valid headers.
+   * Creates an attempt. Throws {@link VarveException} if no token is available, or if the
+   * application's headers are invalid.
    */
   Attempt create(Call call, String node) {
     Headers credentials = Headers.NONE;
@@ -52,7 +57,10 @@ final class AttemptFactory {
     return new Attempt(call, node, credentials, trace.with(call.headers()));
   }
 
-  /** Returns the headers of the application. Their source may fail for a while, as a server may. */
+  /**
+   * Returns the application's additional headers. A failure of the header supplier is retryable,
+   * because the supplier may be unavailable only temporarily.
+   */
   private Headers additional() {
     Map<String, String> given;
     try {
@@ -66,7 +74,7 @@ final class AttemptFactory {
         headers = headers.with(checked(header.getKey()), header.getValue());
       }
       return headers;
-    } catch (RuntimeException e) { // its message may quote a header
+    } catch (RuntimeException e) { // the message of e may quote a header
       throw noHeaders("HTTP does not allow the additional headers.", null);
     }
   }
@@ -83,7 +91,10 @@ final class AttemptFactory {
     return new VarveException(problem, FailureKind.RETRYABLE, cause);
   }
 
-  /** Sends an attempt with {@code send}, and tells the application's observer, if it has one. */
+  /**
+   * Sends an attempt with {@code send}, and reports the attempt to the application's observer, if
+   * an observer is set.
+   */
   <T> T observe(Attempt attempt, Function<Attempt, T> send, ToIntFunction<T> status) {
     AttemptObserver observer = settings.observer();
     if (observer == null) {

@@ -2,7 +2,10 @@ package io.varve.client;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Starts the client's threads: virtual ones from Java 21 on. None of them keeps the JVM alive. */
+/**
+ * Starts the client's background threads, which are virtual threads on Java 21 and later. These
+ * threads do not keep the JVM alive.
+ */
 final class BackgroundThreads {
   private static final ThreadFactory FACTORY =
       Runtime.version().feature() >= 21 ? virtualThreads() : Thread::new;
@@ -30,7 +33,10 @@ final class BackgroundThreads {
     return thread;
   }
 
-  /** Returns {@code Thread.ofVirtual().factory()}, which code for Java 17 cannot name. */
+  /**
+   * Returns {@code Thread.ofVirtual().factory()} by reflection, because this module is compiled for
+   * Java 17.
+   */
   private static ThreadFactory virtualThreads() {
     try {
       Object builder = Thread.class.getMethod("ofVirtual").invoke(null);

@@ -2,7 +2,7 @@ package io.varve.client;
 
 import java.time.Duration;
 
-/** Counts the attempts at one operation, and waits between them. For one thread. */
+/** Counts the attempts at one operation, and waits between the attempts. Not thread-safe. */
 final class Backoff {
   private static final int MAX_DOUBLINGS = 30;
 
@@ -18,10 +18,10 @@ final class Backoff {
   }
 
   /**
-   * Waits until the next attempt is due, and at least for {@code atLeast}.
+   * Waits until the next attempt is due, but no less than {@code atLeast}.
    *
-   * @return whether there is another attempt: false, at once, if the policy allows no more, or the
-   *     thread is interrupted
+   * @return true if the caller should make another attempt; false, without waiting, if the policy
+   *     allows no more attempts or the thread is interrupted
    */
   boolean pause(Duration atLeast) {
     Duration pause = nextPause();

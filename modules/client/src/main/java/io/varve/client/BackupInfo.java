@@ -5,31 +5,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of the server's continuous backup.
+ * Describes what can be restored from the server's continuous backup.
  *
- * @param error why the server cannot back up now, or what in the backup cannot be restored; or null
- * @param stores the stores in the backup; each restore adds one
- * @param json the server's whole response, with the members that have no component here
+ * @param error the reason why the server cannot back up at present, or why a part of the backup
+ *     cannot be restored; null if there is no problem
+ * @param stores the stores that the backup contains; each restore starts a new store, with a new id
+ * @param json the complete JSON response of the server, including the fields that this record does
+ *     not expose
  */
 public record BackupInfo(@Nullable String error, List<Store> stores, String json) {
-  /** Copies the list. */
+  /** Creates the record with an unmodifiable copy of the list. */
   public BackupInfo {
     stores = List.copyOf(stores);
   }
 
   /**
-   * A store in the backup.
+   * One of the stores that a continuous backup contains.
    *
-   * @param current whether it is the open store
-   * @param ranges what can be restored, the oldest first
+   * @param storeId the id of the store
+   * @param current whether the server currently has this store open
+   * @param ranges the periods that can be restored, oldest first
    */
   public record Store(String storeId, boolean current, List<Range> ranges) {
-    /** Copies the list. */
+    /** Creates the record with an unmodifiable copy of the list. */
     public Store {
       ranges = List.copyOf(ranges);
     }
   }
 
-  /** A period in which every moment can be restored. It includes both ends. */
+  /** A period, including both of its ends, in which the store can be restored to any moment. */
   public record Range(long fromRevision, Instant fromTime, long toRevision, Instant toTime) {}
 }

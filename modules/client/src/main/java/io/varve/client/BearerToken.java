@@ -4,9 +4,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The bearer token that identifies the caller. Messages and {@link #toString} never contain it. */
+/**
+ * The bearer token that identifies the caller. Error messages and {@link #toString} never contain
+ * the token.
+ */
 final class BearerToken {
-  /** RFC 6750, section 2.1. */
+  /** The syntax of a bearer token, from RFC 6750, section 2.1. */
   private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
 
   private static final String RULE =
@@ -34,7 +37,7 @@ final class BearerToken {
   /**
    * Returns the value of the header {@code Authorization}.
    *
-   * @throws VarveException if there is no valid token; the request is not sent then
+   * @throws VarveException if there is no valid token; in that case the request is not sent
    */
   String header() {
     String token;
@@ -49,7 +52,7 @@ final class BearerToken {
     return "Bearer " + token;
   }
 
-  /** Leaves out the token. */
+  /** Returns a description that omits the token. */
   @Override
   public String toString() {
     return "BearerToken";

@@ -1,14 +1,15 @@
 package io.varve.client;
 
 /**
- * A committed part of a bulk load.
+ * Reports the progress of a bulk load. A chunk is a group of operations that the server committed
+ * together.
  *
- * @param chunk its number, from 1
- * @param operations the number of its operations
- * @param revision the revision that it created
- * @param operationsPerSecond the rate at which it was written
- * @param operationsSoFar operations of the whole load that are committed so far, this chunk
- *     included
+ * @param chunk the number of the chunk, starting at 1
+ * @param operations the number of operations in the chunk
+ * @param revision the revision that the chunk created
+ * @param operationsPerSecond the rate at which the server wrote the chunk
+ * @param operationsSoFar the number of operations that the load has committed so far, including
+ *     this chunk
  */
 public record BulkChunk(
     long chunk, long operations, long revision, double operationsPerSecond, long operationsSoFar) {}

@@ -4,9 +4,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a bulk load stops early. What was committed stays. The client does not retry the
- * load. A caller that does must continue after the committed operations, or accept that some of
- * them are done twice.
+ * Thrown when a bulk load stops before all its operations are committed. The operations that were
+ * already committed are not rolled back.
+ *
+ * <p>The client does not retry a bulk load. To retry the load yourself, skip the first {@link
+ * #committedOperations} operations, or accept that some operations are applied twice.
  */
 public final class BulkLoadException extends VarveException {
   private static final long serialVersionUID = 1L;
@@ -30,26 +32,32 @@ public final class BulkLoadException extends VarveException {
   }
 
   /**
-   * The number of committed operations, counted from the first. It is a lower bound if it is not
-   * {@link #exact}.
+   * Returns the number of operations that were committed, counted from the start of the load. If
+   * {@link #exact} is false, more operations than this may have been committed.
    */
   public long committedOperations() {
     return committedOperations;
   }
 
-  /** The revision of the last known commit; 0 if there was none. */
+  /**
+   * Returns the revision of the last commit that the server reported, or 0 if the server reported
+   * no commit.
+   */
   public long lastRevision() {
     return lastRevision;
   }
 
-  /** Whether the server has reported all that it committed. If not, there may be more. */
+  /**
+   * Returns whether {@link #committedOperations} is exact. If this method returns false, the server
+   * may have committed further operations without being able to report them.
+   */
   public boolean exact() {
     return isExact;
   }
 
   /**
-   * The number of the operation that the server rejected, from 1; empty if the load stopped for
-   * another reason.
+   * Returns the position in the load, starting at 1, of the operation that the server rejected. The
+   * result is empty if the load stopped for another reason.
    */
   public OptionalLong line() {
     return line > 0 ? OptionalLong.of(line) : OptionalLong.empty();

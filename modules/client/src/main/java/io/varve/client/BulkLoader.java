@@ -18,14 +18,15 @@ import tools.jackson.databind.JsonNode;
 /** Runs one bulk load, in the thread that reads the source. */
 final class BulkLoader {
   /*
-   * The server reports every chunk while it is still reading. The client reads nothing of a
-   * response before the whole request is sent. If the reports filled the buffers between the two,
-   * the server would wait for the client and the client for the server. So a load is sent as
-   * several requests, each with a response of a few hundred lines at most.
+   * The server reports every chunk while it is still reading the request, but the client reads the
+   * response only after it has sent the whole request. If the reports filled the network buffers,
+   * the server and the client would wait for each other. A load is therefore sent as several
+   * requests, each with a response of a few hundred lines at most.
    *
-   * For the same reason, the size of a request is limited. A server that ends a load early must
-   * read the request to its end: if it closes the connection before, its response is lost. A
-   * refusal at the start arrives at once, since the body is sent only when the server asks for it.
+   * The size of a request is limited too, because a server that ends a load early must still read
+   * the request to its end. If the server closed the connection earlier, its response would be
+   * lost. A refusal at the start arrives immediately, because the body is sent only when the server
+   * asks for it.
    *
    * Within a request, the operations are sent in blocks. The source waits while the server is busy,
    * and is never held in memory as a whole.
@@ -37,10 +38,10 @@ final class BulkLoader {
       Call.of("POST", "/v1/bulk", Call.Kind.ONCE).header("Content-Type", "application/x-ndjson");
 
   /**
-   * The size at which a request ends.
+   * The size at which the loader ends a request and starts a new request.
    *
-   * @param operations the maximum number of operations
-   * @param bytes the number of bytes after which no further block is begun
+   * @param operations the maximum number of operations in a request
+   * @param bytes the number of bytes after which no further block is added to a request
    */
   record PartLimits(long operations, long bytes) {
     static final PartLimits DEFAULT = new PartLimits(250_000, 64L << 20);
@@ -52,7 +53,10 @@ final class BulkLoader {
   private final Consumer<? super BulkChunk> progress;
   private BulkResult committed = new BulkResult(0, 0, 0);
 
-  /** Operations sent in earlier requests, to be added to the line numbers of this one. */
+  /**
+   * The number of operations sent in earlier requests. It is added to the line numbers that the
+   * server reports for the current request.
+   */
   private long sentBefore;
 
   BulkLoader(HttpTransport transport, PartLimits limits, Consumer<? super BulkChunk> progress) {
@@ -83,10 +87,10 @@ final class BulkLoader {
   }
 
   /**
-   * What was written to the body of a request.
+   * Describes the content that was written to the body of a request.
    *
    * @param operations the number of operations
-   * @param failure the exception of the source, or null
+   * @param failure the exception that the source threw, or null
    */
   private record Filled(long operations, @Nullable RuntimeException failure) {}
 
@@ -96,7 +100,7 @@ final class BulkLoader {
     Backoff backoff = transport.backoff();
     Response response;
     try {
-      do { // a refusal before the body has taken nothing from the source
+      do { // a request that is refused before its body has consumed no operations
         response = transport.upload(CALL, -1, part::writeTo, timeout);
       } while (!part.isAsked && pauseAfter(response, backoff));
     } catch (VarveException e) {
@@ -151,7 +155,10 @@ final class BulkLoader {
     }
   }
 
-  /** Reads the response to a request: a line for each chunk, and one that confirms the end. */
+  /**
+   * Reads the response to a request. The response has one line for each chunk, and a final line
+   * that confirms the end.
+   */
   private void read(Response response, Filled filled) {
     if (!response.isSuccess()) {
       throw failed(VarveException.of(response));
@@ -168,7 +175,9 @@ final class BulkLoader {
     }
   }
 
-  /** Reads a line of a response. Returns whether it is the one that confirms the end. */
+  /**
+   * Reads one line of a response, and returns whether that line confirms the end of the request.
+   */
   private boolean readLine(String line) {
     BulkChunk chunk;
     try {
@@ -190,8 +199,8 @@ final class BulkLoader {
   }
 
   /**
-   * Returns the exception for a load that the server ended. The server has then reported all that
-   * it committed.
+   * Returns the exception for a load that the server ended. In this case the server has reported
+   * every chunk that it committed.
    */
   private BulkLoadException ended(Problem problem) {
     long line = problem.member("line") instanceof Number number ? number.longValue() : 0;
@@ -201,7 +210,8 @@ final class BulkLoader {
   }
 
   private BulkLoadException failed(VarveException cause) {
-    // A follower that times out has forwarded lines already, and cannot tell what the leader did.
+    // A follower that times out has already forwarded lines, and does not know which of them the
+    // leader has committed.
     boolean isExact =
         cause.failureKind() != FailureKind.UNKNOWN && cause.status() != HTTP_CLIENT_TIMEOUT;
     return new BulkLoadException(cause.problem(), committed, isExact, 0, cause);

@@ -3,8 +3,8 @@ package io.varve.client;
 /**
  * The result of a bulk load.
  *
- * @param operations the number of operations
- * @param chunks the number of commits
- * @param revision the revision of the last commit; 0 if there was none
+ * @param operations the number of operations that were committed
+ * @param chunks the number of commits into which the server divided the load
+ * @param revision the revision of the last commit, or 0 if nothing was committed
  */
 public record BulkResult(long operations, long chunks, long revision) {}

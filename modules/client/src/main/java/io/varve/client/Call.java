@@ -6,12 +6,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of the API. Immutable, but for the attempts at a write, which its copies share.
+ * A call of the API. Immutable, except for the {@link WriteAttempts}, which all copies of a call
+ * share.
  *
- * @param target path and query, after the base URI
- * @param kind whether it may be sent again
- * @param expected codes of problems that are ordinary outcomes and not failures
- * @param write the attempts, if the server runs the call once however often it is sent; else null
+ * @param target the path and the query, which follow the base URI
+ * @param kind whether the call may be sent again
+ * @param expected the problem codes that are ordinary outcomes of this call, and not failures
+ * @param write the state of the attempts, if the server runs the call only once however often it is
+ *     sent; otherwise null
  */
 record Call(
     String method,
@@ -36,13 +38,16 @@ record Call(
 
   /** Whether a request may be sent again. */
   enum Kind {
-    /** Always: it changes nothing, or nothing that matters. */
+    /** The request may always be repeated, because it changes nothing that matters. */
     SAFE,
-    /** Always: the server recognizes it by its call id or its idempotency key, and does it once. */
+    /**
+     * The request may always be repeated, because the server recognizes its call id or idempotency
+     * key and runs it only once.
+     */
     KEYED,
-    /** Only if the server has certainly not done it. */
+    /** The request may be repeated only if the server has certainly not run it. */
     UNKEYED,
-    /** Never. */
+    /** The request is never repeated. */
     ONCE
   }
 
@@ -63,7 +68,9 @@ record Call(
         .header("Idempotency-Key", idempotencyKey);
   }
 
-  /** Creates a request that the server does not recognize if it comes again. */
+  /**
+   * Creates a call without a call id, so the server does not recognize a repetition of the call.
+   */
   static Call of(String method, String target, Kind kind) {
     return new Call(method, target, Headers.NONE, NOTHING, kind, Set.of(), null);
   }
@@ -89,31 +96,34 @@ record Call(
     return new Call(method, target, headers, body, Kind.ONCE, expected, write);
   }
 
-  /** Returns this call as one that is sent again only if the server has certainly not done it. */
+  /** Returns a copy of this call that is repeated only if the server has certainly not run it. */
   Call repeatedOnlyIfUndone() {
     return new Call(method, target, headers, body, Kind.UNKEYED, expected, write);
   }
 
-  /** Returns this call with these codes, and no others, as its ordinary outcomes. */
+  /** Returns a copy of this call for which exactly these problem codes are ordinary outcomes. */
   Call expecting(String... codes) {
     return new Call(method, target, headers, body, kind, Set.of(codes), write);
   }
 
-  /** Returns this call with the message for its commits; unchanged if it commits nothing. */
+  /**
+   * Returns a copy of this call that carries a commit message. A call that commits nothing is
+   * returned unchanged.
+   */
   Call withMessage(@Nullable String message) {
     return message != null && commits()
         ? header("Varve-Message", RequestPaths.percentEncoded(message))
         : this;
   }
 
-  /** Whether the call may commit, and so wait for the log. */
+  /** Returns whether the call may commit, in which case it waits for the commit log. */
   boolean commits() {
     return write != null
         || (kind != Kind.SAFE && target.equals("/v1/txn"))
         || target.equals("/v1/bulk");
   }
 
-  /** Whether the server takes this call in a shared request, and the leader is the node for it. */
+  /** Returns whether this call can be part of a shared request, which is sent to the leader. */
   boolean isShareable() {
     if (!target.startsWith(TRANSACTIONS)) {
       return write != null
@@ -127,7 +137,7 @@ record Call(
         || (method.equals("GET") && target.startsWith("/kv", afterId));
   }
 
-  /** Whether the body is sent, even if it is empty. */
+  /** Returns whether the request has a body, which may be empty. */
   boolean hasBody() {
     return method.equals("PUT") || method.equals("POST");
   }
@@ -137,12 +147,15 @@ record Call(
     return target.contains("?revision=") || target.startsWith("/v1/watch");
   }
 
-  /** Whether the request is about one node and its files, so that no other can serve it. */
+  /**
+   * Returns whether the request concerns one particular node and its files, so that no other node
+   * can serve the request.
+   */
   boolean isForOneNode() {
     return !isShareable() && FOR_ONE_NODE.matcher(target).matches();
   }
 
-  /** Method and path, for messages. */
+  /** Returns the method and the path, for use in error messages. */
   String name() {
     int query = target.indexOf('?');
     return method + ' ' + (query < 0 ? target : target.substring(0, query));

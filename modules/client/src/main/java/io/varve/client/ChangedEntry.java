@@ -3,14 +3,21 @@ package io.varve.client;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The current state of a key that was written or deleted after some revision. */
+/**
+ * The current state of a key that was written or deleted after a given revision.
+ *
+ * @param key the key
+ * @param written the current value, or null if the key is deleted
+ * @param revision the revision that last wrote or deleted the key
+ * @see VarveClient#changedSince
+ */
 public record ChangedEntry(VarveKey key, @Nullable VarveValue written, long revision) {
-  /** Its value, or nothing if it was deleted. */
+  /** Returns the current value of the key, or an empty result if the key is deleted. */
   public Optional<VarveValue> value() {
     return Optional.ofNullable(written);
   }
 
-  /** Whether it was deleted. */
+  /** Returns whether the key is deleted. */
   public boolean deleted() {
     return written == null;
   }

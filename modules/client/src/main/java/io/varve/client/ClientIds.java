@@ -16,12 +16,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id under which a client numbers its writes, and its slots (ADR 36). The server keeps the
- * response to the latest call of each slot, so there are as many records as there were writes at
- * one time. Thread-safe.
+ * Manages the client id and the slots from which the call ids of writes are made (ADR 36). The
+ * server keeps only the response to the latest call of each slot, so the number of idempotency
+ * records equals the peak number of concurrent writes. Thread-safe.
  */
 final class ClientIds {
-  /** The least time for which an id is asked. An id is replaced after half of its time. */
+  /**
+   * The shortest time to live that the client requests for an id. The client replaces an id after
+   * half of its time to live.
+   */
   private static final Duration MIN_TTL = Duration.ofMinutes(10);
 
   private static final Duration MAX_TTL = Duration.ofDays(1);
@@ -29,14 +32,20 @@ final class ClientIds {
   private final Call request;
   private final LongSupplier nanoTime;
 
-  /** The id for new calls, or the request for it that one thread is sending; or null. */
+  /**
+   * The id for new calls, which is incomplete while a thread is requesting it. Null if there is no
+   * id.
+   */
   private final AtomicReference<@Nullable CompletableFuture<ClientId>> current =
       new AtomicReference<>();
 
-  /** The newest id, which serves new calls for a while longer while the next one is on its way. */
+  /**
+   * The most recent id. New calls continue to use this id for a while during the request for the
+   * next id.
+   */
   private volatile @Nullable ClientId latest;
 
-  /** Asks for ids that outlast the retries of every call that begins with them. */
+  /** Creates a manager that requests ids which stay valid through all retries of a call. */
   ClientIds(RetryPolicy retry, Duration requestTimeout, LongSupplier nanoTime) {
     Duration retries = atMost(retry.totalTime()).plus(atMost(requestTimeout));
     Duration ttl = Collections.max(List.of(MIN_TTL, retries.multipliedBy(3)));
@@ -49,7 +58,7 @@ final class ClientIds {
     return Collections.min(List.of(time, MAX_TTL));
   }
 
-  /** An id, and the slots that no call uses. */
+  /** A client id, with its slots that are currently free. */
   private static final class ClientId {
     private final String text;
     private final String storeId;
@@ -66,7 +75,10 @@ final class ClientIds {
       this.ttlNanos = ttlNanos;
     }
 
-    /** Whether the server takes this id for more than one in {@code parts} of its time. */
+    /**
+     * Returns whether more than 1/{@code parts} of the id's time to live remains, and the server
+     * has not refused the id.
+     */
     boolean hasLeft(int parts, long nowNanos) {
       return !isRefused && ttlNanos - (nowNanos - askedNanos) > ttlNanos / parts;
     }
@@ -88,20 +100,24 @@ final class ClientIds {
       return client.text + '.' + number + '.' + sequence;
     }
 
-    /** Frees the slot, once its call has an outcome. The next call makes the server forget that. */
+    /**
+     * Frees the slot after its call has an outcome. The next call in this slot makes the server
+     * discard that outcome.
+     */
     void release() {
       client.free.addFirst(this);
     }
 
-    /** Notes that the server no longer takes the id of this slot. */
+    /** Records that the server no longer accepts the client id of this slot. */
     void expire() {
       client.isRefused = true;
     }
   }
 
   /**
-   * Gives up the id if a response has come from another store than the one that issued it. A write
-   * with the old id would be refused, and so soon after a restore its outcome might be unknown.
+   * Discards the client id if a response comes from a store other than the store that issued the
+   * id. The server would refuse a write with the old id, and shortly after a restore the outcome of
+   * such a write might be unknown.
    */
   void noteStore(String storeId) {
     ClientId client = latest;
@@ -110,7 +126,7 @@ final class ClientIds {
     }
   }
 
-  /** Gives up the id, because this client may have replaced the store. */
+  /** Discards the client id, because a restore by this client may have replaced the store. */
   void forget() {
     ClientId client = latest;
     if (client != null) {
@@ -121,8 +137,9 @@ final class ClientIds {
   /**
    * Takes a slot for a new call.
    *
-   * @param send makes one attempt at the request for an id, if one is needed, and returns a success
-   * @throws VarveException if there is no id by {@code deadlineNanos}
+   * @param send makes one attempt to request a client id, and returns a successful response; called
+   *     only if a new id is needed
+   * @throws VarveException if no id is available by {@code deadlineNanos}
    */
   Slot take(Function<Call, Response> send, long deadlineNanos) {
     ClientId client = usable(send, deadlineNanos);
@@ -172,7 +189,10 @@ final class ClientIds {
     }
   }
 
-  /** Returns the id that another thread gets; null if that failed for a reason of its own. */
+  /**
+   * Waits for the id that another thread is requesting. Returns null if that request failed for a
+   * reason that need not affect this thread, such as an interrupt.
+   */
   private @Nullable ClientId await(CompletableFuture<ClientId> asked, long deadlineNanos) {
     try {
       return asked.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);

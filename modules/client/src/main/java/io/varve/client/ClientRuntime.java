@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The client's sources of time, randomness, unique ids and threads; a test provides its own.
+ * The client's sources of time, randomness, unique ids and threads; tests replace them.
  *
  * @param nanoTime a clock for measuring, in nanoseconds
  * @param random a random number from 0, inclusive, to 1, exclusive

@@ -12,13 +12,13 @@ import tools.jackson.databind.json.JsonMapper;
  * The addresses of the nodes, and how the client sends its requests.
  *
  * @param baseUris the base URI of each given node: scheme, host and port, and the path that a proxy
- *     may add; no slash at the end
+ *     may add; without a trailing slash
  * @param discoversNodes whether to ask the nodes for the other members and the leader
  * @param tls the context for {@code https}; null for the JDK's default
  * @param requestTimeout the time limit for a response, connection included
- * @param idleTimeout how long a response that is read while it arrives may pause
+ * @param idleTimeout how long the server may be silent within a streamed response
  * @param jsonMapper converts typed values; null for the default
- * @param headers additional headers, asked for with each attempt
+ * @param headers supplies additional headers; called for each attempt
  */
 record ClientSettings(
     List<String> baseUris,
@@ -34,7 +34,7 @@ record ClientSettings(
     Supplier<Map<String, String>> headers,
     @Nullable AttemptObserver observer,
     Runnable beforeWrite) {
-  /** Leaves out the token. */
+  /** Returns a description that omits the token. */
   @Override
   public String toString() {
     return "ClientSettings" + baseUris;

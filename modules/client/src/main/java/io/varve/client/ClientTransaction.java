@@ -13,22 +13,32 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An open transaction. It reads one revision and its own writes; others see its writes once it
- * commits. Closing it rolls it back, unless it is committed. For one thread at a time.
+ * An open transaction, created by {@link VarveClient#begin()}. The transaction reads a snapshot of
+ * the store at one revision, plus its own writes. Other transactions see these writes only after
+ * the commit. Closing an uncommitted transaction rolls it back.
  *
- * <p>The snapshot is taken by the first call that needs the server, which is usually the first
- * read. Puts and deletes wait in the client, and travel with the next read or with the commit. So
- * the error of a write is thrown by that later call, and by every call after it, until the
- * transaction is rolled back, as a whole or to a savepoint.
+ * <p>The server takes the snapshot at the first call that sends a request, which is usually the
+ * first read.
+ *
+ * <p>The client buffers puts and deletes, and sends them with the next read or with the commit. If
+ * the server rejects a buffered write, the exception is therefore thrown by that later read or
+ * commit. Every further call throws the same exception until you roll back the whole transaction,
+ * or roll back to a savepoint.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class ClientTransaction implements TransactionView, AutoCloseable {
   /*
-   * A commit can be sent as often as necessary: it has a call id, whose record is part of the commit.
-   * So a lost response is asked for again, and never guessed. If the server has neither that record
-   * nor the transaction, the transaction was not committed.
+   * A commit can be sent as often as necessary, because it has a call id whose idempotency record
+   * is written in the same commit. If a response is lost, the client therefore asks again and never
+   * guesses. If the server has neither that record nor the open transaction, the transaction was
+   * not committed.
    */
 
-  /** More waiting writes are sent by the next write. The server runs so few without a pool. */
+  /**
+   * The maximum number of buffered writes. The next write sends the buffer. The server runs this
+   * many operations without handing them to a thread pool.
+   */
   private static final int MAX_WAITING_WRITES = 200;
 
   private static final int MAX_WAITING_BYTES = 32 << 10;
@@ -41,30 +51,33 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private final ServerTransaction server;
   private final boolean isReadOnly;
 
-  /** The writes that the server does not have yet. */
+  /** The buffered writes, which have not been sent to the server yet. */
   private final List<VarveOperation> waiting = new ArrayList<>();
 
   private long waitingBytes;
   private boolean isRolledBack;
 
-  /** The commit, while it may have been done but has had no response. */
+  /** The commit request, if it was sent but has received no response; otherwise null. */
   private @Nullable Call commitInDoubt;
 
   private @Nullable CommitOutcome outcome;
 
-  /** Creates a transaction, without a request. */
+  /** Creates a transaction without sending a request. */
   ClientTransaction(HttpTransport transport, ClientTransactionOptions options) {
     this.transport = transport;
     this.server = new ServerTransaction(transport, options);
     this.isReadOnly = options.readOnly();
   }
 
-  /** Whether the server has begun the transaction, and so has taken its snapshot. */
+  /** Returns whether the server has begun the transaction and has taken its snapshot. */
   public boolean hasSnapshot() {
     return server.hasBegun();
   }
 
-  /** The id that the server gave the transaction. Takes the snapshot, if there is none yet. */
+  /**
+   * Returns the id that the server assigned to the transaction. If the transaction has no snapshot
+   * yet, this method sends a request that takes the snapshot.
+   */
   public String id() {
     return begun().id();
   }
@@ -79,7 +92,8 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /**
-   * When the server rolls the transaction back if it is still open. Takes the snapshot, if need be.
+   * Returns the time at which the server rolls the transaction back if it is still open. If the
+   * transaction has no snapshot yet, this method sends a request that takes the snapshot.
    */
   public Instant expiresAt() {
     return Instant.parse(begun().expiresAt());
@@ -103,7 +117,8 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
       try {
         return run(new VarveOperation.Get(key)).entry(0);
       } catch (VarveException e) {
-        // A server may allow a value that is larger than the results of a list of operations.
+        // A server may allow values that exceed its size limit for the results of a list of
+        // operations. Such a value is read with a request of its own.
         if (!e.code().equals(Problem.TRANSACTION_TOO_LARGE)) {
           throw e;
         }
@@ -128,7 +143,8 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /**
-   * Returns a reader whose every request, such as that for a later page, sees the writes so far.
+   * Returns a reader that sends the buffered writes before each of its requests, so that even a
+   * later page of a scan sees all earlier writes.
    */
   private HttpEntryReader reader() {
     Function<Call, Response> send =
@@ -144,25 +160,32 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     return run(VarveOperation.count(range)).count(0);
   }
 
-  /** Creates a savepoint for {@link #rollbackTo}, and returns its number. */
+  /**
+   * Creates a savepoint, and returns the number that identifies the savepoint in {@link
+   * #rollbackTo}.
+   */
   public int savepoint() {
     return server
         .change(Call.of("POST", sendWaiting() + "/savepoints", Call.Kind.UNKEYED))
         .read(response -> response.required("savepoint").intValue());
   }
 
-  /** Discards what was written since a savepoint. The savepoint stays; later ones are removed. */
+  /**
+   * Discards all writes that were made after a savepoint. That savepoint remains valid, but all
+   * later savepoints are removed.
+   */
   public void rollbackTo(int savepoint) {
     requireOpen();
     server.change(
         Call.of(
             "POST", begun().path() + "/savepoints/" + savepoint + "/rollback", Call.Kind.UNKEYED));
-    clearWaiting(); // a savepoint sends the waiting writes, so these came after all savepoints
+    clearWaiting(); // creating a savepoint empties the buffer, so these writes came later
   }
 
   @Override
   public void put(VarveKey key, VarveValue value) {
-    if (value.array().length > MAX_WAITING_BYTES) { // as it is, since JSON would be longer
+    if (value.array().length
+        > MAX_WAITING_BYTES) { // sent as raw bytes, because JSON would be longer
       server.change(
           Call.of("PUT", RequestPaths.key(sendWaiting(), key), Call.Kind.UNKEYED).body(value));
     } else {
@@ -200,7 +223,8 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /**
-   * Sends the writes that wait, so that their errors are thrown now. Does nothing if none waits.
+   * Sends the buffered writes to the server now, so that a rejected write throws its exception
+   * here. Does nothing if no writes are buffered.
    */
   public void flush() {
     if (!waiting.isEmpty()) {
@@ -208,7 +232,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     }
   }
 
-  /** Gives the server all writes so far, and returns the path of the transaction. */
+  /** Sends all buffered writes, and returns the path of the transaction. */
   private String sendWaiting() {
     requireOpen();
     flush();
@@ -220,7 +244,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     waitingBytes = 0;
   }
 
-  /** Throws if the transaction cannot commit any more, so that no write waits in vain. */
+  /** Throws if the transaction can no longer commit, so that no write is buffered needlessly. */
   private void requireOpen() {
     VarveException fatal = server.fatalFailure();
     if (fatal != null) {
@@ -242,20 +266,22 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /**
-   * The failure after which only a new transaction can help: this one has ended, or its writes are
-   * uncertain. Null if there was none.
+   * Returns the failure that has ended this transaction or has made its writes uncertain, or null
+   * if there was no such failure. After such a failure, the work must run in a new transaction.
    */
   @Nullable VarveException fatalFailure() {
     return server.fatalFailure();
   }
 
   /**
-   * Commits the transaction. Calling this again gives the same outcome.
+   * Commits the transaction, and returns the outcome. A conflict is returned as an outcome, and is
+   * not thrown. Calling this method again returns the same outcome.
    *
-   * @throws UnknownOutcomeException if no response tells whether it is committed; calling this
-   *     again asks the server again, which can tell for at least three minutes
-   * @throws VarveException if the server refuses the commit or a write that waited for it; the
-   *     transaction is still open then
+   * @throws UnknownOutcomeException if no response told the client whether the transaction was
+   *     committed. Call this method again to ask the server, which remembers the outcome for at
+   *     least three minutes
+   * @throws VarveException if the server refuses the commit or a buffered write; in that case the
+   *     transaction is still open
    */
   public CommitOutcome commit() {
     if (outcome == null) {
@@ -309,7 +335,11 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     return new CommitOutcome.RolledBack(reason);
   }
 
-  /** Rolls the transaction back. Does nothing if it has already ended. */
+  /**
+   * Rolls the transaction back. Does nothing if the transaction has already ended.
+   *
+   * @throws VarveException if the server refuses the request, or cannot be reached
+   */
   public void rollback() {
     rollback(Call.Kind.SAFE);
   }
@@ -326,8 +356,9 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /**
-   * Returns the state of the transaction, for which it asks the server unless it is committed. The
-   * id is empty if the transaction was rolled back before it had a snapshot.
+   * Returns the status of the transaction. This method asks the server, unless the client already
+   * knows that the transaction is committed. If the transaction was rolled back before it took a
+   * snapshot, the id in the status is an empty string.
    */
   public ClientTransactionStatus status() {
     if (isRolledBack && !server.hasBegun()) {
@@ -340,20 +371,22 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     try {
       return transport.send(Call.read(begun().path())).read(ResponseJson::status);
     } catch (VarveException e) {
-      // Only the commit itself can learn what a restarted server has stored for it.
+      // After a restart of the server, only repeating the commit can reveal the outcome.
       throw commitInDoubt == null ? e : new UnknownOutcomeException(commitInDoubt.name(), e);
     }
   }
 
   /**
-   * Rolls the transaction back, unless it is committed or may be. Tries once, and throws nothing.
+   * Rolls the transaction back, unless it is committed or the outcome of its commit is unknown.
+   * This method makes one attempt and never throws. If the attempt fails, the server rolls the
+   * transaction back when it expires.
    */
   @Override
   public void close() {
     if (commitInDoubt != null) {
       return;
     }
-    boolean wasInterrupted = Thread.interrupted(); // which would keep the request from being sent
+    boolean wasInterrupted = Thread.interrupted(); // an interrupt would abort the request
     try {
       rollback(Call.Kind.ONCE);
     } catch (VarveException e) {

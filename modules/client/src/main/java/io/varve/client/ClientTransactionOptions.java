@@ -4,13 +4,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a transaction. The server chooses those that are null. Immutable.
+ * The options of a transaction. For each option that is null, the server uses its default.
+ * Immutable.
  *
  * @param isolation the isolation level
- * @param readOnly whether it only reads, and so never conflicts
- * @param timeout how long it may stay open
- * @param label a name for the server's history
- * @param revision the revision to read; only for a read-only transaction
+ * @param readOnly whether the transaction only reads; a read-only transaction never conflicts
+ * @param timeout how long the transaction may stay open
+ * @param label a name for the transaction, which the server shows in its history
+ * @param revision the past revision to read; allowed only for a read-only transaction
  */
 public record ClientTransactionOptions(
     @Nullable VarveIsolation isolation,
@@ -18,13 +19,14 @@ public record ClientTransactionOptions(
     @Nullable Duration timeout,
     @Nullable String label,
     @Nullable Long revision) {
-  /** The server's defaults. */
+  /** The options of a read-write transaction with the server's default settings. */
   public static final ClientTransactionOptions DEFAULT =
       new ClientTransactionOptions(null, false, null, null, null);
 
   /**
-   * The timeout that stands for the longest one that the server allows, by default 5 minutes.
-   * Unlike other timeouts, it counts from the first request of the transaction.
+   * A special timeout that selects the longest timeout the server allows, which is 5 minutes by
+   * default. This timeout starts at the first request of the transaction, whereas other timeouts
+   * start when the transaction is created.
    */
   public static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE);
 
@@ -35,27 +37,32 @@ public record ClientTransactionOptions(
     }
   }
 
-  /** A read-only transaction on the revision that is the newest when it begins. */
+  /**
+   * Returns the options of a read-only transaction that reads the newest revision at the time of
+   * its first request.
+   */
   public static ClientTransactionOptions reading() {
     return new ClientTransactionOptions(null, true, null, null, null);
   }
 
-  /** A read-only transaction on a past revision. */
+  /** Returns the options of a read-only transaction that reads the given past revision. */
   public static ClientTransactionOptions readingAt(long revision) {
     return new ClientTransactionOptions(null, true, null, null, revision);
   }
 
-  /** Returns a copy with another isolation level. */
+  /** Returns a copy of these options with the given isolation level. */
   public ClientTransactionOptions isolation(VarveIsolation newIsolation) {
     return new ClientTransactionOptions(newIsolation, readOnly, timeout, label, revision);
   }
 
-  /** Returns a copy with another limit on how long the transaction may stay open. */
+  /**
+   * Returns a copy of these options with the given limit on how long the transaction may stay open.
+   */
   public ClientTransactionOptions timeout(Duration newTimeout) {
     return new ClientTransactionOptions(isolation, readOnly, newTimeout, label, revision);
   }
 
-  /** Returns a copy with a name for the server's history. */
+  /** Returns a copy of these options with a label, which the server shows in its history. */
   public ClientTransactionOptions labelled(String newLabel) {
     return new ClientTransactionOptions(isolation, readOnly, timeout, newLabel, revision);
   }

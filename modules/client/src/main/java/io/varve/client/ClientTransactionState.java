@@ -2,14 +2,14 @@ package io.varve.client;
 
 /** The state of a transaction. */
 public enum ClientTransactionState {
-  /** It is open. */
+  /** The transaction is open. */
   ACTIVE,
-  /** It is committed, with all its writes. */
+  /** The transaction is committed, and all its writes are applied. */
   COMMITTED,
-  /** It conflicted with another transaction, and wrote nothing. */
+  /** The transaction conflicted with another transaction, and wrote nothing. */
   CONFLICTED,
-  /** It was rolled back, and wrote nothing. */
+  /** The transaction was rolled back, and wrote nothing. */
   ROLLED_BACK,
-  /** It took too long, and wrote nothing. */
+  /** The transaction stayed open longer than its timeout, and wrote nothing. */
   EXPIRED
 }

@@ -4,11 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster, as one of its nodes sees it.
+ * The members and the leader of a cluster, as seen by the node that responded.
  *
- * @param leader the id of the leader; null if it is unknown, or there is no cluster
- * @param members the nodes; empty if the store is in no cluster
- * @param json the server's whole response, with the members that have no component here
+ * @param leader the id of the leader, or null if the leader is unknown or the server is not part of
+ *     a cluster
+ * @param members the nodes of the cluster; empty if the server is not part of a cluster
+ * @param json the complete JSON response of the server, including the fields that this record does
+ *     not expose
  */
 public record ClusterInfo(@Nullable String leader, List<Member> members, String json) {
   public ClusterInfo {
@@ -18,9 +20,9 @@ public record ClusterInfo(@Nullable String leader, List<Member> members, String 
   /**
    * A node of a cluster.
    *
-   * @param id the id of the node, as in its own settings
-   * @param address host and port for connections from other nodes
-   * @param http host and port of its HTTP API
+   * @param id the id of the node, as configured in the node's own settings
+   * @param address the host and port at which other nodes connect to this node
+   * @param http the host and port of the node's HTTP API
    */
   public record Member(String id, String address, String http) {}
 }

@@ -4,15 +4,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster of nodes that hold the same store, as one of them sees it.
+ * The members and the leader of a cluster, as seen by one node.
  *
- * @param node the id of the node that responded; empty where it is in no cluster
- * @param term the election that chose the leader; the highest one counts
- * @param leader the id of the leader; null if the node knows none
- * @param members host and port of each node, by its id
+ * @param node the id of the node that responded; empty for a standalone server
+ * @param term the Raft term of the leader; the view with the highest term is the most recent
+ * @param leader the id of the leader; null if the node knows of no leader
+ * @param members the host and port of each node, by node id
  */
 record ClusterView(String node, long term, @Nullable String leader, Map<String, String> members) {
-  /** A store that is in no cluster. */
+  /** The view of a server that is not part of a cluster. */
   static final ClusterView STANDALONE = new ClusterView("", 0, null, Map.of());
 
   ClusterView {
@@ -20,8 +20,8 @@ record ClusterView(String node, long term, @Nullable String leader, Map<String, 
   }
 
   /**
-   * Whether this view is of a later election than the other, or of the same one while the other
-   * knows no leader.
+   * Returns whether this view has a higher term than {@code other}, or has the same term while
+   * {@code other} knows of no leader.
    */
   boolean isNewerThan(ClusterView other) {
     return term > other.term || (term == other.term && other.leader == null);

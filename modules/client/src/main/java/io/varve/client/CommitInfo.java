@@ -4,15 +4,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a commit was made, by whom, and why.
+ * Describes when a commit was made, by whom, and why.
  *
  * @param revision the revision of the commit
  * @param time the time of the commit
- * @param author the principal that made it; null if it had none, or if the caller may read none of
- *     its keys
- * @param message its message, or null
- * @param isInLog whether the commit log still has it. If not, its changes lack the keys whose
- *     history is pruned or erased
+ * @param author the principal that made the commit; null if the commit has no author, or if the
+ *     caller may not read any key of the commit
+ * @param message the message of the commit, or null if it has no message
+ * @param isInLog whether the commit log still contains the commit. If false, {@link
+ *     VarveClient#changes} omits the keys whose history has been pruned or erased
  */
 public record CommitInfo(
     long revision,

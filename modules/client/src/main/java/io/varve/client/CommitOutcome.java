@@ -2,14 +2,19 @@ package io.varve.client;
 
 import java.util.List;
 
-/** The outcome of a commit. Only a {@link Committed} transaction has written anything. */
+/**
+ * The outcome of {@link ClientTransaction#commit}. The writes of the transaction are applied only
+ * if the outcome is {@link Committed}.
+ */
 public sealed interface CommitOutcome {
   /**
-   * The transaction is committed, with all its writes.
+   * The transaction is committed, and all its writes are applied.
    *
-   * @param revision the revision that it created, or the one it read if it wrote nothing
+   * @param revision the revision that the transaction created or, if the transaction wrote nothing,
+   *     the revision that it read
    * @param durableRevision the newest revision that survives a power failure
-   * @param generatedKeys the keys of its appends, in order
+   * @param generatedKeys the keys that the server generated for append operations, in the order of
+   *     the operations
    */
   record Committed(long revision, long durableRevision, List<String> generatedKeys)
       implements CommitOutcome {
@@ -17,17 +22,19 @@ public sealed interface CommitOutcome {
       generatedKeys = List.copyOf(generatedKeys);
     }
 
-    /** A commit without generated keys. */
+    /** Creates the outcome of a commit that generated no keys. */
     public Committed(long revision, long durableRevision) {
       this(revision, durableRevision, List.of());
     }
   }
 
   /**
-   * The transaction conflicted with another one. A new one may succeed.
+   * The transaction conflicted with another transaction, and wrote nothing. Running the work again
+   * in a new transaction may succeed.
    *
-   * @param conflicts the conflicts; may be empty if the outcome was asked for later
-   * @param problem the reason
+   * @param conflicts the conflicts that the server found; may be empty if the client asked for the
+   *     outcome after the first commit request
+   * @param problem the error that the server reported
    */
   record Conflicted(List<VarveConflict> conflicts, Problem problem) implements CommitOutcome {
     public Conflicted {
@@ -36,10 +43,10 @@ public sealed interface CommitOutcome {
   }
 
   /**
-   * The transaction expired, was rolled back, or was open when the server stopped. A new one may
-   * succeed.
+   * The transaction wrote nothing, because it expired, was rolled back, or was still open when the
+   * server stopped. Running the work again in a new transaction may succeed.
    *
-   * @param problem the reason
+   * @param problem the reason why the transaction was not committed
    */
   record RolledBack(Problem problem) implements CommitOutcome {}
 }

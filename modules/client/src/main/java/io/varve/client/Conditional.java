@@ -4,36 +4,40 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of a conditional write. A condition that does not hold is an ordinary outcome and not
- * an exception.
+ * The outcome of a conditional write, which is either {@link Applied} or {@link Refused}. If the
+ * condition is not met, the client returns {@code Refused} and does not throw an exception.
  *
  * @param <T> the type of the result of the write
  */
 public sealed interface Conditional<T> {
-  /** Whether the condition held, and the write was done. */
+  /** Returns true if the condition was met and the write was applied. */
   default boolean applied() {
     return this instanceof Applied<T>;
   }
 
-  /** The result of the write; empty if the condition did not hold. */
+  /** Returns the result of the write, or an empty result if the condition was not met. */
   default Optional<T> toOptional() {
     return this instanceof Applied<T> applied ? Optional.of(applied.result()) : Optional.empty();
   }
 
   /**
-   * The condition held.
+   * The condition was met, and the write was applied.
    *
    * @param result the result of the write
    */
   record Applied<T>(T result) implements Conditional<T> {}
 
   /**
-   * The condition did not hold, and nothing was written.
+   * The condition was not met, and nothing was written.
    *
-   * @param current the tag of the current version; null if there is none
+   * @param current the entity tag (ETag) of the key's current version, or null if there is no
+   *     current version
    */
   record Refused<T>(@Nullable String current) implements Conditional<T> {
-    /** The tag of the current version, for another attempt; empty if there is none. */
+    /**
+     * Returns the entity tag (ETag) of the key's current version, which you can use in another
+     * attempt. The result is empty if there is no current version.
+     */
     public Optional<String> currentEtag() {
       return Optional.ofNullable(current);
     }

@@ -13,7 +13,10 @@ final class ConditionalCalls {
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
   private static final int PAUSES_PER_LEASE = 30;
 
-  /** The keys of such a name would lie among those of another lock or queue. */
+  /**
+   * Matches the names that are not allowed, because their keys would be mixed with the keys of
+   * another lock or queue.
+   */
   private static final Pattern RESERVED =
       Pattern.compile("/_(leases|jobs|claims|deliveries|dead|errors)(/|$)");
 
@@ -23,7 +26,10 @@ final class ConditionalCalls {
     this.transport = transport;
   }
 
-  /** Returns the name of a lock or a queue, if it is valid. */
+  /**
+   * Returns {@code name} if it is a valid name for a lock or a queue, and throws {@link
+   * IllegalArgumentException} otherwise.
+   */
   static String checkedName(String name) {
     if (name.isEmpty() || RESERVED.matcher(name).find()) {
       throw new IllegalArgumentException(
@@ -43,7 +49,10 @@ final class ConditionalCalls {
     return new HttpEntryReader(transport, transport::send, "/v1", null);
   }
 
-  /** Returns when a key was written at {@code revision}; null if that version is pruned. */
+  /**
+   * Returns the time at which {@code key} was written at {@code revision}, or null if that version
+   * has been pruned.
+   */
   @Nullable Instant timeOf(VarveKey key, long revision) {
     RequestPaths.Query query =
         new RequestPaths.Query()
@@ -81,7 +90,10 @@ final class ConditionalCalls {
     return result(transport.send(call));
   }
 
-  /** Makes one attempt at a transaction. It needs no call id, since the caller can repeat it. */
+  /**
+   * Makes one attempt at a transaction. The request has no call id, because the transaction is safe
+   * for the caller to repeat.
+   */
   ConditionalTransactionResult attempt(ConditionalTransaction transaction, Duration timeout) {
     return attempt(
         Call.of("POST", PATH, Call.Kind.ONCE).json(RequestJson.of(transaction)), timeout);
@@ -96,16 +108,19 @@ final class ConditionalCalls {
     return response.read(result -> ResponseJson.oneShot(result, response.storeId()));
   }
 
-  /** Returns the pause after a failed attempt, which is short beside the lease. */
+  /**
+   * Returns how long to wait after a failed attempt, in nanoseconds. The pause is a small fraction
+   * of the lease, unless the server asks for a longer pause.
+   */
   static long pauseNanos(Duration lease, VarveException failure) {
     long pauseNanos = Math.min(lease.toNanos() / PAUSES_PER_LEASE, LONGEST_PAUSE.toNanos());
     return Math.max(pauseNanos, failure.retryAfter().toNanos());
   }
 
   /**
-   * Waits until another attempt is due, at most {@code leftNanos}.
+   * Waits until another attempt is due, but no longer than {@code leftNanos}.
    *
-   * @throws VarveException {@code failure}, if waiting cannot help
+   * @throws VarveException the given {@code failure}, if the failure is permanent
    */
   void pause(Duration lease, VarveException failure, long leftNanos) throws InterruptedException {
     if (Thread.interrupted()) {
@@ -119,11 +134,12 @@ final class ConditionalCalls {
   }
 
   /**
-   * Gives up a lease: tries once, even in an interrupted thread, and then in the background until
-   * the lease has expired anyway. Throws nothing.
+   * Releases a lease, and never throws. The first attempt runs in the calling thread, even if that
+   * thread is interrupted. If the attempt fails, a background thread retries until the lease would
+   * have expired.
    *
-   * @param release makes one attempt with the given timeout; it must be idempotent
-   * @return the result of the first attempt; true if that failed
+   * @param release makes one attempt with the given timeout; must be idempotent
+   * @return the result of the first attempt, or true if the first attempt failed
    */
   boolean cleanUp(Duration lease, Predicate<Duration> release) {
     boolean wasInterrupted = Thread.interrupted();

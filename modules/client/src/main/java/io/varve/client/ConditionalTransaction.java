@@ -4,8 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction in a single request: conditions, the operations to run if all of them hold, and
- * those to run if not. Immutable.
+ * A transaction that is sent in a single request with {@link VarveClient#run}. If all its
+ * conditions are true, the server runs the success operations, and otherwise the server runs the
+ * failure operations. Immutable.
  *
  * <pre>{@code
  * ConditionalTransaction.when(VarveCondition.absent("lock"))
@@ -13,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *     .otherwise(VarveOperation.get("lock"))
  * }</pre>
  *
- * @param conditions the conditions
- * @param success the operations to run if all conditions hold
- * @param failure the operations to run if a condition does not hold
- * @param label a name for the server's history, or null
+ * @param conditions the conditions to check
+ * @param success the operations to run if all conditions are true
+ * @param failure the operations to run if any condition is false
+ * @param label a name that the server shows in its history, or null
  */
 public record ConditionalTransaction(
     List<VarveCondition> conditions,
@@ -29,27 +30,34 @@ public record ConditionalTransaction(
     failure = List.copyOf(failure);
   }
 
-  /** Creates a transaction with conditions, and no operations yet. */
+  /**
+   * Creates a transaction that has the given conditions and no operations. Add operations with
+   * {@link #then} and {@link #otherwise}.
+   */
   public static ConditionalTransaction when(VarveCondition... conditions) {
     return new ConditionalTransaction(List.of(conditions), List.of(), List.of(), null);
   }
 
-  /** Creates a transaction without conditions. */
+  /** Creates a transaction that runs the given operations unconditionally. */
   public static ConditionalTransaction of(VarveOperation... operations) {
     return when().then(operations);
   }
 
-  /** Returns a copy that runs these operations if all conditions hold. */
+  /**
+   * Returns a copy of this transaction that runs the given operations if all conditions are true.
+   */
   public ConditionalTransaction then(VarveOperation... operations) {
     return new ConditionalTransaction(conditions, List.of(operations), failure, label);
   }
 
-  /** Returns a copy that runs these operations if a condition does not hold. */
+  /**
+   * Returns a copy of this transaction that runs the given operations if any condition is false.
+   */
   public ConditionalTransaction otherwise(VarveOperation... operations) {
     return new ConditionalTransaction(conditions, success, List.of(operations), label);
   }
 
-  /** Returns a copy with a name for the server's history. */
+  /** Returns a copy of this transaction with a label, which the server shows in its history. */
   public ConditionalTransaction labelled(String newLabel) {
     return new ConditionalTransaction(conditions, success, failure, newLabel);
   }

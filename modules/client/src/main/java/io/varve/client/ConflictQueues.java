@@ -10,24 +10,33 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the transactions of a client that conflicted on one key retry in turn. Thread-safe. */
+/**
+ * Makes the transactions of one client retry one at a time if they conflicted on the same key.
+ * Thread-safe.
+ */
 final class ConflictQueues {
   /*
-   * Of the transactions that retry together, one commits and the others have worked in vain. Longer
-   * pauses would avoid that, but favor newcomers, so that a few callers starve. Here they wait in
-   * the order of their first conflict. The queues only save work: the server decides each commit.
+   * If several transactions retry at the same time, only one of them commits, and the work of the
+   * others is wasted. Longer pauses would avoid that waste, but would favor newly arriving
+   * transactions, so that a few callers would starve. With these queues, the transactions retry in
+   * the order of their first conflict. The queues only save work, because the server still decides
+   * each commit.
    */
   private static final int STRIPES = 256;
 
-  /** Bounds the wait behind slow work, or behind work that waits for this caller. */
+  /**
+   * Limits how long a transaction waits for its turn, because the transaction ahead may be slow, or
+   * may itself be waiting for this caller.
+   */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   private final List<Lock> stripes =
       Stream.<Lock>generate(() -> new ReentrantLock(/* fair= */ true)).limit(STRIPES).toList();
 
   /**
-   * Waits for the turn at the key of a conflict, and returns the lock that the caller must unlock.
-   * Returns null if the conflict names no key, the wait is too long, or the thread is interrupted.
+   * Waits until it is the caller's turn to retry on the key of {@code conflict}, and returns a lock
+   * that the caller must unlock. Returns null if the conflict names no key, if the wait times out,
+   * or if the thread is interrupted.
    */
   @Nullable Lock awaitTurn(Problem conflict) {
     if (conflict.member("conflicts") instanceof List<?> all

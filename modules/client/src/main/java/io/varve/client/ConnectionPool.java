@@ -19,19 +19,26 @@ import org.apache.hc.core5.http.HttpException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of a client. It opens one whenever none is idle, and has one thread that closes
- * those whose deadline has passed. That thread ends with the last connection. Thread-safe.
+ * The connection pool of a client. The pool opens a new connection whenever no idle connection is
+ * available. A watchdog thread closes each connection whose deadline has passed, and ends when no
+ * connections are left. Thread-safe.
  */
 final class ConnectionPool {
-  /** Below the idle timeouts of common load balancers. */
+  /**
+   * How long an idle connection is kept, which is less than the idle timeouts of common load
+   * balancers.
+   */
   private static final Duration MAX_IDLE = Duration.ofSeconds(30);
 
-  /** A connection that was idle for longer is checked before it is used. */
+  /** A connection that has been idle for longer than this is checked before it is reused. */
   static final long TRUSTED_IDLE_NANOS = 1_000_000;
 
   private static final long LONGEST_SLEEP_NANOS = 1_000_000_000;
 
-  /** Over a hundred years, and no overflow when added to a time. */
+  /**
+   * The upper limit for timeouts. It is over a hundred years, but does not overflow when it is
+   * added to a time.
+   */
   private static final long LONGEST_TIMEOUT_NANOS = 1L << 62;
 
   private final Duration connectTimeout;
@@ -39,15 +46,18 @@ final class ConnectionPool {
   private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
   private final Map<String, Node> nodes = new ConcurrentHashMap<>();
 
-  /** Null while there is no connection. Set under the lock of this object. */
+  /**
+   * The watchdog thread, or null while there is no connection. Written only while this object is
+   * locked.
+   */
   private volatile @Nullable Thread watchdog;
 
-  /** The watchdog looks at all deadlines by this time at the latest. */
+  /** The latest time at which the watchdog next checks all deadlines. */
   private volatile long wakeNanos;
 
   private volatile boolean isClosed;
 
-  /** A node and its idle connections, the last one used first. */
+  /** A node and its idle connections, most recently used first. */
   private record Node(URI uri, Deque<HttpConnection> idle) {}
 
   ConnectionPool(Duration connectTimeout, @Nullable SSLContext tls) {
@@ -62,10 +72,11 @@ final class ConnectionPool {
   }
 
   /**
-   * Returns a connection that is closed at {@code deadlineNanos}. The caller releases or discards
-   * it.
+   * Returns a connection that the watchdog closes at {@code deadlineNanos}. The caller must release
+   * or discard the connection.
    *
-   * @throws ConnectException if there is none, so that nothing was sent; the cause tells why
+   * @throws ConnectException if no connection can be made, which means that nothing was sent; the
+   *     cause gives the reason
    */
   HttpConnection lease(String baseUri, long deadlineNanos) throws ConnectException {
     Node node = node(baseUri);
@@ -120,7 +131,10 @@ final class ConnectionPool {
     }
   }
 
-  /** Moves the deadline of a connection. Returns false if the one before has closed it. */
+  /**
+   * Sets a new deadline for a connection. Returns false if the previous deadline has already closed
+   * the connection.
+   */
   boolean setDeadline(HttpConnection connection, long deadlineNanos) {
     boolean isSet = connection.setDeadline(deadlineNanos);
     if (deadlineNanos - wakeNanos < 0) {
@@ -132,7 +146,8 @@ final class ConnectionPool {
   private void closeOverdue() {
     while (hasConnections()) {
       long nowNanos = System.nanoTime();
-      // First, so that a deadline that is set behind the loop wakes this thread.
+      // This is set before the loop, so that a deadline which changes after the loop has passed its
+      // connection still wakes this thread.
       wakeNanos = nowNanos + LONGEST_SLEEP_NANOS;
       long sleepNanos = LONGEST_SLEEP_NANOS;
       for (Iterator<HttpConnection> each = open.iterator(); each.hasNext(); ) {
@@ -145,7 +160,7 @@ final class ConnectionPool {
       }
       nodes.values().forEach(node -> node.idle.removeIf(HttpConnection::isExpired));
       LockSupport.parkNanos(sleepNanos);
-      boolean unused = Thread.interrupted(); // it would end every later pause at once
+      boolean unused = Thread.interrupted(); // an interrupt would end every later pause
     }
   }
 
@@ -171,7 +186,8 @@ final class ConnectionPool {
   }
 
   /**
-   * Discards a connection that has failed, and returns why it has: a timeout, or {@code failure}.
+   * Discards a failed connection, and returns the reason for the failure: a timeout exception if
+   * the deadline has passed, and otherwise {@code failure}.
    */
   Exception fail(HttpConnection connection, Exception failure) {
     discard(connection);
@@ -184,7 +200,9 @@ final class ConnectionPool {
     return isClosed;
   }
 
-  /** Closes all connections, which aborts the running calls, and refuses new ones. */
+  /**
+   * Closes all connections, which aborts the running calls, and refuses to open new connections.
+   */
   synchronized void close() {
     isClosed = true;
     open.forEach(this::discard);

@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Watches a key in the background, until it may have been deleted. Thread-safe. */
+/**
+ * Watches a key in the background, and ends as soon as the key is deleted or the watch fails.
+ * Thread-safe.
+ */
 final class DeleteWatch implements AutoCloseable {
-  /** Keeps a caller whose watches all fail from spinning. */
+  /** Prevents a busy loop in a caller whose watches keep failing. */
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
 
   private final String key;
@@ -31,8 +34,8 @@ final class DeleteWatch implements AutoCloseable {
   }
 
   /**
-   * Waits until the key is deleted, or the watch cannot tell any more, as after a restore or a
-   * trimmed log. Returns false at the timeout.
+   * Waits until the key is deleted or the watch fails, for example after a restore or because the
+   * commit log was trimmed. Returns false if the timeout passes first.
    */
   boolean await(long timeoutNanos) throws InterruptedException {
     return ended.await(timeoutNanos, TimeUnit.NANOSECONDS);

@@ -6,11 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The locks and queues that {@link VarveClient#discover} has found.
  *
- * @param locks the names of the locks that have a holder or a waiter, sorted
- * @param queues the names of the queues that have a job or a dead letter, sorted
- * @param skipped the large folders that were searched only in part; pass one as the prefix to
- *     search it
- * @param stoppedAt the key at which the search reached its limit; null if it did not
+ * @param locks the sorted names of the locks that have a holder or a waiter
+ * @param queues the sorted names of the queues that have a job or a dead letter
+ * @param skipped the large folders that were searched only in part. To search such a folder, pass
+ *     it as the prefix of another search
+ * @param stoppedAt the key at which the search stopped because it reached its limit, or null if the
+ *     search did not reach the limit
  */
 public record Discovery(
     List<String> locks, List<String> queues, List<String> skipped, @Nullable VarveKey stoppedAt) {

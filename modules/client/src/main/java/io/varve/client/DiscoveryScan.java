@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Finds locks and queues by the names of their keys, and skips large folders. For one call. */
+/**
+ * Finds locks and queues by the names of their keys, and skips large folders. An instance serves a
+ * single search.
+ */
 final class DiscoveryScan {
   /*
    * Keys are strings with one character for each byte here, so they sort as on the server. docs/reference/locks-and-queues.md describes the search.
@@ -53,7 +56,10 @@ final class DiscoveryScan {
     return new Discovery(List.copyOf(locks), List.copyOf(queues), skipped, stoppedAt);
   }
 
-  /** Searches the parts of a range that the caller may read, and returns whether there are any. */
+  /**
+   * Searches the parts of a range that the caller may read, and returns whether the caller may read
+   * any part.
+   */
   private boolean searchGranted(String start, String end) {
     boolean isGranted = false;
     JsonNode actions =
@@ -131,7 +137,7 @@ final class DiscoveryScan {
     return afterFolder(folder);
   }
 
-  /** The digit 0 follows the slash. */
+  /** Returns the first key after all keys of a folder. In ASCII, the digit 0 follows the slash. */
   private static String afterFolder(String folder) {
     return folder.substring(0, folder.length() - 1) + '0';
   }

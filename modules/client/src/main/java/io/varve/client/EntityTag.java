@@ -4,7 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The tag of a version of an entry: {@code "<store id>-<revision that wrote it>"}, quotes included.
+ * Creates and parses entity tags (ETags). The tag of a version is {@code "<store id>-<revision that
+ * wrote it>"}, including the quotes.
  */
 final class EntityTag {
   private static final Pattern REVISION =

@@ -13,8 +13,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads entries from the lines of one long response. Only its end mark shows that it is complete: a
- * proxy may end a response normally when the server has failed.
+ * Reads entries from the lines of one streamed response. The response counts as complete only if it
+ * has an end mark, because a proxy may end a response normally even though the server has failed.
  */
 final class EntryStreamReader extends Spliterators.AbstractSpliterator<VarveEntry> {
   private static final String CALL = "GET /v1/entries";
@@ -74,7 +74,7 @@ final class EntryStreamReader extends Spliterators.AbstractSpliterator<VarveEntr
     return null;
   }
 
-  /** Throws unless as many entries were received as the end mark counts. */
+  /** Throws if the number of received entries differs from the number in the end mark. */
   static void requireCount(String call, long sent, long received) {
     if (sent != received) {
       throw incomplete(call, "it has " + received + " of " + sent + " entries");

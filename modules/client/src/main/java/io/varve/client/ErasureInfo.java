@@ -4,13 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of an erasure.
+ * The progress of an erasure, which is an order to remove old versions from every file of every
+ * node.
  *
- * @param revision the revision of its order, which identifies it
- * @param done whether no member of the cluster holds a copy any more
- * @param waitingFor what still holds a copy, or may hold one; empty once it is done
- * @param copiesOutside a sentence for each place where copies remain that Varve cannot erase
- * @param json the server's whole response, with the members that have no component here
+ * @param revision the revision at which the erasure was ordered; this revision identifies the
+ *     erasure
+ * @param done whether the erased versions are gone from every member of the cluster
+ * @param waitingFor the things that still hold, or may hold, a copy of the erased versions; empty
+ *     when the erasure is done
+ * @param copiesOutside one sentence for each place that still has copies which Varve cannot erase
+ * @param json the complete JSON response of the server, including the fields that this record does
+ *     not expose
  */
 public record ErasureInfo(
     long revision,
@@ -18,19 +22,20 @@ public record ErasureInfo(
     List<Obstacle> waitingFor,
     List<String> copiesOutside,
     String json) {
-  /** Copies the lists. */
+  /** Creates the record with unmodifiable copies of the lists. */
   public ErasureInfo {
     waitingFor = List.copyOf(waitingFor);
     copiesOutside = List.copyOf(copiesOutside);
   }
 
   /**
-   * Something that an erasure waits for.
+   * Something that keeps an erasure from completing.
    *
-   * @param kind {@code HOLD} or {@code CHECKPOINT}, which stay until they are removed; or {@code
-   *     NODE}, {@code READER}, {@code BACKUP} or {@code WORK}
-   * @param name the id of the hold, checkpoint or node; otherwise null
-   * @param detail what it is and how it ends, in words
+   * @param kind {@code HOLD}, {@code CHECKPOINT}, {@code NODE}, {@code READER}, {@code BACKUP} or
+   *     {@code WORK}. A hold or a checkpoint blocks the erasure until that hold or checkpoint is
+   *     removed
+   * @param name the id of the hold, checkpoint or node; null for the other kinds
+   * @param detail a description, for people, of the obstacle and of how it ends
    */
   public record Obstacle(String kind, @Nullable String name, String detail) {}
 }

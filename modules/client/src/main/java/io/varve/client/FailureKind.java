@@ -1,12 +1,12 @@
 package io.varve.client;
 
-/** What is known about the effect of a request that failed. */
+/** Classifies a failed request by what is known about its effect. */
 enum FailureKind {
   /** The server did nothing, and would refuse the request again. */
   REFUSED,
-  /** The server did nothing, but may do it later. */
+  /** The server did nothing, but may accept the request later. */
   RETRYABLE,
-  /** The server may have done it. */
+  /** The server may have run the request. */
   UNKNOWN;
 
   private static final int TOO_MANY_REQUESTS = 429;
@@ -14,13 +14,13 @@ enum FailureKind {
   private static final int UNAVAILABLE = 503;
   private static final int INSUFFICIENT_STORAGE = 507;
 
-  /** Returns what a problem reveals about the effect of the request. */
+  /** Classifies a problem by what it reveals about the effect of the request. */
   static FailureKind of(Problem problem) {
     return switch (problem.status()) {
       case TOO_MANY_REQUESTS -> RETRYABLE;
       case INSUFFICIENT_STORAGE -> REFUSED;
-      // A proxy's 503 may hide a response that was lost behind it; the server's own says what it
-      // means.
+      // A 503 from a proxy may mean that the server's response was lost. A 503 from the server
+      // itself states whether the outcome is unknown.
       case UNAVAILABLE ->
           problem.code().equals(Problem.UNEXPECTED_RESPONSE) || problem.member("outcome") != null
               ? UNKNOWN
@@ -28,7 +28,7 @@ enum FailureKind {
       default ->
           switch (problem.code()) {
             case Problem.TRANSACTION_BUSY -> RETRYABLE;
-            // It is our own earlier request that is in progress, or was done.
+            // An earlier attempt at this same call is still running, or has completed.
             case Problem.IDEMPOTENCY_IN_PROGRESS, Problem.RESPONSE_EXPIRED -> UNKNOWN;
             default -> problem.status() >= SERVER_ERROR ? UNKNOWN : REFUSED;
           };

@@ -1,8 +1,9 @@
 package io.varve.client;
 
 /**
- * Thrown when the server does not allow the caller a request: a role is missing, or a key is
- * outside of the granted ranges. Nothing of the request was done.
+ * Thrown when the caller is not authorized to make a request (status 403), because the caller lacks
+ * a role or because a key is outside the caller's permitted ranges. The server has not applied any
+ * part of the request.
  */
 public final class ForbiddenException extends VarveException {
   private static final long serialVersionUID = 1L;

@@ -4,16 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The headers of a request or a response, in order. Names ignore case. Immutable. */
+/**
+ * The headers of a request or a response, in order. Header names are case-insensitive. Immutable.
+ */
 record Headers(List<Header> all) {
   static final Headers NONE = new Headers(List.of());
 
   record Header(String name, String value) {}
 
   /**
-   * Returns these headers with {@code value} as the only one of this name.
+   * Returns a copy of these headers in which {@code value} replaces all values of the header {@code
+   * name}.
    *
-   * @throws IllegalArgumentException if HTTP does not allow the value, which the message leaves out
+   * @throws IllegalArgumentException if HTTP does not allow the value; the message does not quote
+   *     the value
    */
   Headers with(String name, String value) {
     for (int i = 0; i < value.length(); i++) {
@@ -54,7 +58,7 @@ record Headers(List<Header> all) {
     return Optional.empty();
   }
 
-  /** Leaves out the values, which may be tokens. */
+  /** Returns only the names of the headers, because the values may be tokens. */
   @Override
   public String toString() {
     return all.stream().map(Header::name).toList().toString();

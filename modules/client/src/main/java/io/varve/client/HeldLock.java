@@ -5,11 +5,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * One acquisition of a {@link VarveLock}. Its lease is renewed in the background until it is
- * released or lost. Any thread may use and release it.
+ * Represents one successful acquisition of a {@link VarveLock}. The client renews the lease of the
+ * lock in the background until the lock is released or lost. Thread-safe: any thread may use and
+ * release the lock.
  *
- * <p>A process can be paused right after {@link #isHeld}, for longer than the lease. So only a
- * {@linkplain #fence() fence} or the {@linkplain #token token} keeps a former holder from writing.
+ * <p>Checking {@link #isHeld} before a write is not enough for safety, because the process can be
+ * paused for longer than the lease right after the check. To keep a former holder from writing,
+ * guard writes to Varve with a {@linkplain #fence() fence}, and writes to other systems with the
+ * {@linkplain #token fencing token}.
  */
 public final class HeldLock implements AutoCloseable {
   private final String name;
@@ -36,46 +39,52 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Returns the fencing token, which is higher than that of every earlier holder. Pass it to other
-   * systems, so that they can refuse a token below the highest that they have seen.
+   * Returns the fencing token, a number that is higher than the token of every earlier holder of
+   * this lock. Send the token with your requests to other systems. Such a system can then refuse
+   * any request whose token is lower than the highest token it has seen.
    */
   public long token() {
     return token;
   }
 
   /**
-   * Returns whether the lock is neither released nor lost, without a request. It is lost when nine
-   * tenths of the lease have passed without a confirmed renewal, when a renewal finds the lease
-   * deleted, or when the client is closed. Once false, it stays false.
+   * Returns true if the lock has been neither released nor lost. This method sends no request.
+   *
+   * <p>The lock is lost when nine tenths of the lease pass without a confirmed renewal, when a
+   * renewal finds that the lease was deleted, or when the client is closed. After this method has
+   * returned false, it never returns true again.
    */
   public boolean isHeld() {
     return lease.isHeld();
   }
 
   /**
-   * Registers a listener that runs once if the lock is lost before its release. It runs in a
-   * background thread, or at once if the lock is already lost.
+   * Registers a listener that is called once if the lock is lost before it is released. The
+   * listener runs in a background thread. If the lock is already lost, the listener runs
+   * immediately.
    */
   public void onLost(Runnable listener) {
     lease.onLost(listener);
   }
 
   /**
-   * Returns a condition for {@link ConditionalTransaction#when}. It holds until this holder
-   * releases the lock or another one acquires it.
+   * Returns a condition for {@link ConditionalTransaction#when} that lets a transaction write only
+   * on behalf of this holder. The condition is true until this holder releases the lock, or until
+   * another holder acquires the lock.
    */
   public VarveCondition fence() {
     return fence;
   }
 
   /**
-   * Makes a transaction commit only while {@link #fence()} holds. If another holder takes over
-   * before the commit, the transaction conflicts. Renewals cause no conflict, except for one in 12
-   * hours.
+   * Guards a transaction, so that it can commit only while the condition {@link #fence()} is true.
+   * If another holder acquires the lock before the commit, the transaction fails with a conflict.
+   * Renewals of the lease do not cause conflicts, except for one renewal every 12 hours.
    *
-   * @throws VarveException with the code {@link Problem#LOCK_LOST} if the lock is lost or released
-   * @throws IllegalArgumentException if the transaction has snapshot isolation, which does not
-   *     check what it has read
+   * @throws VarveException with the code {@link Problem#LOCK_LOST} if the lock is already lost or
+   *     released
+   * @throws IllegalArgumentException if the transaction uses snapshot isolation, because that
+   *     isolation level does not detect changes to the keys that a transaction has read
    */
   public void fence(TransactionView transaction) {
     if (transaction instanceof ClientTransaction own && own.hasSnapshotIsolation()) {
@@ -94,11 +103,13 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Releases the lock; call this after a loss too. It throws nothing, and works in an interrupted
-   * thread. If its request fails or takes over 5 s, it is retried in the background, and at worst
-   * the lease expires.
+   * Releases the lock. Call this method even if the lock has been lost. The method never throws,
+   * and also works in an interrupted thread.
    *
-   * @return whether the lock was held until now
+   * <p>If the release request fails or takes more than 5 seconds, the client retries the request in
+   * the background. In the worst case, the lock becomes free when its lease expires.
+   *
+   * @return true if the lock was still held at the time of the call
    */
   public boolean release() {
     if (isReleased.getAndSet(true)) {
@@ -109,14 +120,15 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Stops renewing the lease, and lets the lock expire after {@code delay}, whether or not this
-   * process still runs then. {@link #isHeld} is false from now on. A later call sets another delay,
-   * and {@link #release} frees the lock at once.
+   * Stops renewing the lease, and makes the server free the lock after {@code delay}, whether or
+   * not this process is still running at that time. From this call on, {@link #isHeld} returns
+   * false. You can call this method again to set a different delay, or call {@link #release} to
+   * free the lock immediately.
    *
-   * @param delay at least 1 ms
-   * @return false if the lock has already expired, or is released
-   * @throws VarveException if the server refuses, or cannot be reached; the lock then expires with
-   *     its lease, or with an earlier delay
+   * @param delay the time until the lock expires; at least 1 ms
+   * @return false if the lock has already expired or has been released
+   * @throws VarveException if the server refuses the request, or cannot be reached. The lock then
+   *     expires at the end of its lease, or after the delay that an earlier call has set
    */
   public boolean expireAfter(Duration delay) {
     boolean unused = lease.end();

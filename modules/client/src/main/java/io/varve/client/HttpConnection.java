@@ -25,20 +25,21 @@ import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a node, on which Apache HttpComponents Core speaks HTTP/1.1. One thread at a time
- * uses it; any thread may close it.
+ * An HTTP/1.1 connection to a node, implemented with Apache HttpComponents Core. Only one thread at
+ * a time may use the connection, but any thread may close it.
  */
 final class HttpConnection {
   /*
-   * The socket is that of a channel, so an interrupt ends a read or a write, also on a platform
-   * thread. It has no timeout of its own, which would not cover writes and would cost system calls
-   * for each read. Instead, ConnectionPool closes a connection whose deadline has passed.
+   * The socket belongs to a channel, so an interrupt ends a read or a write even on a platform
+   * thread. The socket has no timeout of its own, because a socket timeout would not cover writes
+   * and would cost extra system calls for each read. Instead, ConnectionPool closes a connection
+   * whose deadline has passed.
    */
 
   private static final long EXPIRED = Long.MIN_VALUE;
   private static final int BUFFER_BYTES = 32 << 10;
 
-  /** The limits keep a wrong server from filling the heap. */
+  /** These limits keep a misbehaving server from filling the heap. */
   private static final Http1Config HTTP =
       Http1Config.custom()
           .setBufferSize(BUFFER_BYTES)
@@ -50,10 +51,16 @@ final class HttpConnection {
   private final SocketChannel channel;
   private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
 
-  /** By {@link System#nanoTime}, or {@link #EXPIRED} once it has passed. */
+  /**
+   * The deadline, as a value of {@link System#nanoTime}, or {@link #EXPIRED} after the deadline has
+   * passed.
+   */
   private final AtomicLong deadlineNanos;
 
-  /** What comes before the target of each request. */
+  /**
+   * The text that precedes the target of each request: the base path or, through a proxy, the base
+   * URL.
+   */
   private String targetPrefix;
 
   private long idleSinceNanos;
@@ -158,7 +165,9 @@ final class HttpConnection {
     return response;
   }
 
-  /** Sets the deadline, and returns true; false if the one before has closed the connection. */
+  /**
+   * Sets a new deadline. Returns false if the previous deadline has already closed the connection.
+   */
   boolean setDeadline(long nanos) {
     long before = deadlineNanos.get();
     return before != EXPIRED && deadlineNanos.compareAndSet(before, nanos);
@@ -189,7 +198,9 @@ final class HttpConnection {
     idleSinceNanos = nowNanos;
   }
 
-  /** Whether the server has closed this idle connection, or has sent what no request asked for. */
+  /**
+   * Returns whether the server has closed this idle connection, or has sent unexpected data on it.
+   */
   boolean isStale() {
     try {
       channel.configureBlocking(false);
@@ -206,7 +217,7 @@ final class HttpConnection {
     try {
       channel.close();
     } catch (IOException e) {
-      // The socket is released all the same.
+      // The socket is released even if closing it fails.
     }
   }
 }

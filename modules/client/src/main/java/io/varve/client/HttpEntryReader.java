@@ -14,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads entries below a path of the API, which is that of the store or of a transaction. */
+/**
+ * Reads entries below a base path of the API. The path belongs either to the store or to a
+ * transaction.
+ */
 final class HttpEntryReader implements EntryReader {
-  /** In place of the page token that the first page does not have. */
+  /** A placeholder for the page token of the first page, which has no token. */
   private static final String FIRST = "";
 
   private final HttpTransport transport;
@@ -58,7 +61,7 @@ final class HttpEntryReader implements EntryReader {
 
   @Override
   public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys) {
-    if (point != null || keys.isEmpty()) { // the past does not change between two requests
+    if (point != null || keys.isEmpty()) { // a past state cannot change between requests
       return present(keys.stream().distinct().map(this::get));
     }
     var reads = new ConditionalTransaction(List.of(), gets(keys), List.of(), null);
@@ -99,13 +102,17 @@ final class HttpEntryReader implements EntryReader {
         .read(response -> ResponseJson.number(response, "keys"));
   }
 
-  /** The keys of a range that were put or deleted after {@code revision}, page by page. */
+  /**
+   * Returns the keys of a range that were written or deleted after {@code revision}, page by page.
+   */
   Stream<ChangedEntry> changedSince(Scan scan, long revision) {
     return pages(
         scan, false, "changedSince=" + revision, (node, storeId) -> ResponseJson.changed(node));
   }
 
-  /** The keys of a range that differ between two states, with their values, page by page. */
+  /**
+   * Returns the keys of a range that differ between two states, with their values, page by page.
+   */
   Stream<KeyDifference> diff(Scan scan) {
     return pages(
         "/diff",
@@ -115,13 +122,13 @@ final class HttpEntryReader implements EntryReader {
         (node, response) -> ResponseJson.difference(node, response.storeId()));
   }
 
-  /** The keys of a range that differ between two states, page by page. */
+  /** Returns the keys of a range that differ between two states, page by page. */
   Stream<VarveKey> diffKeys(Scan scan) {
     return pages(
         "/diff", "differences", scan, query -> {}, (node, response) -> ResponseJson.key(node));
   }
 
-  /** The keys of a range that one commit changed, with their values, page by page. */
+  /** Returns the keys of a range that one commit changed, with their values, page by page. */
   Stream<KeyDifference> changes(long revision, Scan range) {
     record Page(List<KeyDifference> items, @Nullable Scan rest) {}
     Function<Scan, Page> fetch =
@@ -171,7 +178,7 @@ final class HttpEntryReader implements EntryReader {
           return response.read(
               page -> ResponseJson.page(page, member, node -> item.of(node, response)));
         };
-    // Each page is fetched when the one before it is used up.
+    // Each page is fetched when the previous page has been consumed.
     return Stream.iterate(
             Optional.of(new ResponseJson.Page<T>(List.of(), FIRST)),
             Optional::isPresent,

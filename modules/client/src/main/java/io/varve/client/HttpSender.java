@@ -14,20 +14,27 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request over a connection of the pool, and reads its response. It never retries. Every
- * method throws {@link VarveException} if there is no response. Thread-safe.
+ * Sends one request over a pooled connection and reads the response, without retries. Every method
+ * throws {@link VarveException} if no response arrives. Thread-safe.
  */
 final class HttpSender {
   /**
-   * A larger body is sent only when the server asks for it. A server that refuses a body discards
-   * only so much of it, and then resets the connection, which may lose the response.
+   * A body above this size is sent only after the server has responded with 100 Continue. A server
+   * that refuses a request discards only a limited part of the body and then resets the connection,
+   * and the reset may destroy the response.
    */
   private static final int EXPECT_BYTES = 1 << 20;
 
-  /** How long such a body waits, because a proxy may ignore {@code Expect}. */
+  /**
+   * How long the client waits for 100 Continue before it sends the body anyway, because a proxy may
+   * ignore {@code Expect}.
+   */
   private static final Timeout EXPECT_TIMEOUT = Timeout.ofSeconds(3);
 
-  /** The JDK copies each write into native memory, which it keeps for the thread. */
+  /**
+   * The maximum size of one write, because the JDK copies each write into a native buffer that it
+   * then keeps for the thread.
+   */
   private static final int WRITE_BYTES = 64 << 10;
 
   private final ConnectionPool pool;
@@ -47,7 +54,10 @@ final class HttpSender {
     return open(attempt, deadlineNanos).readWhole();
   }
 
-  /** Sends an attempt, and returns its response, which the caller closes, once it has begun. */
+  /**
+   * Sends an attempt, and returns as soon as the response begins. The caller must close the
+   * response.
+   */
   StreamedResponse open(Attempt attempt, long deadlineNanos) {
     byte[] body = attempt.call().body().array();
     return exchange(
@@ -74,10 +84,11 @@ final class HttpSender {
 
   /**
    * Sends an attempt whose body is written while it is sent. {@code body} is called only if the
-   * server asks for it.
+   * server asks for the body.
    *
    * @param bytes the length of the body, or -1 if it is unknown
-   * @param silence how long the server may take to ask, to read each block, and to respond
+   * @param silence the time limit for each step of the server: asking for the body, reading a
+   *     block, and responding
    */
   Response upload(Attempt attempt, long bytes, BodyWriter body, Duration silence) {
     return exchange(
@@ -97,7 +108,10 @@ final class HttpSender {
         .readWhole();
   }
 
-  /** Returns a stream that limits each write, but not the time that the source takes in between. */
+  /**
+   * Returns a stream that applies a time limit to each write. The time that the source takes
+   * between writes is not limited.
+   */
   private OutputStream timed(OutputStream target, HttpConnection connection, Duration silence) {
     return new FilterOutputStream(target) {
       @Override
@@ -115,7 +129,8 @@ final class HttpSender {
   }
 
   /**
-   * Sends a request. Returns its response if that came before all of the body was sent, else null.
+   * Sends a request. Returns the response if it arrived before the whole body was sent, and
+   * otherwise null.
    */
   private interface Sending {
     @Nullable ClassicHttpResponse send(HttpConnection connection, ClassicHttpRequest request)
@@ -159,7 +174,10 @@ final class HttpSender {
     return sendBody(connection, request);
   }
 
-  /** Sends the body when the server asks for it, or after {@code patience} unless that is null. */
+  /**
+   * Sends the body when the server asks for it. If {@code patience} is not null, the body is also
+   * sent after that much time without a response.
+   */
   private static @Nullable ClassicHttpResponse sendWhenAsked(
       HttpConnection connection, ClassicHttpRequest request, @Nullable Timeout patience)
       throws IOException, HttpException {

@@ -11,17 +11,20 @@ import tools.jackson.databind.json.JsonMapper;
 /** Sends calls to the nodes, and retries them. Thread-safe. */
 final class HttpTransport {
   /*
-   * All attempts at a write carry the same call id, so it can be repeated whatever became of the
-   * ones before. But once an attempt may have succeeded, the refusal of a later one does not settle
-   * the outcome: the server may have been too busy to look, or the token may have expired. Only a
-   * response that judges the request itself does.
+   * All attempts at a write carry the same call id, so the write can be repeated regardless of what
+   * happened to earlier attempts. But after an attempt may have succeeded, the refusal of a later
+   * attempt does not settle the outcome, because the server may have been too busy to look up the
+   * call id, or the token may have expired. Only a response that results from the write itself
+   * settles the outcome.
    *
-   * All of this holds for a cluster as well as for one server, since its nodes have the same records.
+   * The same rules apply to a cluster, because all its nodes have the same idempotency records.
    */
 
   private static final Call CLUSTER = Call.read("/v1/cluster");
 
-  /** How often a write gets a new number without a pause, and without using up an attempt. */
+  /**
+   * How many times a write may get a new call id without a pause, and without using up an attempt.
+   */
   private static final int MAX_RENUMBERINGS = 3;
 
   private final ConnectionPool pool;
@@ -36,7 +39,7 @@ final class HttpTransport {
   private final ConflictQueues conflictQueues;
   private final LongestTimeout longestTimeout;
 
-  /** The message that commits record, or null. */
+  /** The message that is recorded with each commit, or null. */
   private final @Nullable String message;
 
   HttpTransport(ClientSettings settings, ClientRuntime runtime) {
@@ -54,7 +57,10 @@ final class HttpTransport {
     this.message = null;
   }
 
-  /** Creates a transport that shares all with {@code base}, but whose commits have this message. */
+  /**
+   * Creates a transport that shares all state with {@code base}, but adds {@code message} to its
+   * commits.
+   */
   HttpTransport(HttpTransport base, @Nullable String message) {
     this.pool = base.pool;
     this.sender = base.sender;
@@ -71,21 +77,22 @@ final class HttpTransport {
   }
 
   /**
-   * Sends a request, and retries it where that is useful and safe.
+   * Sends a request, and retries it if a retry is safe and may succeed.
    *
-   * @return the response: a success, or a problem that the call expects
-   * @throws UnknownOutcomeException if a write may have been done
-   * @throws VarveException if there was no such response
+   * @return a successful response, or an error response that the call expects
+   * @throws UnknownOutcomeException if a write may have been applied
+   * @throws VarveException if there was no successful or expected response
    */
   Response send(Call call) {
     return send(call, settings.requestTimeout());
   }
 
   /**
-   * Sends a request as {@link #send(Call)} does. It changes something, and has no call id.
+   * Sends a request that changes something but has no call id, and otherwise behaves like {@link
+   * #send(Call)}.
    *
    * @param timeout how long one attempt may take
-   * @throws UnknownOutcomeException if it may have been done
+   * @throws UnknownOutcomeException if the server may have run the request
    */
   Response sendUnkeyed(Call call, Duration timeout) {
     try {
@@ -133,12 +140,13 @@ final class HttpTransport {
       throw VarveException.of(response);
     }
     if (attempt.call().write() != null && response.isSuccess() && response.storeId().isEmpty()) {
-      throw VarveException.unexpected(response.status(), attempt.call().name()); // not Varve's
+      throw VarveException.unexpected(
+          response.status(), attempt.call().name()); // the response is not from Varve
     }
     return response;
   }
 
-  /** Takes a slot for a write. If that fails, the write itself was certainly not sent. */
+  /** Takes a slot for a write. If this method fails, the write has certainly not been sent. */
   private ClientIds.Slot takeSlot(Attempt write, long deadlineNanos) {
     try {
       return clientIds.take(
@@ -163,22 +171,27 @@ final class HttpTransport {
     return open(call, settings.requestTimeout());
   }
 
-  /** Opens a stream as {@link #open(Call)} does, and waits up to {@code timeout} for its start. */
+  /**
+   * Opens a stream like {@link #open(Call)}, but waits up to {@code timeout} for the response to
+   * begin.
+   */
   StreamedResponse open(Call call, Duration timeout) {
     return repeat(call, node -> open(call, node, timeout)).allowSilence(settings.idleTimeout());
   }
 
   /**
-   * Sends a request for a response without an end, and returns it as a stream that the caller
-   * closes.
+   * Sends a request whose response never ends, such as a watch, and returns the response as a
+   * stream that the caller must close.
    *
-   * @param silence how long the server may send nothing
+   * @param silence how long the server may be silent
    */
   StreamedResponse openEndless(Call call, Duration silence) {
     return open(call).allowSilence(silence).endless();
   }
 
-  /** Notes why a stream from {@code node} has ended, so that the next one can avoid the node. */
+  /**
+   * Records why a stream from {@code node} has ended, so that the next stream can avoid that node.
+   */
   void streamEnded(String node, VarveException reason) {
     nodes.failed(node, reason);
   }
@@ -210,7 +223,10 @@ final class HttpTransport {
     }
   }
 
-  /** Creates an attempt. If it is due, also asks the nodes for the leader in the background. */
+  /**
+   * Creates an attempt. If the information about the leader is out of date, this method also starts
+   * a background refresh.
+   */
   private Attempt attempt(Call call, String node) {
     if (isClosed()) {
       throw TransportFailures.closed(call.name());
@@ -222,7 +238,7 @@ final class HttpTransport {
     return attempt;
   }
 
-  /** Asks a node for its view of the cluster. Returns null if it gives none. */
+  /** Asks a node for its view of the cluster. Returns null if the node provides no view. */
   private @Nullable ClusterView cluster(String node, Headers credentials) {
     try {
       Response response =
@@ -235,17 +251,17 @@ final class HttpTransport {
     }
   }
 
-  /** Begins the attempts at an operation, as many as the application allows. */
+  /** Returns a new backoff that follows the application's retry policy. */
   Backoff backoff() {
     return new Backoff(settings.retry(), runtime);
   }
 
-  /** Begins the attempts at an operation that is tried without end. */
+  /** Returns a new backoff that allows an unlimited number of attempts. */
   Backoff endlessBackoff() {
     return new Backoff(settings.retry().endless(), runtime);
   }
 
-  /** Begins the attempts at a transaction that has conflicted. */
+  /** Returns a new backoff for retrying a transaction after a conflict. */
   Backoff conflictBackoff() {
     return new Backoff(settings.conflictRetry(), runtime);
   }
@@ -263,7 +279,10 @@ final class HttpTransport {
     return configured == null ? JsonMapper.shared() : configured;
   }
 
-  /** Runs {@code action} if the client is closed before {@code until} completes; maybe twice. */
+  /**
+   * Runs {@code action} if the client is closed before {@code until} completes. The action may run
+   * twice.
+   */
   void onClose(CompletionStage<?> until, Runnable action) {
     closeActions.add(action);
     var unused = until.whenComplete((result, failure) -> closeActions.remove(action));
@@ -272,12 +291,14 @@ final class HttpTransport {
     }
   }
 
-  /** Lets the application refuse a write that would commit by itself. */
+  /**
+   * Runs the application's check, which may refuse a write that would commit outside a transaction.
+   */
   void beforeWrite() {
     settings.beforeWrite().run();
   }
 
-  /** Creates a text that no other client creates. */
+  /** Returns a string that is unique across all clients. */
   String uniqueId() {
     return runtime.uniqueIds().get();
   }

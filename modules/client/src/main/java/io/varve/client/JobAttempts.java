@@ -9,14 +9,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * How the earlier deliveries of a job have ended.
+ * Counts how the earlier deliveries of a job have ended.
  *
- * @param failures the deliveries that used up an attempt
- * @param releases the deliveries that were given back without a failure
- * @param error the reason of the last failure
+ * @param failures the number of deliveries that failed, and so used up an attempt
+ * @param releases the number of deliveries that returned the job to the queue without a failure
+ * @param error the reason for the last failure
  */
 record JobAttempts(long failures, long releases, @Nullable String error) {
-  /** The counts of a job expire, because a revert or a delete can remove the job without them. */
+  /**
+   * The time to live of a job's counters. The counters must expire, because a revert or a delete
+   * can remove the job and leave its counters behind.
+   */
   static final Duration KEEP = Duration.ofDays(30);
 
   private static final int MAX_ERROR_CHARS = 1_000;
@@ -30,7 +33,8 @@ record JobAttempts(long failures, long releases, @Nullable String error) {
   }
 
   /**
-   * Parses a record of a job. Any client can write it, and a malformed one must not stop a queue.
+   * Parses a JSON record of a job. A malformed record is treated as missing, because any client can
+   * write the record and it must not stop the queue.
    */
   static JsonNode json(Optional<VarveEntry> stored) {
     try {
@@ -55,7 +59,7 @@ record JobAttempts(long failures, long releases, @Nullable String error) {
     return new JobAttempts(failures, releases + 1, error);
   }
 
-  /** Returns the value that stays beside a job. */
+  /** Returns the value that is stored alongside a job. */
   VarveValue value() {
     ObjectNode json =
         ResponseJson.MAPPER.createObjectNode().put("failures", failures).put("releases", releases);
@@ -63,7 +67,7 @@ record JobAttempts(long failures, long releases, @Nullable String error) {
         .expiringAfter(KEEP);
   }
 
-  /** Returns the value that stays beside a dead letter. */
+  /** Returns the value that is stored alongside a dead letter. */
   VarveValue ofDeadLetter(Instant time) {
     return VarveValue.json(
         ResponseJson.MAPPER

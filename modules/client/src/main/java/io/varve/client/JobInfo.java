@@ -4,14 +4,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job or a dead letter of a {@link VarveQueue}, as it was read.
+ * The state of a job or a dead letter of a {@link VarveQueue} at the time it was read.
  *
- * @param id the id that {@link VarveQueue#add} gave the job
+ * @param id the id that {@link VarveQueue#add} assigned to the job
  * @param value the value of the job
- * @param state what the job waits for
+ * @param state the state of the job
  * @param failures the number of attempts that have failed
- * @param error the reason of the last failure, or null
- * @param time when a delayed job returns, or when a dead letter failed; otherwise null
+ * @param error the reason for the last failure, or null
+ * @param time for a delayed job, the time at which the job becomes available again; for a dead
+ *     letter, the time of its last failure; otherwise null
  */
 public record JobInfo(
     String id,
@@ -22,13 +23,13 @@ public record JobInfo(
     @Nullable Instant time) {
   /** The state of a job. */
   public enum State {
-    /** Waits for a consumer. */
+    /** The job is waiting for a consumer. */
     READY,
-    /** A consumer works on it. */
+    /** A consumer is working on the job. */
     RUNNING,
-    /** Waits for the end of its delay. */
+    /** The job becomes available again when its delay ends. */
     DELAYED,
-    /** Is a dead letter, which waits to be requeued or canceled. */
+    /** The job is a dead letter, and is not delivered again unless it is requeued. */
     DEAD
   }
 }

@@ -24,7 +24,7 @@ final class JsonValues {
     }
   }
 
-  /** Reads a value; {@code what} names it in an error. */
+  /** Converts a JSON value to an object. Error messages refer to the value as {@code what}. */
   static <T> T read(JsonMapper mapper, VarveValue value, Class<T> type, String what) {
     T result;
     try {
@@ -37,7 +37,7 @@ final class JsonValues {
               .readValue(value.array());
     } catch (InvalidDefinitionException e) {
       throw new IllegalArgumentException("Cannot read any JSON as a " + type.getName() + '.', e);
-    } catch (JacksonException e) { // no cause: its message may quote the value
+    } catch (JacksonException e) { // not kept as the cause, which may quote the value
       StringBuilder path = new StringBuilder("$");
       for (JacksonException.Reference step : e.getPath()) {
         String property = step.getPropertyName();

@@ -2,7 +2,13 @@ package io.varve.client;
 
 import java.util.List;
 
-/** The versions of a key, as far back as the store retains them. */
+/**
+ * A page of the history of a key. The history reaches back as far as the store retains versions.
+ *
+ * @param key the key
+ * @param versions the versions of the key, newest first
+ * @param more whether the store has older versions than this page contains
+ */
 public record KeyHistory(VarveKey key, List<VarveVersion> versions, boolean more) {
   public KeyHistory {
     versions = List.copyOf(versions);

@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidate in a leader election, created by {@link VarveLock#elect}. It campaigns on a daemon
- * thread until it or its client is closed, and outlasts all failures. Thread-safe.
+ * A candidate in a leader election, created by {@link VarveLock#elect}. The candidate tries to
+ * acquire the lock in a daemon thread, and tries again after every failure, until the candidate or
+ * its client is closed. Thread-safe.
  */
 public final class LeaderElection implements AutoCloseable {
   private static final Duration PAUSE_BETWEEN_TERMS = Duration.ofSeconds(1);
@@ -24,12 +25,15 @@ public final class LeaderElection implements AutoCloseable {
   @GuardedBy("this")
   private boolean isClosed;
 
-  /** The work of a leader. */
+  /** The work that a candidate does while it is the leader. */
   @FunctionalInterface
   public interface Task {
     /**
-     * Leads for one term. The thread is interrupted when the leadership is lost or the election is
-     * closed. To return or throw is to resign; the candidate campaigns again a second later.
+     * Does the leader's work for one term of leadership. The calling thread is interrupted when the
+     * leadership is lost or the election is closed. If this method returns or throws, the candidate
+     * releases the lock, and starts to compete for the lock again one second later.
+     *
+     * @param leadership the lock that the leader holds, which provides the fencing token
      */
     void lead(HeldLock leadership) throws Exception;
   }
@@ -46,7 +50,10 @@ public final class LeaderElection implements AutoCloseable {
     return election;
   }
 
-  /** Returns the lock while this candidate leads, without a request. */
+  /**
+   * Returns the held lock if this candidate is currently the leader, and otherwise an empty result.
+   * This method sends no request.
+   */
   public synchronized Optional<HeldLock> leadership() {
     return Optional.ofNullable(term).filter(HeldLock::isHeld);
   }
@@ -72,7 +79,7 @@ public final class LeaderElection implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       // The leadership is lost, or the election is closed.
-    } catch (Exception | Error e) { // a candidate that silently ended would leave no leader
+    } catch (Exception | Error e) { // keep running, or there might be no leader
       if (isRunning()) {
         String message = "The candidate for " + lock.name() + " has failed, and campaigns again.";
         LOG.log(System.Logger.Level.WARNING, message, e);
@@ -104,8 +111,9 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   /**
-   * Withdraws the candidate. Interrupts its task, and waits until that has returned and the lock is
-   * released. An interrupt of the caller ends the wait.
+   * Withdraws the candidate from the election. This method interrupts the running task, and waits
+   * until the task has returned and the lock is released. If the calling thread is interrupted, the
+   * method stops waiting.
    */
   @Override
   public void close() {

@@ -8,13 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** A key with an expiry, which is renewed in the background until it is ended. Thread-safe. */
+/** A key with an expiry, which a background thread renews until the lease is ended. Thread-safe. */
 final class Lease {
   /*
-   * The server counts the time to live from when it receives a request, and this class from before
-   * it sends one. It also gives up a tenth early, for clocks of different speed and for the holder
-   * to stop. So the holder learns of a loss before the key expires, unless its process is paused.
-   * No attempt waits beyond that moment, and a response after it revives nothing.
+   * The server starts the time to live when it receives a request, whereas this class starts
+   * counting before it sends the request. This class also gives the lease up when a tenth of the
+   * time is left, to allow for clock drift and to give the holder time to stop. The holder
+   * therefore learns of a loss before the key expires, unless the holder's process is paused. No
+   * renewal attempt waits beyond that moment, and a response that arrives later does not revive the
+   * lease.
    */
   static final Duration DEFAULT_DURATION = Duration.ofSeconds(15);
   static final int RENEWALS_PER_LEASE = 3;
@@ -30,16 +32,25 @@ final class Lease {
   private final String value;
   private final Duration duration;
 
-  /** Rewrites a second key, which must outlast the lease; null if there is none. */
+  /**
+   * An operation that rewrites a second key, which must live longer than the lease. Null if there
+   * is no second key.
+   */
   private final @Nullable VarveOperation extension;
 
-  /** When the last confirmed write of the second key was sent. Only for the renewing thread. */
+  /**
+   * The time at which the last confirmed write of the second key was sent. Only the renewing thread
+   * uses this field.
+   */
   private long extendedNanos;
 
-  /** Wakes the renewing thread, because the lease is ended or the client closed. */
+  /** Wakes the renewing thread when the lease is ended or the client is closed. */
   private final CountDownLatch stop = new CountDownLatch(1);
 
-  /** Completed by the renewing thread as it ends: with true if the lease was lost. */
+  /**
+   * The renewing thread completes this future when the thread ends. The result is true if the lease
+   * was lost.
+   */
   private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
 
   /** When the last confirmed write of the key was sent. */
@@ -66,11 +77,12 @@ final class Lease {
   }
 
   /**
-   * Begins to renew a key.
+   * Starts to renew a key.
    *
-   * @param value its value, which no other lease has
-   * @param sentNanos a time before the request that set its expiry was first sent
-   * @param extension an operation that a renewal also runs, once in {@link #EXTENSION_INTERVAL}
+   * @param value the value of the key, which must be unique to this lease
+   * @param sentNanos a time no later than the first attempt at the request that set the key's
+   *     expiry
+   * @param extension an operation that is added to one renewal in every {@link #EXTENSION_INTERVAL}
    */
   static Lease start(
       ConditionalCalls calls,
@@ -85,7 +97,10 @@ final class Lease {
     return lease;
   }
 
-  /** Returns the duration of a lease, if it is valid. */
+  /**
+   * Returns {@code duration} if it is valid for a lease, and throws {@link
+   * IllegalArgumentException} otherwise.
+   */
   static Duration checked(Duration duration) {
     if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException("A lease must be from 1 s to 365 days: " + duration);
@@ -97,7 +112,7 @@ final class Lease {
     return duration;
   }
 
-  /** Returns the condition that the key has not expired, and is still that of this lease. */
+  /** Returns the condition that the key has not expired and still belongs to this lease. */
   VarveCondition isAlive() {
     return VarveCondition.value(key, VarveComparison.EQ, value);
   }
@@ -111,7 +126,7 @@ final class Lease {
     return leftNanos() > 0;
   }
 
-  /** Stops renewing, and returns whether the lease was held until now. The key stays. */
+  /** Stops renewing, and returns whether the lease was still held. The key is not deleted. */
   boolean end() {
     boolean wasHeld = finish();
     stop.countDown();
@@ -155,7 +170,10 @@ final class Lease {
     }
   }
 
-  /** Marks the lease as over, and returns whether that is a loss: it had not been ended. */
+  /**
+   * Marks the lease as over. Returns true if the lease was lost, which means that the holder had
+   * not ended it.
+   */
   private synchronized boolean lose() {
     boolean isLoss = !isOver;
     isOver = true;
@@ -192,7 +210,9 @@ final class Lease {
     }
   }
 
-  /** Makes one attempt, and returns whether the key is still that of this lease. */
+  /**
+   * Makes one attempt to renew the lease, and returns whether the key still belongs to this lease.
+   */
   private boolean renew() {
     long sentNanos = calls.nanoTime();
     long timeoutNanos = Math.min(leftNanos(), duration.toNanos() / RENEWALS_PER_LEASE);

@@ -9,12 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One acquisition of a {@link VarveLock}. For one thread, and for one call. */
+/**
+ * Makes one attempt to acquire a {@link VarveLock}. An instance serves a single call in a single
+ * thread.
+ */
 final class LockContender {
   /*
-   * A waiter needs no clock: each renewal of its lease is also a claim, which succeeds if the lease
-   * is first. So a watch only makes the claim prompt, and a watch that fails costs no safety. A
-   * waiter whose lease has expired joins the end of the queue again.
+   * A waiter does not depend on a clock. Each renewal of its lease also tries to take the lock, and
+   * succeeds if that lease is first in the queue. The watch only makes the handover prompt, so a
+   * failed watch does not affect safety. A waiter whose lease has expired joins the end of the
+   * queue again.
    */
   private static final Pattern TOKEN = Pattern.compile(";token=(\\d{1,18})");
 
@@ -22,21 +26,32 @@ final class LockContender {
   private final VarveLock lock;
   private final Duration lease;
 
-  /** The value of both keys: a unique id, a space, and the name of the owner. */
+  /**
+   * The value of both the lease key and the holder key: a unique id, a space, and the name of the
+   * owner.
+   */
   private final String value;
 
-  /** The request that joins the queue, while it may have been done but has had no response. */
+  /**
+   * The request that joins the queue of waiters, if it was sent but has received no response;
+   * otherwise null.
+   */
   private @Nullable Call joinInDoubt;
 
   private @Nullable String leaseKey;
   private @Nullable DeleteWatch predecessor;
 
-  /** A time before the request that last set the expiry was sent. */
+  /**
+   * A time no later than the moment at which the last request that set the lease's expiry was sent.
+   */
   private long sentNanos;
 
   private boolean hasJoined;
 
-  /** The response to a request: the fencing token, or else the lease to wait for, if any. */
+  /**
+   * The position of this contender among the waiters. If the contender is first, the revision is
+   * its fencing token. Otherwise the list has the lease to wait for, if there is such a lease.
+   */
   private record Place(boolean isFirst, long revision, List<VarveEntry> ahead) {}
 
   LockContender(ConditionalCalls calls, VarveLock lock, Duration lease, String owner) {
@@ -55,7 +70,7 @@ final class LockContender {
     return stated.find() ? Long.parseLong(stated.group(1)) : holder.revision();
   }
 
-  /** Waits for the lock; with a timeout of 0, does not join the queue. */
+  /** Waits for the lock. With a timeout of 0, the contender does not join the queue of waiters. */
   Optional<HeldLock> acquire(long timeoutNanos) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -108,7 +123,9 @@ final class LockContender {
     return timeoutNanos - (calls.nanoTime() - startNanos);
   }
 
-  /** Takes the lock if it is free, and otherwise joins the queue if {@code waits}. */
+  /**
+   * Takes the lock if it is free. Otherwise joins the queue of waiters, if {@code waits} is true.
+   */
   private Place join(boolean waits) {
     Call call = joinInDoubt;
     if (call == null) {
@@ -125,7 +142,8 @@ final class LockContender {
     try {
       return joined(calls.send(call));
     } catch (UnknownOutcomeException e) {
-      // Once its client id has expired, the request tells nothing. Its lease expires too.
+      // After its client id has expired, repeating the request cannot reveal the outcome. Any lease
+      // that the request created expires by itself.
       joinInDoubt = e.code().equals(Problem.CLIENT_EXPIRED) ? null : call;
       throw e;
     }
@@ -138,7 +156,7 @@ final class LockContender {
     return place(result);
   }
 
-  /** Renews the lease, and takes the lock if the lease is first. */
+  /** Renews the lease, and takes the lock if no other lease is ahead of this lease. */
   private Place claim(String key) {
     Scan ahead = Scan.range(lock.leasePrefix(), key);
     VarveOperation renew = VarveOperation.touch(key, lease);
@@ -167,7 +185,10 @@ final class LockContender {
     return new Place(result.succeeded(), result.revision(), ahead);
   }
 
-  /** Waits until the lease ahead is gone or a renewal is due. Returns false at the timeout. */
+  /**
+   * Waits until the lease ahead has been deleted or a renewal is due. Returns false if the timeout
+   * passes first.
+   */
   private boolean await(Place place, long leftNanos) throws InterruptedException {
     if (leftNanos <= 0) {
       return false;
@@ -183,13 +204,16 @@ final class LockContender {
     return predecessor.await(Math.min(leftNanos, renewalNanos)) || renewalNanos < leftNanos;
   }
 
-  /** The key of the holder outlasts its lease, but not for good. */
+  /** Returns the value of the holder key, which expires much later than the lease. */
   private VarveValue holderValue() {
     return VarveValue.text(value)
         .expiringAfter(lease.plus(Lease.EXTENSION_INTERVAL.multipliedBy(2)));
   }
 
-  /** Rewrites the key of the holder. Its revision is then no longer the token. */
+  /**
+   * Returns the operation that rewrites the holder key. The operation stores the fencing token in
+   * the content type, because the revision of the key no longer equals the token afterwards.
+   */
   private VarveOperation extension(long token) {
     return VarveOperation.put(lock.holderKey(), holderValue().as("text/plain;token=" + token));
   }
@@ -201,7 +225,8 @@ final class LockContender {
   /** Deletes the keys of this contender, and returns whether it was the holder. Idempotent. */
   private boolean release(Duration timeout) {
     if (joinInDoubt != null) {
-      // The same request again returns the key, whether or not the first one has arrived.
+      // Repeating the join request returns the lease key, whether or not the first attempt reached
+      // the server.
       Place unused = joined(calls.attempt(joinInDoubt, timeout));
     }
     if (leaseKey == null) {

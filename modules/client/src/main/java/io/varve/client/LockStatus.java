@@ -5,12 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holder and the waiters of a {@link VarveLock}, as they were read.
+ * The holder and the waiters of a {@link VarveLock} at the time they were read.
  *
- * @param holder the holder; null if the lock is free, or is passing to a waiter
- * @param since when the holder acquired the lock; null without a holder, or if that is pruned
- * @param expiresAt when the holder's lease ends unless it is renewed; null without a holder
- * @param waiters the owners that wait, in the order of their arrival
+ * @param holder the holder, or null if the lock is free or is being handed over to a waiter
+ * @param since the time at which the holder acquired the lock; null if there is no holder, or if
+ *     the version with that time has been pruned
+ * @param expiresAt the time at which the holder's lease ends unless it is renewed; null if there is
+ *     no holder
+ * @param waiters the owner names of the waiters, in the order of their arrival
  */
 public record LockStatus(
     VarveLock.@Nullable Holder holder,

@@ -3,9 +3,9 @@ package io.varve.client;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the longest timeout that the server allows for a transaction. Thread-safe. */
+/** Caches the longest transaction timeout that the server allows. Thread-safe. */
 final class LongestTimeout {
-  /** A server can restart with another limit. */
+  /** How long the cached value is used, because a server can restart with a different limit. */
   private static final Duration KEEP = Duration.ofSeconds(10);
 
   private record Known(Duration timeout, long readNanos) {}

@@ -3,14 +3,18 @@ package io.varve.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range that the server mirrors from another store, as set in {@code varve.mirrors}.
+ * The status of a mirror, which is a range of keys that the server continuously copies from another
+ * store. Mirrors are configured in the server setting {@code varve.mirrors}.
  *
- * @param name the name in the settings
+ * @param name the name of the mirror in the server's settings
  * @param state {@code CONNECTING}, {@code COPYING}, {@code FOLLOWING}, {@code PAUSED}, {@code
  *     BLOCKED} or {@code DISABLED}
- * @param reason why it does not follow its source; null while it does
- * @param revision the newest revision of the source that is applied; null before the first copy
- * @param json the server's whole response, with the members that have no component here
+ * @param reason the reason why the mirror is not following its source; null while the mirror is
+ *     following
+ * @param revision the newest revision of the source that the mirror has applied; null before the
+ *     first copy
+ * @param json the complete JSON response of the server, including the fields that this record does
+ *     not expose
  */
 public record MirrorInfo(
     String name, String state, @Nullable String reason, @Nullable Long revision, String json) {}

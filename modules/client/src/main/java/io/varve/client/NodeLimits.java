@@ -1,13 +1,15 @@
 package io.varve.client;
 
 /**
- * The limits that a node sets for requests.
+ * The limits that a node enforces on requests.
  *
- * @param keyBytes the maximum size of a key
- * @param valueBytes the maximum size of a value
+ * @param keyBytes the maximum size of a key, in bytes
+ * @param valueBytes the maximum size of a value, in bytes
  * @param transactionOperations the maximum number of reads and writes in a transaction
- * @param transactionBytes the maximum size of the keys and values that a transaction writes
- * @param json the server's whole response, with the members that have no component here
+ * @param transactionBytes the maximum total size of the keys and values that a transaction writes,
+ *     in bytes
+ * @param json the complete JSON response of the server, including the fields that this record does
+ *     not expose
  */
 public record NodeLimits(
     long keyBytes,

@@ -12,27 +12,36 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that a request can be sent to, as base URIs. Thread-safe. */
+/**
+ * Chooses the node to which a request is sent. Nodes are identified by their base URIs.
+ * Thread-safe.
+ */
 final class NodeSelector {
   /*
-   * Every node accepts every request, and forwards to the leader what only the leader can do. So,
-   * except for requests about a single node, the choice of a node affects how fast a response comes,
-   * never what it is. No request waits for a
-   * better choice: the nodes are asked in the background who leads. That happens at first, after a
-   * node has failed, and at intervals in a cluster, whose leader can change without a failure. A
-   * store that is in no cluster is not asked again. For the same reason nothing is locked: threads
-   * that overwrite each other's findings cost an extra hop or attempt.
+   * Every node accepts every request, and forwards a request to the leader if only the leader can
+   * serve it. Except for requests about a single node, the choice of a node therefore affects the
+   * latency of a response, but never its content.
    *
-   * Only nodes that responded are used. So members whose addresses cannot be reached from here, for
-   * instance behind a load balancer, cost nothing. A leader is recognized by the id in its own
-   * response, since its address here may differ from the one that the cluster knows.
+   * No request waits for a better choice, because the client asks for the leader in the background.
+   * The client asks at its first request, after a node has failed, and periodically in a cluster,
+   * where the leader can change without a failure. A standalone server is not asked periodically.
+   * This class needs no locks, because threads that overwrite each other's findings cause only an
+   * extra hop or an extra attempt.
+   *
+   * Only nodes that have responded are used, so members whose addresses are unreachable from here,
+   * for example behind a load balancer, do no harm. The leader is recognized by the id in its own
+   * response, because its address as seen by this client may differ from the address that the
+   * cluster knows.
    */
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
 
-  /** The reason in the {@code goaway} of a node that may miss commits. */
+  /**
+   * The reason that a node gives in the {@code goaway} event of a watch when the node may be
+   * missing commits.
+   */
   private static final String NOT_READY = "NOT_READY";
 
-  /** Codes of problems after which another node may succeed. */
+  /** The problem codes after which the request may succeed on another node. */
   private static final Set<String> FAILURES =
       Set.of(Problem.NO_RESPONSE, Problem.STORE_UNAVAILABLE, Problem.SHUTTING_DOWN, NOT_READY);
 
@@ -42,7 +51,7 @@ final class NodeSelector {
   private final AtomicInteger roundRobin = new AtomicInteger();
   private final AtomicBoolean isAsking = new AtomicBoolean();
 
-  /** The given nodes and the members that were found. */
+  /** The nodes that the application has configured, plus the members that were discovered. */
   private volatile List<String> known;
 
   /** The nodes to use, the leader first; never empty. */
@@ -61,8 +70,9 @@ final class NodeSelector {
   }
 
   /**
-   * Returns the node to send a request to: the leader, each in turn if any node can serve it, and
-   * the first given one if the request is about a single node.
+   * Returns the node to send a request to, which is usually the leader. Requests that any node can
+   * serve are distributed round-robin. A request that concerns a single node is sent to the first
+   * configured node.
    */
   String choose(Call call) {
     if (call.isForOneNode()) {
@@ -73,7 +83,7 @@ final class NodeSelector {
         call.isForAnyNode() ? Math.floorMod(roundRobin.getAndIncrement(), nodes.size()) : 0);
   }
 
-  /** Avoids a node after a failure that another node may not have, until it responds again. */
+  /** Stops using a node until it responds again, if the failure may be specific to that node. */
   void failed(String node, VarveException reason) {
     if (FAILURES.contains(reason.code())) {
       usable =
@@ -87,9 +97,10 @@ final class NodeSelector {
   }
 
   /**
-   * Finds the members and the leader in the background, if that is due.
+   * Discovers the members and the leader in the background, if the current information is out of
+   * date.
    *
-   * @param ask returns a node's view of the cluster; null if it gave none
+   * @param ask returns a node's view of the cluster, or null if the node provides no view
    */
   void refresh(Function<String, @Nullable ClusterView> ask) {
     long now = runtime.nanoTime().getAsLong();

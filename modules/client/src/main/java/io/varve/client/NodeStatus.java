@@ -4,24 +4,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one node and its store.
+ * The status of one node and its store.
  *
- * @param problems what needs attention on the node, the worst first; empty if it is healthy
- * @param version the version of Varve
- * @param storeId the id of the store, which changes with a restore
+ * @param problems descriptions of the problems that need attention on the node, most serious first;
+ *     empty if the node is healthy
+ * @param version the version of Varve that the node runs
+ * @param storeId the id of the store, which changes when the store is restored
  * @param state {@code OPEN}, {@code FOLLOWING}, {@code READ_ONLY}, {@code REOPENING}, {@code
  *     RESTORING} or {@code CLOSED}
  * @param revision the newest revision that can be read
  * @param durableRevision the newest revision that survives a power failure
- * @param flushedRevision the newest revision in the SST files
- * @param prunedToRevision the oldest revision at which every read is exact
- * @param retention the retention in force; null from a server that does not report it
- * @param keys the number of keys at {@code keysRevision}; the server counts them in the background
+ * @param flushedRevision the newest revision that has been written to SST files
+ * @param prunedToRevision the oldest revision at which every key can still be read
+ * @param retention the retention settings in effect; null if the server does not report them
+ * @param keys the number of keys at {@code keysRevision}. The server counts the keys in the
+ *     background. Until its first count after a start is complete, this is the number of keys found
+ *     so far
  * @param keysRevision the revision at which the keys were counted; null until the first count after
- *     a start is complete, when {@code keys} is the number found so far, and from a server that
- *     does not report it
- * @param diskFreeBytes the free space on the file system of the store
- * @param json the server's whole response, with the members that have no component here
+ *     a start is complete, or if the server does not report this revision
+ * @param diskFreeBytes the free space on the file system of the store, in bytes
+ * @param json the complete JSON response of the server, including the fields that this record does
+ *     not expose
  */
 public record NodeStatus(
     List<String> problems,
@@ -37,7 +40,7 @@ public record NodeStatus(
     @Nullable Long keysRevision,
     long diskFreeBytes,
     String json) {
-  /** Copies the list. */
+  /** Creates the record with an unmodifiable copy of the list. */
   public NodeStatus {
     problems = List.copyOf(problems);
   }

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The results of the operations of a transaction, in order. The methods that take an index throw
- * {@link ClassCastException} if the operation there was of another kind.
+ * The results of the operations of a transaction, in the order of the operations. Indexes start at
+ * 0. Each method that takes an index throws {@link ClassCastException} if the operation at that
+ * index is not of the kind that the method expects.
  *
  * @param list one result for each operation
  */
@@ -14,47 +15,50 @@ public record OperationResults(List<OperationResult> list) {
     list = List.copyOf(list);
   }
 
-  /** The entry that the get at {@code index} found. */
+  /**
+   * Returns the entry that the get operation at {@code index} found, or an empty result if the key
+   * does not exist.
+   */
   public Optional<VarveEntry> entry(int index) {
     return ((OperationResult.Got) list.get(index)).entry();
   }
 
-  /** The entries that the scan at {@code index} found. */
+  /** Returns the entries that the scan operation at {@code index} found. */
   public List<VarveEntry> entries(int index) {
     return ((OperationResult.Scanned) list.get(index)).entries();
   }
 
-  /** The key that the append at {@code index} made. */
+  /** Returns the key that the append operation at {@code index} generated. */
   public String appended(int index) {
     return ((OperationResult.Appended) list.get(index)).key();
   }
 
-  /** Whether the delete at {@code index} found its key. */
+  /** Returns whether the key of the delete operation at {@code index} existed. */
   public boolean deleted(int index) {
     return ((OperationResult.Deleted) list.get(index)).deleted();
   }
 
-  /** The new number after the addition at {@code index}. */
+  /** Returns the value of the key after the add operation at {@code index}. */
   public long sum(int index) {
     return ((OperationResult.Added) list.get(index)).sum();
   }
 
-  /** Whether the touch at {@code index} found its key. */
+  /** Returns whether the key of the touch operation at {@code index} existed. */
   public boolean touched(int index) {
     return ((OperationResult.Touched) list.get(index)).touched();
   }
 
-  /** The number of keys that the count at {@code index} found. */
+  /** Returns the number of keys that the count operation at {@code index} found. */
   public long count(int index) {
     return ((OperationResult.Counted) list.get(index)).keys();
   }
 
-  /** The result of deleting the range at {@code index}. */
+  /** Returns the result of the delete-range operation at {@code index}. */
   public OperationResult.RangeDeleted deletedRange(int index) {
     return (OperationResult.RangeDeleted) list.get(index);
   }
 
-  /** The entries that the pop at {@code index} removed. */
+  /** Returns the entries that the pop operation at {@code index} read and deleted. */
   public List<VarveEntry> popped(int index) {
     return ((OperationResult.Popped) list.get(index)).entries();
   }

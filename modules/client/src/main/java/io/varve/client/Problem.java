@@ -4,54 +4,76 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason for a failure. The server sends it as {@code application/problem+json} (RFC 9457). If
- * there was no response, or it could not be understood, the client creates it, with a code of this
- * class.
+ * Describes why a call failed. Usually the server sends this description as {@code
+ * application/problem+json} (RFC 9457). If no response arrived or the response could not be
+ * understood, the client creates the description itself, and uses one of the constants of this
+ * class as the code.
+ *
+ * @param status the HTTP status, or 0 if there was no response
+ * @param code a stable name for the kind of failure
+ * @param detail an explanation for people
+ * @param retryable whether the same call may succeed later
+ * @param members the fields of the server's JSON problem, by name
  */
 public record Problem(
     int status, String code, String detail, boolean retryable, Map<String, Object> members) {
-  /** No response came: the server cannot be reached, the connection broke, or it took too long. */
+  /**
+   * No response arrived, because the server cannot be reached, the connection broke, or the request
+   * timed out.
+   */
   public static final String NO_RESPONSE = "NO_RESPONSE";
 
   /** The thread was interrupted while it waited for the response. */
   public static final String INTERRUPTED = "INTERRUPTED";
 
-  /** The response does not fit this API. The address may belong to another service. */
+  /** The response is not a valid response of Varve's API. The URL may belong to another service. */
   public static final String UNEXPECTED_RESPONSE = "UNEXPECTED_RESPONSE";
 
-  /** The source of a bulk load threw an exception, which is the cause. */
+  /**
+   * The stream that supplies the operations of a bulk load threw an exception. That exception is
+   * the cause of the {@link BulkLoadException}.
+   */
   public static final String SOURCE_FAILED = "SOURCE_FAILED";
 
-  /** The source of the token threw an exception, which is the cause, or returned no valid token. */
+  /**
+   * The token supplier returned no valid token, or threw an exception. Such an exception is the
+   * cause of the {@link VarveException}.
+   */
   public static final String NO_TOKEN = "NO_TOKEN";
 
   /**
-   * The source of additional headers threw an exception, which is the cause, or returned a header
-   * that HTTP does not allow.
+   * The supplier of additional headers returned a header that HTTP does not allow, or threw an
+   * exception. Such an exception is the cause of the {@link VarveException}.
    */
   public static final String NO_HEADERS = "NO_HEADERS";
 
   /**
-   * The TLS handshake failed: a certificate was not accepted, or there is no common version of TLS.
+   * The TLS handshake failed, because a certificate was not accepted or because the client and the
+   * server have no TLS version in common.
    */
   public static final String TLS_FAILED = "TLS_FAILED";
 
-  /** A commit that came in parts has more bytes than {@link Watch#maxCommitBytes} allows. */
+  /**
+   * A watch received a commit in several parts, and the parts together are larger than {@link
+   * Watch#maxCommitBytes} allows.
+   */
   public static final String COMMIT_TOO_LARGE = "COMMIT_TOO_LARGE";
 
   /**
-   * A {@link RangeCache} has not reached the awaited state in time. The cause says why, if known.
+   * A {@link RangeCache} did not catch up with the server within the timeout. If the client knows
+   * the reason, that reason is the cause of the {@link VarveException}.
    */
   public static final String CACHE_BEHIND = "CACHE_BEHIND";
 
-  /** A value is not the JSON of the type that it was read as. */
+  /** A value could not be converted from JSON to the requested Java type. */
   public static final String JSON_MISMATCH = "JSON_MISMATCH";
 
-  /** A {@link HeldLock} cannot fence a transaction, because it is lost or released. */
+  /** A {@link HeldLock} cannot guard a transaction, because the lock has been lost or released. */
   public static final String LOCK_LOST = "LOCK_LOST";
 
   /**
-   * A transaction cannot acknowledge a {@link QueueJob}: it is canceled, done, or delivered again.
+   * A transaction cannot acknowledge a {@link QueueJob}, because the job has been canceled,
+   * completed, or delivered again.
    */
   public static final String JOB_LOST = "JOB_LOST";
 
@@ -82,7 +104,7 @@ public record Problem(
     return new Problem(status, code, detail, retryable, Map.of());
   }
 
-  /** A member of the server's problem, or null. */
+  /** Returns a field of the server's JSON problem, or null if the field is missing. */
   @Nullable Object member(String name) {
     return members.get(name);
   }

@@ -1,14 +1,17 @@
 package io.varve.client;
 
 /**
- * The result of a put.
+ * The result of writing a key.
  *
- * @param revision the revision that it created
- * @param created whether the key did not exist before
+ * @param revision the revision that the write created
+ * @param created true if the key did not exist before the write
  * @param storeId the id of the store
  */
 public record PutResult(long revision, boolean created, String storeId) {
-  /** The tag of the version that was written. */
+  /**
+   * Returns the entity tag (ETag) of the version that was written, for use in a later conditional
+   * write.
+   */
   public String etag() {
     return EntityTag.of(storeId, revision);
   }

@@ -7,14 +7,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes jobs from a {@link VarveQueue}, the oldest available one first. It waits with one watch,
- * and sends no request while there is no job. Thread-safe: the workers of a process should share
- * one.
+ * Takes jobs from a {@link VarveQueue}, starting with the oldest available job. The consumer waits
+ * for jobs on a single watch, so it sends no requests while the queue is empty.
+ *
+ * <p>This class is thread-safe. The worker threads of a process should share one consumer.
  */
 public final class QueueConsumer implements AutoCloseable {
   /**
-   * A job that kills its consumers reports no failure. So many deliveries without a result make it
-   * a dead letter; an outage or a crash costs a good job only one of them.
+   * The number of deliveries without a result after which a job becomes a dead letter. The limit is
+   * needed because a job that crashes its consumers never reports a failure. An outage or an
+   * unrelated crash costs a healthy job only one such delivery.
    */
   static final int MAX_ABANDONED_DELIVERIES = 20;
 
@@ -38,18 +40,21 @@ public final class QueueConsumer implements AutoCloseable {
   }
 
   /**
-   * Waits for a job, also through restarts and outages of the server. The caller must close it.
+   * Waits until a job is available, and returns the job. The wait continues through restarts and
+   * outages of the server. The caller must close the returned job.
    *
-   * @throws IllegalStateException if the consumer or its client is closed, before or meanwhile
-   * @throws VarveException if the server refuses
+   * @throws InterruptedException if the thread is interrupted while it waits
+   * @throws IllegalStateException if the consumer or its client is closed before or during the wait
+   * @throws VarveException if the server refuses a request
    */
   public QueueJob take() throws InterruptedException {
     return poll(Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
   }
 
   /**
-   * Waits for a job as {@link #take} does, but at most for {@code timeout}. A request that is
-   * running then is completed first. An empty result does not prove that the queue is empty.
+   * Waits for a job like {@link #take}, but returns an empty result after {@code timeout}. If a
+   * request is in progress when the timeout passes, this method waits for that request to complete.
+   * An empty result does not prove that the queue is empty.
    */
   public Optional<QueueJob> poll(Duration timeout) throws InterruptedException {
     long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
@@ -74,7 +79,10 @@ public final class QueueConsumer implements AutoCloseable {
     }
   }
 
-  /** Leases a job; returns null if it is done, or another consumer has it. */
+  /**
+   * Leases a job. Returns null if the job is already completed, or if another consumer has leased
+   * it.
+   */
   private @Nullable QueueJob claim(String id) {
     String claimKey = queue.claimPrefix() + id;
     String deliveriesKey = queue.deliveriesPrefix() + id;
@@ -110,7 +118,10 @@ public final class QueueConsumer implements AutoCloseable {
         id, result.results(), Lease.start(calls, claimKey, claimId, lease, sentNanos, null));
   }
 
-  /** Returns the job of a claim, or null if it has become a dead letter. */
+  /**
+   * Returns the job that was claimed, or null if the job was abandoned too often and has now become
+   * a dead letter.
+   */
   private @Nullable QueueJob deliver(String id, OperationResults claim, Lease renewed) {
     JobAttempts past = JobAttempts.of(claim.entry(3));
     Instant claimedAt =
@@ -132,7 +143,10 @@ public final class QueueConsumer implements AutoCloseable {
     return null;
   }
 
-  /** Ends the watch, and all waits for a job. Jobs that were taken stay leased. */
+  /**
+   * Closes the consumer's watch, and ends all calls that are waiting for a job. Jobs that were
+   * already taken remain leased until their deliveries end.
+   */
   @Override
   public void close() {
     ready.close();

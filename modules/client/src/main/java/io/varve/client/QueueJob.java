@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One delivery of a job of a {@link VarveQueue}. Its lease is renewed in the background until the
- * delivery ends or the lease is lost. Thread-safe.
+ * One delivery of a job from a {@link VarveQueue} to a consumer. The client renews the lease on the
+ * job in the background until the delivery ends or the lease is lost. Thread-safe.
  *
- * <p>The first call of {@link #acknowledge(VarveOperation...) acknowledge}, {@link #fail}, {@link
- * #reject}, {@link #release} or {@link #close} ends the delivery. The last four throw nothing. If
- * their request fails, it is retried in the background, and at worst the job returns when its lease
- * expires.
+ * <p>The delivery ends with the first call of {@link #acknowledge(VarveOperation...) acknowledge},
+ * {@link #fail}, {@link #reject}, {@link #release} or {@link #close}. Of these methods, only {@code
+ * acknowledge} throws exceptions. If the request of another of these methods fails, the client
+ * retries the request in the background. In the worst case, the job becomes available again when
+ * its lease expires.
  */
 public final class QueueJob implements AutoCloseable {
-  /** So many conflicts in a row are ordinary, and need no delay. */
+  /**
+   * The number of releases after which a released job is delayed. This many conflicts in a row are
+   * normal.
+   */
   private static final int PROMPT_RELEASES = 10;
 
   private static final int INSUFFICIENT_STORAGE = 507;
@@ -32,18 +36,20 @@ public final class QueueJob implements AutoCloseable {
   private final String claimKey;
   private final AtomicBoolean isSettled = new AtomicBoolean();
 
-  /** Whether a transaction has the acknowledgment, and so has probably removed the job. */
+  /**
+   * Whether the acknowledgment was added to a transaction, which has then probably removed the job.
+   */
   private volatile boolean isInTransaction;
 
-  /** Whether the acknowledgment has failed through no fault of the job. */
+  /** Whether the acknowledgment failed because of Varve, and not because of the job. */
   private volatile boolean hasMetOutage;
 
   /**
-   * What a claim has read.
+   * The data that the consumer read when it claimed the job.
    *
-   * @param number counts from 1
-   * @param claimedAt the time of the claim on the clock of the store
-   * @param claimedNanos the same moment on the clock of this client
+   * @param number the number of this delivery, starting at 1
+   * @param claimedAt the time of the claim on the server's clock
+   * @param claimedNanos the same moment on this client's clock
    */
   record Delivery(
       String id,
@@ -53,13 +59,16 @@ public final class QueueJob implements AutoCloseable {
       Instant claimedAt,
       long claimedNanos) {}
 
-  /** What {@link #fail} has done with a job. */
+  /** Describes what {@link #fail} did with a job. */
   public enum Outcome {
-    /** The job has used up an attempt, and returns after a delay. */
+    /** The failure counted as an attempt, and the job will be delivered again after a delay. */
     DELAYED,
-    /** The job has used up its last attempt, and is a dead letter. */
+    /** The failure used up the last attempt, and the job is now a dead letter. */
     DEAD_LETTER,
-    /** The job has used up no attempt, because Varve failed or the delivery had ended. */
+    /**
+     * The failure did not count as an attempt, because it was caused by a conflict or an outage of
+     * Varve, or because the delivery had already ended.
+     */
     NOT_COUNTED
   }
 
@@ -78,7 +87,7 @@ public final class QueueJob implements AutoCloseable {
     this.claimKey = queue.claimPrefix() + delivery.id();
   }
 
-  /** Returns the id that {@link VarveQueue#add} gave the job. */
+  /** Returns the id that {@link VarveQueue#add} assigned to the job. */
   public String id() {
     return delivery.id();
   }
@@ -88,42 +97,52 @@ public final class QueueJob implements AutoCloseable {
     return delivery.value();
   }
 
-  /** Returns how often the job has been delivered, from 1, for whatever reason. */
+  /**
+   * Returns how many times the job has been delivered, including this delivery. Every delivery
+   * counts, even if it did not end in a failure.
+   */
   public long deliveries() {
     return delivery.number();
   }
 
-  /** Returns the number of this attempt, from 1: one more than the failures of the job. */
+  /**
+   * Returns the number of this attempt, which is the number of the job's earlier failures plus 1.
+   */
   public long attempt() {
     return delivery.past().failures() + 1;
   }
 
   /**
-   * Returns whether the lease is still held, judged as by {@link HeldLock#isHeld}. A job that is
-   * {@linkplain VarveQueue#cancel canceled} loses its lease at the next renewal.
+   * Returns whether this consumer still holds the lease on the job, by the same rules as {@link
+   * HeldLock#isHeld}. If the job is {@linkplain VarveQueue#cancel canceled}, the consumer loses the
+   * lease at the next renewal.
    */
   public boolean isHeld() {
     return lease.isHeld();
   }
 
-  /** Registers a listener for the loss of the lease, as {@link HeldLock#onLost} does. */
+  /**
+   * Registers a listener that is called once if the lease on the job is lost. The listener runs as
+   * described for {@link HeldLock#onLost}.
+   */
   public void onLost(Runnable listener) {
     lease.onLost(listener);
   }
 
   /**
-   * Removes the job from the queue, and runs {@code operations} in the same commit. That succeeds
-   * for one delivery only, so these writes happen exactly once for the job.
+   * Marks the job as completed by removing it from the queue, and runs {@code operations} in the
+   * same commit. Only one delivery of a job can be acknowledged, so these operations are applied
+   * exactly once per job.
    *
-   * @return false if the job is canceled, or the lease has expired or was given up; nothing was
-   *     written then
-   * @throws UnknownOutcomeException if it may have been committed; if not, the job is delivered
-   *     again
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @return false if the job was canceled, or if the lease has expired or was given up; in that
+   *     case nothing was written
+   * @throws UnknownOutcomeException if the client cannot tell whether the acknowledgment was
+   *     committed. If it was not committed, the job is delivered again
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public boolean acknowledge(VarveOperation... operations) {
     calls.transport().beforeWrite();
-    // A renewal after the commit would report a loss.
+    // Stop renewing first, because a renewal after the commit would report the lease as lost.
     boolean unused = lease.end();
     List<VarveOperation> all = new ArrayList<>(List.of(operations));
     all.addAll(removal());
@@ -138,16 +157,18 @@ public final class QueueJob implements AutoCloseable {
   }
 
   /**
-   * Removes the job from the queue if {@code transaction} commits. That succeeds for one delivery
-   * only, so the writes of the transaction happen exactly once for the job. Begin the transaction
-   * after taking the job, and close the job after the commit.
+   * Adds the acknowledgment of the job to {@code transaction}, so that the job is removed from the
+   * queue if the transaction commits. Only one delivery of a job can be acknowledged, so the writes
+   * of the transaction are applied exactly once per job. Begin the transaction after you take the
+   * job, and close the job after the commit.
    *
-   * @throws VarveException with the code {@link Problem#JOB_LOST} if the job is canceled, done, or
-   *     delivered again; the transaction must not commit then
+   * @throws VarveException with the code {@link Problem#JOB_LOST} if the job has been canceled,
+   *     completed, or delivered again. In that case you must roll the transaction back
    */
   public void acknowledge(TransactionView transaction) {
-    // The claim is left out, because its renewals would be conflicts. Every later claim changes the
-    // count of deliveries, and every other end of the job deletes its key.
+    // The transaction does not read the claim key, because each renewal would then cause a
+    // conflict. That is safe, because every later claim changes the count of deliveries, and every
+    // other way of ending the job deletes the job's key.
     String deliveriesKey = queue.deliveriesPrefix() + id();
     OperationResults state =
         transaction.run(VarveOperation.count(Scan.key(jobKey)), VarveOperation.get(deliveriesKey));
@@ -170,11 +191,14 @@ public final class QueueJob implements AutoCloseable {
   }
 
   /**
-   * Reports that this attempt has failed. The job returns after the delay of the consumer's {@link
-   * RedeliveryPolicy}, or becomes a dead letter after its last attempt. If the cause is a conflict
-   * or an outage of Varve, the job is only {@linkplain #release() released}.
+   * Reports that this attempt has failed. The job is delivered again after the delay that the
+   * consumer's {@link RedeliveryPolicy} specifies. If this was the last allowed attempt, the job
+   * becomes a dead letter instead. If the failure was caused by a transaction conflict or an outage
+   * of Varve, the job is {@linkplain #release() released}, and the attempt does not count.
    *
-   * @param cause its class and message are stored with the job, up to 1,000 characters
+   * @param cause the failure; up to 1,000 characters of its class name and message are stored with
+   *     the job
+   * @return what was done with the job
    */
   public Outcome fail(Throwable cause) {
     Throwable root = cause;
@@ -192,7 +216,10 @@ public final class QueueJob implements AutoCloseable {
             : cause + "; caused by " + root);
   }
 
-  /** A transaction that has expired is the fault of its work, which would take as long again. */
+  /**
+   * Returns whether a failure should not count against the job. An expired transaction does count,
+   * because the job's work would take just as long in the next attempt.
+   */
   private static boolean isFaultOfVarve(VarveException e) {
     return switch (e.code()) {
       case Problem.TRANSACTION_EXPIRED -> false;
@@ -211,17 +238,19 @@ public final class QueueJob implements AutoCloseable {
   }
 
   /**
-   * Makes the job a dead letter at once, because no further attempt can succeed.
+   * Turns the job into a dead letter immediately. Use this method if no further attempt can
+   * succeed.
    *
-   * @param reason stored with the dead letter, up to 1,000 characters
+   * @param reason an explanation, of which up to 1,000 characters are stored with the dead letter
    */
   public void reject(String reason) {
     boolean unused = settle(deadLetter(delivery.past().failed(reason)));
   }
 
   /**
-   * Returns the job to the queue without using up an attempt. The first ten times, it returns at
-   * once, and then after the rising delays of the consumer's policy.
+   * Returns the job to the queue without counting a failed attempt. After each of its first ten
+   * releases, the job is available again immediately. After further releases, the job waits for the
+   * increasing delays of the consumer's {@link RedeliveryPolicy}.
    */
   public void release() {
     long beyond = delivery.past().releases() + 1 - PROMPT_RELEASES;
@@ -229,15 +258,17 @@ public final class QueueJob implements AutoCloseable {
   }
 
   /**
-   * Returns the job to the queue without using up an attempt, to be delivered again after {@code
-   * delay}. The server adds up to about a second to a delay above zero.
+   * Returns the job to the queue without counting a failed attempt, and makes the job available
+   * again after {@code delay}. If the delay is not zero, the server may take up to about one second
+   * longer.
    */
   public void release(Duration delay) {
     boolean unused = settle(redelivery(delivery.past().released(), delay));
   }
 
   /**
-   * Ends the delivery. Unless the job is acknowledged, that counts as a {@linkplain #fail failure}.
+   * Ends the delivery, if it has not ended yet. Closing a job without acknowledging it counts as a
+   * {@linkplain #fail failed attempt}.
    */
   @Override
   public void close() {
@@ -287,8 +318,8 @@ public final class QueueJob implements AutoCloseable {
   }
 
   /**
-   * Ends the delivery with these writes, or only removes the claim if the job is gone. Returns
-   * false if the writes are known not to be made.
+   * Ends the delivery with these writes. If the job no longer exists, only its claim is removed.
+   * Returns false if the writes have certainly not been applied.
    */
   private boolean settle(List<VarveOperation> writes) {
     if (isSettled.getAndSet(true)) {

@@ -4,18 +4,20 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of the jobs of a {@link VarveQueue}. They come from several reads, so those of a busy
- * queue are approximate.
+ * The number of jobs in each state in a {@link VarveQueue}. The numbers are approximate for a busy
+ * queue, because they come from several separate reads.
  *
- * @param ready the jobs that wait for a consumer
- * @param running the jobs that consumers work on
- * @param delayed the jobs that wait for the end of a delay, as after a failure
- * @param deadLetters the jobs that have used up their attempts, or were rejected
- * @param oldest when the first job of the queue was added or requeued; null if there is none
+ * @param ready the number of jobs that are waiting for a consumer
+ * @param running the number of jobs that consumers are working on
+ * @param delayed the number of jobs that are waiting for a delay to end, for example after a
+ *     failure
+ * @param deadLetters the number of jobs that have used up their attempts, or were rejected
+ * @param oldest the time at which the first job of the queue was added or requeued; null if the
+ *     queue has no jobs
  */
 public record QueueStatus(
     long ready, long running, long delayed, long deadLetters, @Nullable Instant oldest) {
-  /** Returns the number of jobs that are neither acknowledged nor dead letters. */
+  /** Returns the total number of ready, running and delayed jobs. Dead letters are not included. */
   public long depth() {
     return ready + running + delayed;
   }

@@ -9,10 +9,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call whose thread waits while another thread sends it.
+ * A call that another thread sends while the calling thread waits.
  *
- * @param bytes its size in a shared request
- * @param response its response, the reason why there is none, or empty if it was not run
+ * @param bytes the size of the call in a shared request
+ * @param response completes with the response, with the failure that prevented a response, or with
+ *     an empty result if the call was not run
  */
 record QueuedCall(
     Attempt attempt,
@@ -28,7 +29,7 @@ record QueuedCall(
     response.complete(Optional.empty());
   }
 
-  /** Ends the call, unless it has its response. */
+  /** Fails the call, unless it has already received its response. */
   void fail(Throwable reason) {
     response.completeExceptionally(reason);
   }
@@ -37,7 +38,7 @@ record QueuedCall(
    * Returns the response, or null after {@link #sendAlone}.
    *
    * @param overdue runs once if there is no response after {@code patienceNanos}
-   * @throws VarveException if there is none by the deadline, or the thread is interrupted
+   * @throws VarveException if no response arrives by the deadline, or the thread is interrupted
    */
   @Nullable Response await(long patienceNanos, Runnable overdue) {
     try {

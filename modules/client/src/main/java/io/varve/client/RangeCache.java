@@ -16,7 +16,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a range of keys in memory that follows the server, such as a cache of configuration.
+ * An in-memory copy of a range of keys, which a watch keeps up to date. A typical use is a cache of
+ * configuration.
  *
  * <pre>{@code
  * try (RangeCache config = varve.cache(Scan.prefix("config/"))) {
@@ -25,18 +26,19 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Readers see each transaction whole or not at all. While the server cannot be reached, the
- * cache keeps its last state; it tries to connect until it is closed. Any number of threads may use
- * it.
+ * <p>The cache applies each transaction atomically, so a reader never sees part of a transaction.
+ * While the server is unreachable, the cache serves its last known state and keeps trying to
+ * reconnect, until the cache is closed. Thread-safe.
  */
 public final class RangeCache implements AutoCloseable {
-  /** Receives the changes of a cache. */
+  /** A listener that is notified when the entries of a cache change. */
   @FunctionalInterface
   public interface Listener {
     /**
-     * Called after a transaction or a new snapshot has changed the cache.
+     * Called after a transaction or a reload of the whole range has changed the cache.
      *
-     * @param changes the new entry of each key that changed; empty for a deleted key
+     * @param changes the new entry of each key that changed; the entry is empty if the key was
+     *     deleted
      */
     void changed(NavigableMap<VarveKey, Optional<VarveEntry>> changes);
   }
@@ -49,31 +51,43 @@ public final class RangeCache implements AutoCloseable {
   @GuardedBy("lock")
   private final NavigableMap<VarveKey, VarveEntry> entries = new TreeMap<>();
 
-  /** Written after the entries, while the lock is held. */
+  /** The revision of the entries. It is written after the entries, while the lock is held. */
   private volatile long revision;
 
   /** Whether the first snapshot has been applied. */
   private volatile boolean isComplete;
 
-  /** A copy of the entries; null if they have changed since. Only a writer clears it. */
+  /**
+   * A copy of the entries, or null if the entries have changed since the copy was made. Only a
+   * thread that holds the write lock sets this field to null.
+   */
   private volatile @Nullable NavigableMap<VarveKey, VarveEntry> copy;
 
-  /** Follows a stream that starts with a snapshot, and closes it in the end. */
+  /**
+   * Creates a cache that follows a stream which starts with a snapshot. Closing the cache closes
+   * the stream.
+   */
   RangeCache(WatchStream events) {
     this.events = events;
     BackgroundThreads.start("varve-cache", this::follow);
   }
 
   /**
-   * The entry of a key in the range, if there is one.
+   * Returns the cached entry of a key, or an empty result if the cache has no such key.
    *
-   * @throws IllegalStateException before the cache is complete; see {@link #awaitCurrent}
+   * @throws IllegalStateException if the cache has not finished its initial load; see {@link
+   *     #awaitCurrent}
    */
   public Optional<VarveEntry> get(String key) {
     return get(VarveKey.of(key));
   }
 
-  /** The entry of a key in the range, if there is one. Throws as {@link #get(String)} does. */
+  /**
+   * Returns the cached entry of a key, or an empty result if the cache has no such key.
+   *
+   * @throws IllegalStateException if the cache has not finished its initial load; see {@link
+   *     #awaitCurrent}
+   */
   public Optional<VarveEntry> get(VarveKey key) {
     lock.readLock().lock();
     try {
@@ -85,10 +99,11 @@ public final class RangeCache implements AutoCloseable {
   }
 
   /**
-   * All entries as of one revision. The map never changes. It is copied on the first call after a
-   * change.
+   * Returns an immutable map of all cached entries, as of a single revision. The first call after
+   * each change copies the entries, and later calls return the same map.
    *
-   * @throws IllegalStateException before the cache is complete; see {@link #awaitCurrent}
+   * @throws IllegalStateException if the cache has not finished its initial load; see {@link
+   *     #awaitCurrent}
    */
   public NavigableMap<VarveKey, VarveEntry> snapshot() {
     NavigableMap<VarveKey, VarveEntry> newest = copy;
@@ -112,32 +127,39 @@ public final class RangeCache implements AutoCloseable {
     }
   }
 
-  /** The revision up to which the cache has every commit; 0 before it is complete. */
+  /**
+   * Returns the revision up to which the cache has applied every commit, or 0 before the initial
+   * load has finished.
+   */
   public long revision() {
     return revision;
   }
 
-  /** Whether the cache is complete and connected. If not, reads return its last state. */
+  /**
+   * Returns true if the cache has finished its initial load and is connected to the server. While
+   * the cache is disconnected, reads return the last known state.
+   */
   public boolean isCurrent() {
     return isComplete && events.isConnected();
   }
 
   /**
-   * Waits until the cache {@linkplain #isCurrent is current}.
+   * Waits until the cache has finished its initial load and is connected to the server; see {@link
+   * #isCurrent}.
    *
-   * @throws VarveException with {@link Problem#CACHE_BEHIND} if it takes longer than {@code
-   *     timeout}; the cause is the failure of the connection, if there is one
+   * @throws VarveException with the code {@link Problem#CACHE_BEHIND} if the timeout passes first.
+   *     If the connection has failed, that failure is the cause of the exception
    */
   public void awaitCurrent(Duration timeout) {
     await("is not current", this::isCurrent, timeout);
   }
 
   /**
-   * Waits until the cache has every commit up to the revision {@code awaited}. With the revision of
-   * a write, this makes sure that the write can be read here. For a write outside of the range, it
-   * can take some seconds.
+   * Waits until the cache has applied every commit up to the revision {@code awaited}. To make sure
+   * that you can read your own write from the cache, pass the revision of that write. If the write
+   * was outside the cached range, the wait can take several seconds.
    *
-   * @throws VarveException as {@link #awaitCurrent}
+   * @throws VarveException with the code {@link Problem#CACHE_BEHIND} if the timeout passes first
    */
   public void await(long awaited, Duration timeout) {
     await("has not reached revision " + awaited, () -> revision() >= awaited, timeout);
@@ -171,9 +193,10 @@ public final class RangeCache implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} after each later transaction that changes the cache, and after a new
-   * snapshot that differs from it. Listeners run in the thread that follows the server, so they
-   * must not wait for the cache.
+   * Registers a listener for future changes. The listener is called after each transaction that
+   * changes the cache, and after each reload of the range that changes the cache. Listeners run in
+   * the thread that updates the cache, so a listener must not call {@link #await} or {@link
+   * #awaitCurrent}.
    */
   public void onChange(Listener listener) {
     listeners.add(listener);
@@ -238,7 +261,7 @@ public final class RangeCache implements AutoCloseable {
     }
   }
 
-  /** Turns a snapshot into the changes that lead to it. */
+  /** Returns the changes that turn the cached entries into the given snapshot. */
   private NavigableMap<VarveKey, Optional<VarveEntry>> differences(
       NavigableMap<VarveKey, Optional<VarveEntry>> snapshot) {
     lock.readLock().lock();
@@ -271,7 +294,8 @@ public final class RangeCache implements AutoCloseable {
       }
       revision = reached;
       isComplete = true;
-      // A listener that is added after the lock is released can read these changes.
+      // A listener that is added after the lock is released need not be notified, because it can
+      // read these changes from the cache.
       listening = listeners.iterator();
       changed.signalAll();
     } finally {
@@ -288,14 +312,15 @@ public final class RangeCache implements AutoCloseable {
       try {
         listening.next().changed(changes);
       } catch (RuntimeException e) {
-        // The cache must go on; the thread's handler prints or logs what a listener throws.
+        // The cache must keep running, so the thread's handler prints or logs the listener's
+        // exception.
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
       }
     }
   }
 
-  /** Stops following the server. Reads still return the last state. */
+  /** Stops updating the cache. Reads continue to return the last known state. */
   @Override
   public void close() {
     events.close();

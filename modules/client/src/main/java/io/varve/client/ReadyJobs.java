@@ -13,14 +13,18 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The ids of the jobs of a queue that may be available, kept current by a watch. Thread-safe. */
+/**
+ * Tracks the ids of the jobs in a queue that may be available. A watch keeps the ids up to date.
+ * Thread-safe.
+ */
 final class ReadyJobs implements AutoCloseable {
   /*
-   * An id too many costs a claim that fails; an id too few would strand a job. So every available
-   * job is in the set, is being claimed or scanned, or lies at or after `unscanned`. The watch is
-   * connected before a scan begins, and adds each job that becomes available later. When it cannot
-   * resume, a new one connects and all is scanned again. Memory is bounded: the highest ids are
-   * dropped, and left to a later scan.
+   * A superfluous id costs only a failed claim, whereas a missing id would leave a job undelivered.
+   * The invariant is therefore that every available job is in the set, is being claimed or scanned,
+   * or has an id at or after `unscanned`. The watch connects before a scan begins, and adds each
+   * job that becomes available later. If the watch cannot resume, a new watch connects and the
+   * whole queue is scanned again. To bound memory, the highest ids are dropped and left to a later
+   * scan.
    */
   static final int MAX_IDS = 1_000;
 
@@ -33,17 +37,18 @@ final class ReadyJobs implements AutoCloseable {
   @GuardedBy("lock")
   private final NavigableSet<String> ids = new TreeSet<>();
 
-  /** The id from which on the set may lack jobs; null if it lacks none. */
+  /** The lowest id at which the set may be missing jobs, or null if no job is missing. */
   @GuardedBy("lock")
   private @Nullable String unscanned = "";
 
-  /** Why no watch can be opened, if the server refuses one. */
+  /** The server's refusal to open a watch, or null if the server has not refused. */
   @GuardedBy("lock")
   private @Nullable VarveException refusal;
 
   /**
-   * Jobs that a transaction has acknowledged, and whose claims are deleted later. Knowing them
-   * saves a claim in vain. Only for the thread that follows the watch.
+   * The jobs that a transaction has acknowledged, but whose claim keys have not been deleted yet.
+   * Tracking these jobs avoids a claim that would fail. Only the thread that follows the watch uses
+   * this set.
    */
   private final Set<String> finished = new HashSet<>();
 
@@ -67,7 +72,9 @@ final class ReadyJobs implements AutoCloseable {
     return new Watch(transport, Scan.prefix(queue.prefix())).values(false);
   }
 
-  /** Removes and returns the lowest id; null if there is none within the timeout. */
+  /**
+   * Removes and returns the lowest id. Returns null if no id becomes available within the timeout.
+   */
   @Nullable String take(long timeoutNanos) throws InterruptedException {
     long leftNanos = timeoutNanos;
     while (true) {
@@ -96,7 +103,7 @@ final class ReadyJobs implements AutoCloseable {
     }
   }
 
-  /** Adds the next jobs that have no lease. */
+  /** Scans for the next jobs that have no lease, and adds their ids to the set. */
   private void scan(String from) {
     List<String> found = new ArrayList<>();
     String rest = from;
@@ -126,7 +133,7 @@ final class ReadyJobs implements AutoCloseable {
         .toList();
   }
 
-  /** Puts back an id whose claim had no result. */
+  /** Puts an id back into the set after the request to claim its job has failed. */
   void add(String id) {
     update(List.of(id), List.of(), null);
   }
@@ -164,13 +171,17 @@ final class ReadyJobs implements AutoCloseable {
             }
           }
         } catch (VarveException e) {
-          // The log is trimmed, the store restored, or the caller refused: start again.
+          // The commit log was trimmed, the store was restored, or the caller was refused. A new
+          // watch starts over.
         }
       } while (reconnect());
     }
   }
 
-  /** Opens a new watch, however long that takes. Returns false once it is closed. */
+  /**
+   * Opens a new watch, and retries for as long as necessary. Returns false if the consumer or its
+   * client is closed.
+   */
   private boolean reconnect() {
     Backoff backoff = transport.endlessBackoff();
     Duration pause = Duration.ZERO;

@@ -3,19 +3,23 @@ package io.varve.client;
 import java.time.Duration;
 
 /**
- * How often a job of a {@link VarveQueue} may fail, and how long it waits after a failure. The
- * delay doubles with each failure. Up to a quarter is added at random, so that jobs that failed
- * together do not return together. Immutable.
+ * Specifies how often a job of a {@link VarveQueue} may fail, and how long the job waits after a
+ * failure before it is delivered again. The delay doubles with each failure. A random amount of up
+ * to 25% is added to each delay, so that jobs that failed at the same time are not all delivered
+ * again at the same time. Immutable.
  *
- * @param attempts the number of failures after which a job becomes a dead letter
+ * @param attempts the number of failures after which a job becomes a dead letter; at least 1
  * @param firstDelay the delay after the first failure
- * @param longestDelay the longest delay; at most 7 days
+ * @param longestDelay the upper limit for the delay; at most 7 days
  */
 public record RedeliveryPolicy(int attempts, Duration firstDelay, Duration longestDelay) {
   private static final Duration LIMIT = Duration.ofDays(7);
   private static final int MAX_DOUBLINGS = 30;
 
-  /** Ten attempts, 1 s to 5 min apart. A job outlasts a fault of at least eight minutes. */
+  /**
+   * The default policy: ten attempts, with delays that grow from 1 second to 5 minutes. With this
+   * policy, a job that keeps failing becomes a dead letter after eight minutes at the earliest.
+   */
   public static final RedeliveryPolicy DEFAULT =
       new RedeliveryPolicy(10, Duration.ofSeconds(1), Duration.ofMinutes(5));
 

@@ -14,10 +14,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the JSON bodies of requests. */
 final class RequestJson {
-  /** The bytes that the escape of a control character adds. */
+  /** The number of bytes that escaping a control character adds. */
   private static final int LONG_ESCAPE_BYTES = 5;
 
-  /** How much longer than base64 a string may be, since people can read it. */
+  /**
+   * How many bytes longer than base64 a string may be. Strings are preferred, because people can
+   * read them.
+   */
   private static final int READABLE_BYTES = 32;
 
   private RequestJson() {}
@@ -53,13 +56,13 @@ final class RequestJson {
         withNumber(body, "ifUnchangedSince", ifUnchangedSince).put("dryRun", revert.dryRun()));
   }
 
-  /** Creates the beginning of a transaction, with its first operations. */
+  /** Creates the body of the request that begins a transaction and runs its first operations. */
   static byte[] of(ClientTransactionOptions options, List<VarveOperation> first) {
     ObjectNode body = withText(object(), "isolation", options.isolation());
     if (options.readOnly()) {
       body.put("readOnly", true);
     } else {
-      body.put("numbered", true); // its commit has a call id
+      body.put("numbered", true); // the commit will have a call id
     }
     body = withText(body, "timeout", options.timeout());
     body = withText(body, "label", options.label());
@@ -115,7 +118,10 @@ final class RequestJson {
     return ResponseJson.MAPPER.writer().with(new MinimalPrettyPrinter("")).createGenerator(target);
   }
 
-  /** Writes an operation as a line, with its line end. A put needs no tree: imports have many. */
+  /**
+   * Writes an operation as one line, including the line feed. A plain put is written without
+   * building a JSON tree, because an import consists of very many puts.
+   */
   static void line(VarveOperation.Write operation, JsonGenerator lines) {
     if (operation instanceof VarveOperation.Put put
         && !put.value().hasContentType()
@@ -249,8 +255,8 @@ final class RequestJson {
   }
 
   /**
-   * Returns the bytes as text, or null if they are not UTF-8 or base64 is clearly shorter. With
-   * escapes, a value that the server takes could exceed its limit for a request.
+   * Returns the bytes as text, or null if they are not UTF-8 or if base64 is clearly shorter.
+   * Otherwise the JSON escapes could push a valid value over the server's size limit for a request.
    */
   private static @Nullable String shortText(byte[] bytes) {
     long escapeBytes = 0;

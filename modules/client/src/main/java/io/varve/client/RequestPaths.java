@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the paths and queries of requests. */
 final class RequestPaths {
-  /** Paths that no proxy and no server has a reason to change. */
+  /**
+   * Matches the keys that can be used in a path as they are, because no proxy or server would
+   * normalize them.
+   */
   private static final Pattern PLAIN = Pattern.compile("[\\w~.-]+(/[\\w~.-]+)*");
 
   private static final Pattern DOTS = Pattern.compile("(.*/)?\\.\\.?(/.*)?");
@@ -18,7 +21,7 @@ final class RequestPaths {
 
   private RequestPaths() {}
 
-  /** The text of a base URI, without a slash at the end. */
+  /** Returns a base URI as text, without a trailing slash. */
   static String base(URI baseUri) {
     if (!baseUri.isAbsolute() || baseUri.getHost() == null) {
       throw new IllegalArgumentException(
@@ -31,7 +34,10 @@ final class RequestPaths {
     return text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
   }
 
-  /** The path of a key below {@code base}: readable if that is safe, otherwise in base64url. */
+  /**
+   * Returns the path of a key below {@code base}. The path contains the key as text if that is
+   * safe, and otherwise in base64url.
+   */
   static String key(String base, VarveKey key) {
     String text = Utf8.decode(key.array());
     boolean isPlain =
@@ -39,7 +45,7 @@ final class RequestPaths {
     return isPlain ? base + "/kv/" + text : base + "/kv-b64/" + base64(key);
   }
 
-  /** The path of the resource with this id below {@code collection}. */
+  /** Returns the path of the resource with this id below {@code collection}. */
   static String element(String collection, String id) {
     if (id.isEmpty() || id.equals(".") || id.equals("..")) {
       throw new IllegalArgumentException("\"" + id + "\" is not an id in " + collection + '.');
@@ -55,7 +61,10 @@ final class RequestPaths {
     return BASE64URL.encodeToString(key.array());
   }
 
-  /** The query of the first page of a scan, at {@code point}. */
+  /**
+   * Returns the query for the first page of a scan. If {@code point} is not null, it selects a past
+   * state.
+   */
   static Query scan(Scan scan, @Nullable String point) {
     Query query = new Query().addAll(point);
     if (scan.prefix() != null || scan.start() != null || scan.end() != null) {

@@ -13,19 +13,26 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets calls that wait at the same moment share a request (ADR 37). Thread-safe.
+ * Combines concurrent calls into shared requests (ADR 37). Thread-safe.
  *
- * <p>Reads and commits each have a lane with two permits. A call that gets a permit is sent at
- * once, by its own thread. Other calls queue, and travel together when a permit is free. A request
- * loses its permit after a short time, so a slow request holds up no queue.
+ * <p>Reads and commits use separate lanes, and each lane has two permits. A call that gets a permit
+ * is sent immediately by its own thread. The other calls wait in a queue, and are sent together
+ * when a permit becomes free. A request loses its permit after a short time, so that a slow request
+ * does not block the queue.
  */
 final class RequestSharing {
   private static final int PERMITS = 2;
 
-  /** How long a request keeps its permit, and so the longest that a call queues. */
+  /**
+   * How long a request keeps its permit, which is also the longest time that a call waits in the
+   * queue.
+   */
   static final Duration PERMIT_TIME = Duration.ofMillis(5);
 
-  /** How long calls travel alone after a proxy or an older server has refused a shared request. */
+  /**
+   * How long calls are sent separately after a proxy or an older server has refused a shared
+   * request.
+   */
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private final HttpSender sender;
@@ -33,7 +40,10 @@ final class RequestSharing {
   private final Lane reads = new Lane();
   private final Lane commits = new Lane();
 
-  /** Sends the shared requests, so that each caller can leave with its own response. */
+  /**
+   * The threads that send shared requests, so that each caller can return as soon as its own
+   * response arrives.
+   */
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> BackgroundThreads.createPlatform("varve-calls", task));
 
@@ -56,12 +66,18 @@ final class RequestSharing {
     return response == null ? sender.send(attempt, deadlineNanos) : response;
   }
 
-  /** Ends the idle threads. Closing the connections has failed all calls. */
+  /**
+   * Ends the idle threads. All calls have already failed, because the connections were closed
+   * first.
+   */
   void close() {
     threads.shutdown();
   }
 
-  /** The right to have a request under way while calls queue; compared by identity. */
+  /**
+   * The right to have a request in flight while other calls wait in the queue. Permits are compared
+   * by identity.
+   */
   private static final class Permit {
     private final long takenNanos = System.nanoTime();
   }
@@ -103,7 +119,7 @@ final class RequestSharing {
       return take();
     }
 
-    /** Takes a permit, if need be from the oldest request. */
+    /** Takes a permit. If no permit is free, the oldest request loses its permit. */
     @GuardedBy("this")
     private Permit take() {
       if (taken.size() >= PERMITS) {
@@ -113,13 +129,16 @@ final class RequestSharing {
       return taken.getLast();
     }
 
-    /** Waits for a response. The first call of a queue also sends the queue when it is due. */
+    /**
+     * Waits for a response. The thread of the first call in a queue also dispatches the queue when
+     * the permit time has passed.
+     */
     private @Nullable Response await(QueuedCall call, boolean isFirst) {
       try {
         return call.await(isFirst ? permitNanos : Long.MAX_VALUE, () -> dispatchIfQueued(call));
       } finally {
         if (isFirst && !call.response().isDone()) {
-          dispatchIfQueued(call); // its thread was interrupted, and the others rely on it
+          dispatchIfQueued(call); // this thread was interrupted, but the queue depends on it
         }
       }
     }
@@ -132,7 +151,7 @@ final class RequestSharing {
       start(turn);
     }
 
-    /** Returns a permit, and has another thread send the calls that queue. */
+    /** Gives a permit back, and has another thread send the queued calls. */
     private void dispatch(Permit used) {
       start(next(used));
     }
@@ -163,7 +182,10 @@ final class RequestSharing {
 
   private record Turn(Permit permit, List<QueuedCall> calls) {}
 
-  /** Sends calls in as few requests as their nodes, credentials and sizes allow, all at once. */
+  /**
+   * Packs calls into as few requests as their nodes, credentials and sizes allow, and sends these
+   * requests concurrently.
+   */
   private void sendAll(List<QueuedCall> calls) {
     List<SharedRequest> requests = SharedRequest.pack(calls);
     for (SharedRequest other : requests.subList(1, requests.size())) {
@@ -180,7 +202,7 @@ final class RequestSharing {
     try {
       threads.execute(sending);
     } catch (RejectedExecutionException e) {
-      calls.forEach(QueuedCall::sendAlone); // the client is closed, which each caller then learns
+      calls.forEach(QueuedCall::sendAlone); // each caller then finds the client closed
     }
   }
 }

@@ -25,7 +25,7 @@ final class Response {
     this.body = body;
   }
 
-  /** Returns this response as that to another call. */
+  /** Returns a copy of this response that belongs to another call. */
   Response to(Call other) {
     return new Response(other, status, headers, body);
   }
@@ -69,7 +69,7 @@ final class Response {
     try {
       return reader.apply(ResponseJson.parse(body));
     } catch (JacksonException | IllegalArgumentException e) {
-      // Their messages may quote the body.
+      // The messages of these exceptions may quote the body.
       VarveException unexpected = VarveException.unexpected(status(), call.name());
       throw call.kind() == Call.Kind.KEYED
           ? new UnknownOutcomeException(call.name(), unexpected)
@@ -77,7 +77,10 @@ final class Response {
     }
   }
 
-  /** The problem that the body describes, or a general one if it describes none. */
+  /**
+   * Returns the problem that the body describes, or a generic problem if the body describes no
+   * problem.
+   */
   Problem problem() {
     if (header(CONTENT_TYPE)
         .filter(type -> type.startsWith("application/problem+json"))
@@ -99,7 +102,10 @@ final class Response {
         false);
   }
 
-  /** How long the server asks to wait; zero if it does not ask. */
+  /**
+   * Returns the wait that the server requests with {@code Retry-After}, or zero if the server
+   * requests no wait.
+   */
   Duration retryAfter() {
     try {
       return header("Retry-After")

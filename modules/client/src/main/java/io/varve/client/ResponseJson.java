@@ -20,7 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
  * IllegalArgumentException} if a member is missing or has another form.
  */
 final class ResponseJson {
-  /** Accepts strings of any length, since the server decides how large a response may be. */
+  /**
+   * The mapper for the JSON of the API. It accepts strings of any length, because the server
+   * decides how large a response may be.
+   */
   static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -84,7 +87,7 @@ final class ResponseJson {
     return member != null && member.booleanValue();
   }
 
-  /** Converts the elements of an array; none if it is missing or null. */
+  /** Converts the elements of an array. Returns an empty list if the array is missing or null. */
   static <T> List<T> list(JsonNode array, Function<JsonNode, T> item) {
     return array.valueStream().map(item).toList();
   }
@@ -290,7 +293,10 @@ final class ResponseJson {
         list(response.path("generatedKeys"), JsonNode::stringValue));
   }
 
-  /** Reads a chunk of a bulk load, of which {@code before} was committed earlier. */
+  /**
+   * Reads a chunk of a bulk load. {@code before} is the part of the load that was committed
+   * earlier.
+   */
   static BulkChunk chunk(JsonNode line, BulkResult before) {
     long operations = number(line, "operations");
     JsonNode rate = optional(line, "opsPerSecond");
@@ -302,7 +308,7 @@ final class ResponseJson {
         before.operations() + operations);
   }
 
-  /** The changes in a commit of a watch, or in a part of one. */
+  /** Reads the changes from a commit of a watch, or from a part of a commit. */
   static List<WatchEvent.Change> changes(JsonNode commit) {
     return list(commit.required("changes"), ResponseJson::change);
   }
@@ -316,7 +322,7 @@ final class ResponseJson {
         previous == null ? null : previous(previous));
   }
 
-  /** The renewals in a commit of a watch, or in a part of one. */
+  /** Reads the renewals from a commit of a watch, or from a part of a commit. */
   static List<WatchEvent.Renewal> renewals(JsonNode commit) {
     return list(commit.path("renewals"), ResponseJson::renewal);
   }
@@ -335,7 +341,7 @@ final class ResponseJson {
     return optional(object, "value") == null ? null : value(object);
   }
 
-  /** The ranges that are deleted in a commit of a watch, or in a part of one. */
+  /** Reads the deleted ranges from a commit of a watch, or from a part of a commit. */
   static List<WatchEvent.DeletedRange> deletedRanges(JsonNode commit) {
     return list(
         commit.path("deletedRanges"),

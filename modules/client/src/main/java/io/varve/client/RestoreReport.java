@@ -7,12 +7,13 @@ import org.jspecify.annotations.Nullable;
  * The result of restoring a checkpoint or a backup.
  *
  * @param storeId the new id of the store
- * @param revision the revision whose state the store has now
- * @param replacedCheckpoint the id of a new checkpoint with the replaced store; null if none was
- *     needed
- * @param warnings the damage that the restore has met in the backup, and whether that has cost the
- *     newest state
- * @param json the server's whole response, with the members that have no component here
+ * @param revision the revision whose state the store now has
+ * @param replacedCheckpoint the id of the checkpoint in which the server saved the replaced store;
+ *     null if no such checkpoint was needed
+ * @param warnings descriptions of any damage that the restore found in the backup, which also say
+ *     whether the newest state was lost because of the damage
+ * @param json the complete JSON response of the server, including the fields that this record does
+ *     not expose
  */
 public record RestoreReport(
     String storeId,
@@ -20,7 +21,7 @@ public record RestoreReport(
     @Nullable String replacedCheckpoint,
     List<String> warnings,
     String json) {
-  /** Copies the list. */
+  /** Creates the record with an unmodifiable copy of the list. */
   public RestoreReport {
     warnings = List.copyOf(warnings);
   }

@@ -3,30 +3,35 @@ package io.varve.client;
 import java.time.Duration;
 
 /**
- * How often a call is tried, and how long the pauses are. The pause doubles with each attempt. A
- * random part of it, up to half, is left out, so that clients that failed together do not return
- * together.
+ * Specifies how often the client tries a call, and how long the client pauses between attempts. The
+ * pause doubles after each attempt. Each pause is shortened by a random amount of up to 50%, so
+ * that clients that failed at the same time do not all retry at the same time. Immutable.
  *
- * @param attempts the maximum number of attempts, the first included
+ * @param attempts the maximum number of attempts, including the first attempt
  * @param firstPause the pause after the first attempt
- * @param longestPause the longest pause, unless the server asks for more
- * @param totalTime the time after the first attempt at which no further one is begun
+ * @param longestPause the upper limit for a pause, unless the server asks for a longer pause
+ * @param totalTime the time, measured from the first attempt, after which the client starts no
+ *     further attempt
  */
 public record RetryPolicy(
     int attempts, Duration firstPause, Duration longestPause, Duration totalTime) {
-  /** Eight attempts within half a minute, 50 ms to 2 s apart. */
+  /**
+   * The default policy for calls: up to eight attempts within 30 seconds, with pauses that grow
+   * from 50 ms to 2 seconds.
+   */
   public static final RetryPolicy DEFAULT =
       new RetryPolicy(8, Duration.ofMillis(50), Duration.ofSeconds(2), Duration.ofSeconds(30));
 
   /**
-   * Any number of attempts within a minute, 1 to 4 ms apart: the default for conflicts. The pauses
-   * stay short, because a transaction that waits longer than its rivals starves.
+   * The default policy for transaction conflicts: any number of attempts within one minute, with
+   * pauses of 1 to 4 ms. The pauses stay short, because a transaction that waits longer than its
+   * competitors might never get to commit.
    */
   public static final RetryPolicy CONFLICTS =
       new RetryPolicy(
           Integer.MAX_VALUE, Duration.ofMillis(1), Duration.ofMillis(4), Duration.ofMinutes(1));
 
-  /** A single attempt. */
+  /** A policy that makes a single attempt and never retries. */
   public static final RetryPolicy NONE =
       new RetryPolicy(1, Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
@@ -42,7 +47,10 @@ public record RetryPolicy(
     }
   }
 
-  /** Retries without end, with the pauses of this policy, or the default ones if it has none. */
+  /**
+   * Returns a policy with unlimited attempts. The result has the pauses of this policy, or the
+   * default pauses if this policy has no pauses.
+   */
   RetryPolicy endless() {
     RetryPolicy pauses = firstPause.isZero() ? DEFAULT : this;
     return new RetryPolicy(

@@ -3,17 +3,21 @@ package io.varve.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to make a range what it was earlier, or to take back one commit. Immutable.
+ * A request for {@link VarveClient#revert}. A revert either returns a range of keys to an earlier
+ * state, or undoes a single commit. In both cases the server writes a new commit, and the history
+ * is kept. Immutable.
  *
- * @param range the keys; null for the whole store
- * @param target the state to bring back, or the revision of the commit to take back
- * @param isOfCommit whether only the commit {@code target} is taken back
- * @param dryRun whether to count the writes without making them
+ * @param range the keys to revert; null for the whole store
+ * @param target the state to return to, or the revision of the commit to undo
+ * @param isOfCommit whether to undo only the commit at {@code target}
+ * @param dryRun whether to only count the writes, without applying them
  */
 public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit, boolean dryRun) {
   /**
-   * Throws {@link IllegalArgumentException} for a range without a bound, and for a commit that is
-   * named by a time.
+   * Creates a request.
+   *
+   * @throws IllegalArgumentException if a range that is returned to an earlier state has neither a
+   *     prefix nor a bound, or if the commit to undo is identified by a time
    */
   public Revert {
     if (range != null && !isOfCommit) {
@@ -25,8 +29,8 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
   }
 
   /**
-   * Creates a request to make a range, or the whole store if it is null, what it was at {@code
-   * target}.
+   * Creates a request that returns a range to its state at {@code target}. If {@code range} is
+   * null, the request reverts the whole store.
    */
   public Revert(@Nullable Scan range, StorePoint target, boolean dryRun) {
     this(range, target, false, dryRun);
@@ -40,40 +44,53 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
     }
   }
 
-  /** Reverts a range, which must have a bound. */
+  /**
+   * Creates a request that returns a range to its state at {@code target}.
+   *
+   * @throws IllegalArgumentException if the range covers all keys; use {@link #whole} for that
+   *     purpose
+   */
   public static Revert of(Scan range, StorePoint target) {
     return new Revert(range, target, false);
   }
 
-  /** Reverts every key of the store. */
+  /** Creates a request that returns every key of the store to its state at {@code target}. */
   public static Revert whole(StorePoint target) {
     return new Revert(null, target, false);
   }
 
   /**
-   * Takes back one commit, and keeps all later changes of other keys. The revert fails with status
-   * 412 if a key of the commit has changed since.
+   * Creates a request that undoes one commit, and keeps all later changes to other keys. The revert
+   * fails with status 412 if a key that the commit wrote has been changed since.
    */
   public static Revert commit(long revision) {
     return new Revert(null, StorePoint.of(revision), true, false);
   }
 
   /**
-   * Takes back one commit as {@link #commit} does, but leaves out the keys whose history is pruned
-   * or erased at that commit. With such keys, {@link #commit} fails with status 410, unless the
-   * commit log shows that the commit has not changed them.
+   * Creates a request that undoes one commit, like {@link #commit}, but skips the keys whose
+   * history at that commit has been pruned or erased. If such keys exist, a request from {@link
+   * #commit} fails with status 410, unless the commit log shows that the commit did not change
+   * those keys.
    */
   public static Revert retainedPartOf(long revision) {
     return new Revert(Scan.all(), StorePoint.of(revision), true, false);
   }
 
-  /** Returns this request for the keys of a range only, which must have a bound. */
+  /**
+   * Returns a copy of this request that is limited to the given range.
+   *
+   * @throws IllegalArgumentException if the range covers all keys
+   */
   public Revert within(Scan keys) {
     requireBound(keys);
     return new Revert(keys, target, isOfCommit, dryRun);
   }
 
-  /** Returns this request as a dry run, which needs only the right to read. */
+  /**
+   * Returns a copy of this request that only counts the writes, and changes nothing. Such a dry run
+   * requires only read access.
+   */
   public Revert asDryRun() {
     return new Revert(range, target, isOfCommit, true);
   }

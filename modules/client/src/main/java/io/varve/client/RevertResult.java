@@ -3,18 +3,20 @@ package io.varve.client;
 import java.util.List;
 
 /**
- * The writes of a revert, or those that its dry run has counted.
+ * Summarizes the writes that a revert made or, for a dry run, the writes that the revert would
+ * make.
  *
- * @param revision the revision of the commit, or the revision that was read if nothing was written
- * @param revertedTo the revision whose state is brought back
- * @param added the number of keys that are created again
+ * @param revision the revision that the revert created or, if nothing was written, the revision
+ *     that the revert read
+ * @param revertedTo the revision whose state the keys return to
+ * @param added the number of deleted keys that are created again
  * @param changed the number of keys that are overwritten
  * @param removed the number of keys that are deleted
- * @param leftAlone the number of keys that differ and stay: those of locks and claims, and those
- *     that were only renewed
- * @param bytes the bytes of the keys and values that are written
- * @param tooLarge whether a dry run has found the revert larger than a transaction
- * @param firstKeys the first 20 keys that a dry run would write; otherwise empty
+ * @param leftAlone the number of keys that differ from the earlier state but are not reverted,
+ *     because they belong to locks or job claims, or because only their expiry was renewed
+ * @param bytes the size of the keys and values that are written, in bytes
+ * @param tooLarge whether a dry run found that the revert exceeds the size limit of a transaction
+ * @param firstKeys for a dry run, the first 20 keys that the revert would write; otherwise empty
  */
 public record RevertResult(
     long revision,
@@ -26,12 +28,12 @@ public record RevertResult(
     long bytes,
     boolean tooLarge,
     List<VarveKey> firstKeys) {
-  /** Copies the list. */
+  /** Creates the record with an unmodifiable copy of the list. */
   public RevertResult {
     firstKeys = List.copyOf(firstKeys);
   }
 
-  /** Returns the number of keys that are written. */
+  /** Returns the total number of keys that the revert adds, changes or removes. */
   public long keys() {
     return added + changed + removed;
   }

@@ -4,12 +4,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys to read, and their order. Immutable.
+ * Selects a range of keys, and the order in which to read them. Immutable.
  *
- * @param prefix the prefix of the keys; null for a range or for all keys
- * @param start the first key; null for no lower bound
- * @param end the key to stop before; null for no upper bound
- * @param reverse whether the last key comes first
+ * @param prefix the prefix that the keys begin with; null if the range is given by its bounds, or
+ *     covers all keys
+ * @param start the lower bound, inclusive; null for no lower bound
+ * @param end the upper bound, exclusive; null for no upper bound
+ * @param reverse whether to read the keys in descending order
  * @param pageSize the maximum number of entries that one request fetches; null for the server's
  *     default
  */
@@ -25,38 +26,43 @@ public record Scan(
     }
   }
 
-  /** All keys. */
+  /** Returns a scan of all keys. */
   public static Scan all() {
     return new Scan(null, null, null, false, null);
   }
 
-  /** The keys that begin with {@code prefix}; all keys where it is empty. */
+  /**
+   * Returns a scan of the keys that begin with {@code prefix}. An empty prefix selects all keys.
+   */
   public static Scan prefix(String prefix) {
     return prefix.isEmpty() ? all() : prefix(VarveKey.of(prefix));
   }
 
-  /** The keys that begin with {@code prefix}. */
+  /** Returns a scan of the keys that begin with {@code prefix}. */
   public static Scan prefix(VarveKey prefix) {
     return new Scan(prefix, null, null, false, null);
   }
 
-  /** A single key. */
+  /** Returns a scan whose range contains only the given key. */
   public static Scan key(String key) {
     return key(VarveKey.of(key));
   }
 
-  /** The range that holds one key alone. */
+  /** Returns a scan whose range contains only the given key. */
   public static Scan key(VarveKey start) {
     byte[] next = Arrays.copyOf(start.array(), start.array().length + 1);
     return range(start, VarveKey.of(next));
   }
 
-  /** The keys from {@code start}, inclusive, to {@code end}, exclusive. */
+  /** Returns a scan of the keys from {@code start}, inclusive, to {@code end}, exclusive. */
   public static Scan range(String start, String end) {
     return range(VarveKey.of(start), VarveKey.of(end));
   }
 
-  /** The keys from {@code start}, inclusive, to {@code end}, exclusive; null means no bound. */
+  /**
+   * Returns a scan of the keys from {@code start}, inclusive, to {@code end}, exclusive. If a bound
+   * is null, the range is open on that side.
+   */
   public static Scan range(@Nullable VarveKey start, @Nullable VarveKey end) {
     return new Scan(null, start, end, false, null);
   }
@@ -65,7 +71,10 @@ public record Scan(
     return prefix == null && start == null && end == null;
   }
 
-  /** Returns the first key after the range, also after a prefix; null if there is none. */
+  /**
+   * Returns the exclusive upper bound of the range, or null if the range has no upper bound. For a
+   * prefix, the bound is the lowest key that sorts after all keys with that prefix.
+   */
   public @Nullable VarveKey upperBound() {
     if (prefix == null) {
       return end;
@@ -81,14 +90,17 @@ public record Scan(
     return null;
   }
 
-  /** Returns a copy with the opposite order. */
+  /** Returns a copy of this scan that reads the keys in the opposite order. */
   public Scan reversed() {
     return new Scan(prefix, start, end, !reverse, pageSize);
   }
 
   /**
-   * Returns a copy that fetches at most {@code entries} entries per request. In an operation of a
-   * transaction, this limits the whole scan.
+   * Returns a copy of this scan that fetches at most {@code entries} entries per request. If the
+   * scan is used in a {@link VarveOperation}, this number limits the total number of entries
+   * instead.
+   *
+   * @throws IllegalArgumentException if {@code entries} is less than 1
    */
   public Scan pageSize(int entries) {
     return new Scan(prefix, start, end, reverse, entries);

@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The side of a {@link ClientTransaction} that sends requests. It begins the transaction with its
- * first operations, and numbers the requests that change it. For one thread at a time.
+ * Sends the requests of a {@link ClientTransaction}. This class begins the transaction together
+ * with its first operations, and numbers the requests that change the transaction. Not thread-safe.
  */
 final class ServerTransaction {
-  /** The codes that tell that a transaction can no longer commit. */
+  /** The problem codes which mean that a transaction can no longer commit. */
   static final Set<String> ENDED =
       Set.of(
           Problem.TRANSACTION_CONFLICT,
@@ -27,13 +27,13 @@ final class ServerTransaction {
   private final long createdNanos;
   private @Nullable Begun begun;
 
-  /** The requests that have changed the transaction since its beginning. */
+  /** The number of requests that have changed the transaction since it began. */
   private long steps;
 
   /** The failure that ended the transaction, or made its writes uncertain. */
   private @Nullable VarveException fatalFailure;
 
-  /** What the server has said at the beginning. */
+  /** The server's response to the request that began the transaction. */
   record Begun(String id, long snapshotRevision, String expiresAt, boolean hasSnapshotIsolation) {
     String path() {
       return Call.TRANSACTIONS + '/' + id;
@@ -58,9 +58,10 @@ final class ServerTransaction {
     return Objects.requireNonNull(begun);
   }
 
-  /** Runs operations, all or none, in one request; that begins the transaction if need be. */
+  /** Runs operations atomically in one request, which also begins the transaction if necessary. */
   OperationResults run(List<VarveOperation> operations) {
-    // The error of an addition tells something about the snapshot, which must then stay.
+    // A failed addition reveals something about the snapshot, so the snapshot must outlive the
+    // failure. An addition therefore does not travel in the request that begins the transaction.
     if (begun == null && operations.stream().noneMatch(VarveOperation.Add.class::isInstance)) {
       return begin(operations);
     }
@@ -78,7 +79,10 @@ final class ServerTransaction {
         || operation instanceof VarveOperation.Count;
   }
 
-  /** If the response is lost, the transaction that it names expires by itself. */
+  /**
+   * Begins the transaction. This request is safe to repeat, because a transaction whose response
+   * was lost simply expires.
+   */
   private OperationResults begin(List<VarveOperation> first) {
     Response response =
         transport.send(
@@ -98,7 +102,10 @@ final class ServerTransaction {
         });
   }
 
-  /** Returns the options with what is left of their timeout, which counts from the creation. */
+  /**
+   * Returns the options with the remaining part of their timeout. The timeout started when this
+   * object was created.
+   */
   private ClientTransactionOptions remaining() {
     Duration timeout = options.timeout();
     if (timeout == null || timeout.isNegative() || timeout.isZero()) {
@@ -122,7 +129,10 @@ final class ServerTransaction {
     return options.timeout(left);
   }
 
-  /** Sends a request that changes nothing, and records a failure that tells of the end. */
+  /**
+   * Sends a request that changes nothing. If the failure shows that the transaction has ended, that
+   * failure is recorded as fatal.
+   */
   Response read(Call call) {
     try {
       return transport.send(call);
@@ -133,8 +143,9 @@ final class ServerTransaction {
   }
 
   /**
-   * Sends a request that changes the transaction, as its next step. It is not repeated if its
-   * response is lost; the server refuses a copy that arrives out of its turn.
+   * Sends a request that changes the transaction, and numbers the request as the next step. The
+   * request is not repeated if its response is lost. The server refuses a duplicate that arrives
+   * out of order.
    */
   Response change(Call call) {
     try {

@@ -14,10 +14,10 @@ import java.util.Map;
 
 /**
  * One {@code POST /v1/calls}, which carries calls for the same node with the same credentials. The
- * bytes are those of docs/reference/client-protocol.md. For one thread at a time.
+ * format is described in docs/reference/client-protocol.md. Not thread-safe.
  */
 final class SharedRequest {
-  /** A larger call travels alone, so that others need not wait for its bytes. */
+  /** A call above this size is sent separately, so that other calls need not wait for its bytes. */
   static final int MAX_CALL_BYTES = 16 << 10;
 
   private static final int MAX_BYTES = 64 << 10;
@@ -30,7 +30,10 @@ final class SharedRequest {
 
   private SharedRequest() {}
 
-  /** Returns the size of a call in the body; {@link Integer#MAX_VALUE} if it cannot be in one. */
+  /**
+   * Returns the size of a call in the body of a shared request, or {@link Integer#MAX_VALUE} if the
+   * call cannot be part of a shared request.
+   */
   static int bytesOf(Attempt attempt) {
     Call call = attempt.call();
     long bytes = 3L * Short.BYTES + call.method().length() + call.target().length();
@@ -52,7 +55,7 @@ final class SharedRequest {
     return true;
   }
 
-  /** Divides calls, of which there is at least one, into requests. */
+  /** Distributes a non-empty list of calls over requests. */
   static List<SharedRequest> pack(List<QueuedCall> calls) {
     record Route(String node, Headers credentials) {}
     List<SharedRequest> requests = new ArrayList<>();
@@ -78,9 +81,9 @@ final class SharedRequest {
   }
 
   /**
-   * Sends the calls, and ends each as soon as its own response has arrived. Throws nothing.
+   * Sends the calls, and completes each call as soon as its own response has arrived. Never throws.
    *
-   * @param onRefusal runs if the server or a proxy does not take shared requests
+   * @param onRefusal runs if the server or a proxy does not accept shared requests
    */
   void send(HttpSender sender, Runnable onRefusal) {
     QueuedCall first = calls.get(0);
@@ -113,7 +116,7 @@ final class SharedRequest {
     return last;
   }
 
-  /** Ends all calls after a response that is not theirs. */
+  /** Completes all calls after the shared request as a whole got an unexpected response. */
   private void refuse(Response response, Runnable onRefusal) throws IOException {
     if (response.isSuccess()) {
       onRefusal.run();

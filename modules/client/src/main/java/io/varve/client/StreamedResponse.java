@@ -16,13 +16,17 @@ import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response whose body is read while it arrives. A read throws a {@link VarveException} if the
- * connection has failed or was silent for too long. For one reader; any thread may close it.
+ * A response whose body is read as it arrives. A read throws a {@link VarveException} if the
+ * connection has failed or was silent for too long. Only one thread may read the response, but any
+ * thread may close it.
  */
 final class StreamedResponse extends InputStream {
   private static final Duration NO_TIMEOUT = VarveAdmin.NO_TIMEOUT;
 
-  /** The JDK reads through native memory of the size asked for, which it keeps for the thread. */
+  /**
+   * The maximum size of one read, because the JDK reads through a native buffer of the requested
+   * size and then keeps that buffer for the thread.
+   */
   private static final int READ_BYTES = 64 << 10;
 
   private final Attempt attempt;
@@ -41,7 +45,10 @@ final class StreamedResponse extends InputStream {
   private boolean isEndless;
   private boolean isComplete;
 
-  /** Takes over a connection; {@code isSent} tells whether all of the request was sent. */
+  /**
+   * Creates a response that owns {@code connection}. {@code isSent} is true if the whole request
+   * was sent.
+   */
   StreamedResponse(
       Attempt attempt,
       ClassicHttpResponse response,
@@ -74,7 +81,7 @@ final class StreamedResponse extends InputStream {
     return this;
   }
 
-  /** Makes the end of the body a failure, as that of a watch is. */
+  /** Treats the end of the body as a failure, which is needed for a watch. */
   StreamedResponse endless() {
     isEndless = true;
     return this;
@@ -102,7 +109,7 @@ final class StreamedResponse extends InputStream {
   Response readWhole() {
     try {
       boolean isShort = contentLength >= 0 && contentLength < READ_BYTES;
-      // One byte more, so that the end is seen.
+      // Ask for one more byte, so that the read reaches the end of the body.
       byte[] bytes = isShort ? readNBytes((int) contentLength + 1) : readAllBytes();
       return new Response(attempt.call(), status, headers, bytes);
     } catch (IOException e) {
@@ -174,7 +181,10 @@ final class StreamedResponse extends InputStream {
         Problem.of(0, Problem.NO_RESPONSE, detail, true), FailureKind.UNKNOWN, cause);
   }
 
-  /** Closes the connection, unless the body was read to its end. A read in another thread ends. */
+  /**
+   * Closes the connection, unless the body was read to its end. A read that is blocked in another
+   * thread fails.
+   */
   @Override
   public void close() {
     if (hasConnection.getAndSet(false)) {

@@ -5,13 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits of a range over time, as far as their versions are retained.
+ * A histogram of the commits that wrote to a range of keys. Only commits whose versions are still
+ * retained are counted.
  *
- * @param commits the number of commits in all buckets
- * @param oldestRevision the oldest revision at which the range is readable without a hold; commits
- *     up to it may be missing
- * @param buckets equal periods, oldest first
- * @param partial whether the server stopped counting, since the range has too many versions
+ * @param commits the total number of commits in all buckets
+ * @param oldestRevision the oldest revision at which the range can be read without a hold; commits
+ *     up to this revision may be missing from the counts
+ * @param buckets the counts for periods of equal length, oldest first
+ * @param partial whether the server stopped counting early, because the range has too many versions
  */
 public record Timeline(long commits, long oldestRevision, List<Bucket> buckets, boolean partial) {
   public Timeline {
@@ -19,12 +20,13 @@ public record Timeline(long commits, long oldestRevision, List<Bucket> buckets, 
   }
 
   /**
-   * The commits within a period.
+   * The commits in one period of a timeline.
    *
-   * @param from the start, exclusive
-   * @param to the end, inclusive
-   * @param commits the number of commits
-   * @param lastRevision the revision of the last commit; null if there is none
+   * @param from the start of the period, exclusive
+   * @param to the end of the period, inclusive
+   * @param commits the number of commits in the period
+   * @param lastRevision the revision of the last commit in the period, or null if the period has no
+   *     commits
    */
   public record Bucket(Instant from, Instant to, long commits, @Nullable Long lastRevision) {}
 }

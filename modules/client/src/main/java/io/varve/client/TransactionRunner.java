@@ -3,17 +3,23 @@ package io.varve.client;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/** Runs work in a transaction until it commits. For one call. */
+/**
+ * Runs work in a transaction, and retries until the transaction commits. An instance serves a
+ * single call.
+ */
 final class TransactionRunner {
   /*
-   * Work is committed exactly once. A new transaction begins only when the one before is known not
-   * to have committed: because its commit was never sent, or because the server has said how it
-   * ended. While the outcome is unknown, the same commit is sent again under the same call id.
-   * If it stays unknown, the work is not run again.
+   * Work is committed exactly once. A new transaction begins only if the previous transaction has
+   * certainly not committed, either because its commit was never sent or because the server has
+   * reported how it ended. While the outcome is unknown, the same commit is sent again with the
+   * same call id. If the outcome stays unknown, the work is not run again.
    */
   private final HttpTransport transport;
 
-  /** The attempts after conflicts, and after other failures; each begins with its first failure. */
+  /**
+   * The backoff for conflicts, followed by the backoff for other failures. Each backoff is created
+   * at the first failure of its kind.
+   */
   private @Nullable Backoff conflicts;
 
   private @Nullable Backoff failures;
@@ -48,7 +54,8 @@ final class TransactionRunner {
             return result;
           }
         } catch (Exception e) {
-          // Null if the commit has failed. It may be done all the same, so nothing runs again.
+          // This is null if the commit itself threw. That commit may have been applied, so the work
+          // must not run again.
           failure = transaction.fatalFailure();
           if (failure == null) {
             throw e;
@@ -61,7 +68,7 @@ final class TransactionRunner {
     }
   }
 
-  /** Waits until the next attempt is due, and returns whether there is one. */
+  /** Waits until the next attempt is due. Returns false if no further attempt is allowed. */
   private boolean pause(VarveException failure) {
     if (!failure.code().equals(Problem.TRANSACTION_CONFLICT)) {
       if (failures == null) {
@@ -81,7 +88,10 @@ final class TransactionRunner {
     return !Thread.currentThread().isInterrupted();
   }
 
-  /** Returns null if the transaction is committed, and otherwise why it never will be. */
+  /**
+   * Commits the transaction. Returns null on success, and otherwise the reason why the transaction
+   * can never commit.
+   */
   private static @Nullable VarveException commit(ClientTransaction transaction) {
     // The work may have caught the exception that broke the transaction.
     if (transaction.fatalFailure() != null) {

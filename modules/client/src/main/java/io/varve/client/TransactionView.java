@@ -6,41 +6,54 @@ import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads and writes within a transaction. The first read takes the snapshot. A put or a delete
- * travels with the next read or with the commit, which throws its error. For one thread at a time.
+ * Reads and writes keys within a transaction. The first read takes the snapshot that all reads of
+ * the transaction see. Not thread-safe.
+ *
+ * <p>The client buffers puts and deletes, and sends them with the next read or with the commit. If
+ * the server rejects a buffered write, that later read or commit throws the exception.
  */
 public interface TransactionView extends EntryReader {
-  /** Writes a key when the transaction commits. */
+  /** Writes a value to a key. Other transactions see the value after this transaction commits. */
   void put(VarveKey key, VarveValue value);
 
-  /** Writes a key when the transaction commits. */
+  /** Writes a value to a key. Other transactions see the value after this transaction commits. */
   default void put(String key, VarveValue value) {
     put(VarveKey.of(key), value);
   }
 
-  /** Writes a text when the transaction commits. */
+  /**
+   * Writes a string to a key, as UTF-8 text. Other transactions see the value after this
+   * transaction commits.
+   */
   default void put(String key, String text) {
     put(VarveKey.of(key), VarveValue.text(text));
   }
 
-  /** Writes an object as {@linkplain #toJson JSON} when the transaction commits. */
+  /**
+   * Converts an object to {@linkplain #toJson JSON}, and writes the JSON to a key. Other
+   * transactions see the value after this transaction commits.
+   */
   default void putJson(String key, Object value) {
     put(key, toJson(value));
   }
 
   /**
-   * Replaces the JSON value of a key with the result of {@code function}, and keeps its expiry.
+   * Reads the JSON value of a key, applies {@code function} to the value, and writes the result
+   * back. The key keeps its expiry.
    *
-   * @return the new value; empty if the key does not exist, and nothing is written then
-   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if it is not of this type
+   * @return the new value, or an empty result if the key does not exist, in which case nothing is
+   *     written
+   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if the value is not valid
+   *     JSON for the given type
    */
   default <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> function) {
     return get(key).map(entry -> JsonValues.update(this, entry, type, function));
   }
 
   /**
-   * Updates a key as {@link #update(String, Class, UnaryOperator)} does. If it does not exist,
-   * {@code function} gets {@code initial}, and the key is created without an expiry.
+   * Updates the JSON value of a key like {@link #update(String, Class, UnaryOperator)}, and returns
+   * the new value. If the key does not exist, {@code function} is applied to {@code initial}, and
+   * the result is written to a new key that has no expiry.
    */
   default <T> T update(String key, Class<T> type, T initial, UnaryOperator<T> function) {
     return update(key, type, function)
@@ -55,22 +68,31 @@ public interface TransactionView extends EntryReader {
   @Override
   JsonMapper jsonMapper();
 
-  /** Removes a key when the transaction commits. */
+  /** Deletes a key. Other transactions see the deletion after this transaction commits. */
   void delete(VarveKey key);
 
-  /** Removes a key when the transaction commits. */
+  /** Deletes a key. Other transactions see the deletion after this transaction commits. */
   default void delete(String key) {
     delete(VarveKey.of(key));
   }
 
-  /** Runs several operations in one request. */
+  /**
+   * Runs several operations within this transaction, using a single request, and returns their
+   * results.
+   */
   OperationResults run(List<VarveOperation> operations);
 
-  /** Runs several operations in one request. */
+  /**
+   * Runs several operations within this transaction, using a single request, and returns their
+   * results.
+   */
   default OperationResults run(VarveOperation... operations) {
     return run(List.of(operations));
   }
 
-  /** The revision that the transaction reads. Takes the snapshot, if there is none yet. */
+  /**
+   * Returns the revision of the snapshot that the transaction reads. If the transaction has no
+   * snapshot yet, this method sends a request that takes the snapshot.
+   */
   long snapshotRevision();
 }

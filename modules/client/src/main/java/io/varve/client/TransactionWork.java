@@ -1,13 +1,16 @@
 package io.varve.client;
 
 /**
- * The work to do in a transaction.
+ * The work that {@link VarveClient#transact(TransactionWork)} runs in a transaction.
  *
- * @param <T> the type of its result
- * @param <E> the exception that it may throw; the transaction is rolled back then
+ * @param <T> the type of the result of the work
+ * @param <E> the type of exception that the work may throw; an exception rolls the transaction back
  */
 @FunctionalInterface
 public interface TransactionWork<T, E extends Exception> {
-  /** Does the work. This may run more than once, so its side effects must be repeatable. */
+  /**
+   * Does the work, and returns its result. The client may call this method more than once, for
+   * example after a conflict, so any side effects outside the transaction must be safe to repeat.
+   */
   T run(TransactionView transaction) throws E;
 }

@@ -1,16 +1,20 @@
 package io.varve.client;
 
-/** Is told how far a download or an upload has come. It is called by one thread at a time. */
+/**
+ * Receives the progress of a download or an upload. The client never calls a listener from two
+ * threads at once.
+ */
 @FunctionalInterface
 public interface TransferListener {
   /** A listener that does nothing. */
   TransferListener NONE = (bytes, totalBytes) -> {};
 
   /**
-   * Is called after each part, and must return soon.
+   * Called after each block of data has been transferred. This method must return quickly, because
+   * the transfer waits for it.
    *
-   * @param bytes the bytes transferred so far
-   * @param totalBytes the size of the transfer, or -1 if it is unknown
+   * @param bytes the number of bytes transferred so far
+   * @param totalBytes the total size of the transfer in bytes, or -1 if the size is unknown
    */
   void transferred(long bytes, long totalBytes);
 }

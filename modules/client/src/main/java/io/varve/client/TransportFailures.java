@@ -7,14 +7,15 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the exceptions for requests without a response. {@code what} names the request in
- * messages.
+ * Creates the exceptions for requests that got no response. In each method, {@code what} is the
+ * name of the request for the message.
  */
 final class TransportFailures {
   private TransportFailures() {}
 
   /**
-   * Returns the exception for a failure of the connection; a {@link ConnectException} sent nothing.
+   * Returns the exception for a failed connection. A {@link ConnectException} means that nothing
+   * was sent.
    */
   static VarveException of(String what, Throwable cause) {
     if (Thread.currentThread().isInterrupted()) {
@@ -37,7 +38,8 @@ final class TransportFailures {
   }
 
   /**
-   * A handshake also fails if its connection breaks, as when the server stops. That is no refusal.
+   * Returns whether a TLS handshake was refused. A handshake that failed because its connection
+   * broke, for example when the server stopped, does not count as refused.
    */
   private static boolean isRefusedHandshake(@Nullable Throwable failure) {
     return failure instanceof SSLHandshakeException
@@ -78,8 +80,9 @@ final class TransportFailures {
   }
 
   /**
-   * A server reads no request before it has accepted the client's certificate, so nothing was done,
-   * and trying again would change nothing.
+   * Returns the exception for a refused TLS handshake. The request was not run, because a server
+   * reads no request before it has accepted the client's certificate. A retry would fail in the
+   * same way.
    */
   private static VarveException tlsFailure(String what, Throwable cause) {
     String detail =

@@ -1,8 +1,9 @@
 package io.varve.client;
 
 /**
- * Thrown when the server cannot identify the caller: the token is missing, unknown or expired.
- * Nothing was done, and the same call with the same token is refused again.
+ * Thrown when the server cannot identify the caller (status 401), because the token is missing,
+ * unknown or expired. The server has not run the call, and will refuse the call again as long as
+ * the token is the same.
  */
 public final class UnauthenticatedException extends VarveException {
   private static final long serialVersionUID = 1L;

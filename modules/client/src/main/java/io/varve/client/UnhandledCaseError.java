@@ -1,8 +1,9 @@
 package io.varve.client;
 
 /**
- * Ends a chain of {@code instanceof} tests over a sealed type. Java 17 cannot check that such a
- * chain is exhaustive, so {@code SealedTypesTest} does.
+ * Thrown at the end of a chain of {@code instanceof} tests over a sealed type, if no test matched.
+ * Java 17 cannot check that such a chain is exhaustive, so {@code SealedTypesTest} checks the
+ * chains instead.
  */
 final class UnhandledCaseError extends AssertionError {
   private static final long serialVersionUID = 1;

@@ -1,9 +1,12 @@
 package io.varve.client;
 
 /**
- * Thrown when it is unknown whether a write was done, or will still be done: no attempt got a
- * response that tells. To find out, read the data; do not simply write again. The cause is the last
- * failure.
+ * Thrown when the client cannot tell whether a write was applied, because no attempt received a
+ * conclusive response. The write may have been applied already, may still be applied later, or may
+ * never be applied.
+ *
+ * <p>Do not simply repeat the write. Read the data first to find out whether the write was applied.
+ * The cause of this exception is the failure of the last attempt.
  */
 public final class UnknownOutcomeException extends VarveException {
   private static final long serialVersionUID = 1L;

@@ -5,14 +5,17 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Converts text to bytes and back, without replacing anything that does not fit. */
+/**
+ * Converts between text and UTF-8 strictly, so that invalid input is never replaced by a substitute
+ * character.
+ */
 final class Utf8 {
   private Utf8() {}
 
   /**
-   * The bytes of {@code text}.
+   * Encodes {@code text} as UTF-8.
    *
-   * @throws IllegalArgumentException if it has half of a surrogate pair, which UTF-8 cannot
+   * @throws IllegalArgumentException if the text contains an unpaired surrogate, which UTF-8 cannot
    *     represent
    */
   static byte[] encode(String text) {
@@ -24,7 +27,7 @@ final class Utf8 {
     return bytes;
   }
 
-  /** The text that the bytes stand for, or null if they are not UTF-8. */
+  /** Decodes bytes as UTF-8. Returns null if the bytes are not valid UTF-8. */
   static @Nullable String decode(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

@@ -10,22 +10,26 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The calls that operate a server; see {@link VarveClient#admin}. Thread-safe. Most of them need
- * the role {@code operator}, and those that can lose data need {@code admin}.
+ * The administrative operations of a server, obtained from {@link VarveClient#admin}. Most
+ * operations require the role {@code operator}. Operations that can destroy data require the role
+ * {@code admin}. Thread-safe.
  *
- * <p><b>Nodes.</b> Status, limits, flush, compaction, checkpoints and backup files concern one node
- * and its files. They always go to the first URI that the client was built with. So does a prune,
- * which that node passes to its leader. Holds, mirrors and members concern the cluster, and go to
- * another node if one fails.
+ * <p><b>Nodes.</b> Status, limits, flush, compaction, checkpoints and backup files concern a single
+ * node and its files. The client always sends these calls to the first URI that it was built with.
+ * The client also sends a prune to that node, which forwards the prune to the leader. Calls about
+ * holds, mirrors and members concern the whole cluster, so the client tries another node if a node
+ * fails.
  *
  * <p><b>Failures.</b> Every method throws a {@link VarveException} if it fails. Reads are retried
- * according to the {@link RetryPolicy}. Other calls have no idempotency key, so they are repeated
- * only if the server has certainly not run them; if it may have, they throw an {@link
- * UnknownOutcomeException}. An id or a name that is empty is an {@link IllegalArgumentException}.
+ * according to the {@link RetryPolicy}. The other calls have no idempotency key, so the client
+ * retries such a call only if the server has certainly not run it. If the server may have run the
+ * call, the method throws an {@link UnknownOutcomeException}. Passing an empty id or name causes an
+ * {@link IllegalArgumentException}.
  *
- * <p><b>Timeouts.</b> Work that grows with the store has no request timeout: flush, prune,
- * creating, verifying and restoring a checkpoint or a backup, adding a member, and comparing the
- * nodes. Interrupt the thread to stop waiting; the server continues.
+ * <p><b>Timeouts.</b> The request timeout does not apply to operations that take longer as the
+ * store grows. These operations are flush, prune, adding a member, comparing the nodes, and
+ * creating, verifying or restoring a checkpoint or a backup. To stop waiting for such an operation,
+ * interrupt the thread. The server still continues the operation.
  */
 public final class VarveAdmin {
   private static final String CHECKPOINTS = "/v1/admin/checkpoints";
@@ -38,7 +42,7 @@ public final class VarveAdmin {
 
   private final HttpTransport transport;
 
-  /** The query of a restore. */
+  /** The query string that is appended to the path of a restore. */
   private final String restoreQuery;
 
   VarveAdmin(HttpTransport transport) {
@@ -51,77 +55,96 @@ public final class VarveAdmin {
   }
 
   /**
-   * Returns these calls with restores that may destroy commits. Without this, a restore keeps the
-   * store that it replaces, in the continuous backup or else in a checkpoint, and fails if it
-   * cannot.
+   * Returns a {@code VarveAdmin} whose restores proceed even if they destroy commits permanently.
+   * By default, a restore first saves the store that it replaces, either in the continuous backup
+   * or in a checkpoint, and fails if the store cannot be saved.
    */
   public VarveAdmin forcingRestores() {
     return new VarveAdmin(transport, "?force=true");
   }
 
-  /** Returns the state of the node. */
+  /** Returns the status of the node and its store. */
   public NodeStatus status() {
     return transport.send(Call.read("/v1/status")).read(AdminJson::status);
   }
 
-  /** Returns the limits of the node. Needs no particular role. */
+  /**
+   * Returns the limits that the node enforces on requests. This call requires no particular role.
+   */
   public NodeLimits limits() {
     return transport.send(LIMITS).read(AdminJson::limits);
   }
 
-  /** Returns the id of the open store, which changes with a restore. Needs no particular role. */
+  /**
+   * Returns the id of the store that the server has open. The id changes when the store is
+   * restored. This call requires no particular role.
+   */
   public String storeId() {
     return transport.send(LIMITS).storeId();
   }
 
   /**
-   * Returns the keys with the most conflicts in the last minutes, the most frequent first. Needs a
-   * role that reads keys, and lists only keys that the caller may read.
+   * Returns up to {@code limit} keys that had the most transaction conflicts in the last few
+   * minutes, in descending order of conflicts. This call requires a role that can read keys, and
+   * returns only keys that the caller may read.
    */
   public List<HotKey> hotKeys(int limit) {
     return list("/v1/conflicts/top?limit=" + limit, "keys", AdminJson::hotKey);
   }
 
-  /** Writes the commits that are in memory to SST files, and waits for that. */
+  /**
+   * Writes the commits that are held in memory to SST files, and waits until the files are written.
+   */
   public FlushReport flush() {
     return runJob(post("/v1/admin/flush")).read(AdminJson::flush);
   }
 
-  /** Removes the versions that are neither retained nor held, and waits for that. */
+  /**
+   * Removes the old versions that are protected neither by the retention settings nor by a hold,
+   * and waits until the prune has finished.
+   */
   public PruneReport prune(PruneOptions options) {
     return runJob(post("/v1/admin/prune").json(RequestJson.of(options))).read(AdminJson::prune);
   }
 
   /**
-   * Orders every node to remove old versions from all its files, and does not wait for that; {@link
-   * #erasures} tells when it is done. Needs {@code admin}. Repeating an erasure does no harm.
+   * Orders every node to remove old versions from all its files. This method does not wait for the
+   * removal, so call {@link #erasures} to see when the erasure is done. Repeating an erasure is
+   * harmless. This call requires the role {@code admin}.
    */
   public ErasureInfo erase(EraseOptions options) {
     return runJob(post("/v1/admin/erase").json(RequestJson.of(options))).read(AdminJson::erasure);
   }
 
-  /** Returns the pending erasures and the last 100 others, the newest first. */
+  /** Returns all pending erasures and the last 100 completed erasures, newest first. */
   public List<ErasureInfo> erasures() {
     return list("/v1/admin/erasures", "erasures", AdminJson::erasure);
   }
 
-  /** Starts to rewrite all SST files, which frees the space of pruned versions. Does not wait. */
+  /**
+   * Starts a compaction, which rewrites all SST files and frees the disk space of pruned versions.
+   * This method returns without waiting for the compaction to finish.
+   */
   public void startCompaction() {
     change(post("/v1/admin/compact"));
   }
 
-  /** Returns the checkpoints of the node, the newest first. */
+  /** Returns the checkpoints of the node, newest first. */
   public List<CheckpointInfo> checkpoints() {
     return list(CHECKPOINTS, "checkpoints", AdminJson::checkpoint);
   }
 
-  /** Copies the newest state of the store into a checkpoint. Reads and writes continue. */
+  /**
+   * Creates a checkpoint, which is a copy of the newest state of the store. The server continues to
+   * serve reads and writes meanwhile.
+   */
   public CheckpointInfo createCheckpoint() {
     return runJob(post(CHECKPOINTS)).read(AdminJson::checkpoint);
   }
 
   /**
-   * Reads all of a checkpoint and compares its checksums. Corruption is a result, not an exception.
+   * Makes the server read a whole checkpoint and verify its checksums. If the checkpoint is
+   * corrupt, this method reports the corruption in its result and does not throw an exception.
    */
   public VerificationReport verifyCheckpoint(String id) {
     return runJob(post(RequestPaths.element(CHECKPOINTS, id) + "/verify"))
@@ -129,10 +152,12 @@ public final class VarveAdmin {
   }
 
   /**
-   * Replaces the store with a checkpoint. All writes since the checkpoint are lost.
+   * Replaces the store with a checkpoint. The restored store does not contain the writes that were
+   * made after the checkpoint.
    *
-   * @param replacedStoreId the {@linkplain #storeId id of the store} that is to be replaced; the
-   *     call fails with status 412 if another store is open
+   * @param id the id of the checkpoint
+   * @param replacedStoreId the {@linkplain #storeId id of the store} that you intend to replace;
+   *     the call fails with status 412 if the server has a different store open
    */
   public RestoreReport restoreCheckpoint(String id, String replacedStoreId) {
     Call call = post(RequestPaths.element(CHECKPOINTS, id) + "/restore" + restoreQuery);
@@ -140,34 +165,41 @@ public final class VarveAdmin {
         .read(AdminJson::restore);
   }
 
-  /** Deletes a checkpoint. Fails with status 404 if it does not exist. */
+  /** Deletes a checkpoint. The call fails with status 404 if the checkpoint does not exist. */
   public void deleteCheckpoint(String id) {
     change(delete(CHECKPOINTS, id));
   }
 
   /**
-   * Writes a backup of the newest state to {@code target}, as a tar file, and leaves the stream
-   * open. Needs {@code admin}, and {@code reader} on all keys. The server reads the whole store
-   * before it sends the first byte. If this throws, discard what was written.
+   * Downloads a backup of the newest state of the store, and writes the backup to {@code target} in
+   * tar format. This method does not close the stream. If the method throws, discard the data that
+   * was already written.
+   *
+   * <p>The download may take a while to start, because the server reads the whole store before it
+   * sends the first byte. This call requires the role {@code admin}, and the role {@code reader}
+   * for all keys.
    *
    * @return the size of the backup, in bytes
-   * @throws IOException if {@code target} fails
+   * @throws IOException if writing to {@code target} fails
    */
   public long downloadBackup(OutputStream target, TransferListener listener) throws IOException {
     return ArchiveTransfer.download(transport, target, listener);
   }
 
   /**
-   * Uploads a file from {@link #downloadBackup}, and replaces the store with it. All writes since
-   * the backup are lost. Needs {@code admin}, and {@code writer} on all keys. Is never repeated.
+   * Uploads a file that {@link #downloadBackup} has written, and replaces the store with the
+   * content of that file. The restored store does not contain the writes that were made after the
+   * backup. The client never retries this call. The call requires the role {@code admin}, and the
+   * role {@code writer} for all keys.
    *
-   * <p>A damaged file fails with {@code BACKUP_DAMAGED}, and changes nothing. If the server finds
-   * the damage long before the end of the file, it closes the connection. This call then throws an
-   * {@link UnknownOutcomeException}, and {@link #storeId} tells that the store is still the same.
+   * <p>If the file is damaged, the call fails with the code {@code BACKUP_DAMAGED} and the store is
+   * unchanged. However, if the server finds the damage long before the end of the file, the server
+   * closes the connection, and this method throws an {@link UnknownOutcomeException}. You can then
+   * call {@link #storeId} to confirm that the store was not replaced.
    *
-   * @param replacedStoreId the {@linkplain #storeId id of the store} that is to be replaced; the
-   *     call fails with status 412, before the upload, if another store is open
-   * @throws IOException if the file cannot be opened
+   * @param replacedStoreId the {@linkplain #storeId id of the store} that you intend to replace;
+   *     the call fails with status 412, before the upload, if the server has a different store open
+   * @throws IOException if the file cannot be read
    */
   public RestoreReport restoreBackup(Path file, String replacedStoreId, TransferListener listener)
       throws IOException {
@@ -175,19 +207,23 @@ public final class VarveAdmin {
         .read(AdminJson::restore);
   }
 
-  /** Returns what the server's continuous backup can restore. */
+  /**
+   * Returns the stores and the periods that can be restored from the server's continuous backup.
+   */
   public BackupInfo backups() {
     return transport.send(Call.read(BACKUPS)).read(AdminJson::backups);
   }
 
   /**
-   * Replaces the store with its state at a moment of the server's continuous backup. All later
-   * writes are lost. Fails with {@code BACKUP_NOT_FOUND} if the backup does not cover the moment.
+   * Replaces the store with its state at an earlier moment, taken from the server's continuous
+   * backup. The restored store does not contain the writes that were made after that moment. The
+   * call fails with the code {@code BACKUP_NOT_FOUND} if the backup does not cover the moment.
    *
-   * @param to the moment; null for the newest that can be restored
-   * @param fromStoreId the store in the backup; null for the open store
-   * @param replacedStoreId the {@linkplain #storeId id of the store} that is to be replaced; the
-   *     call fails with status 412 if another store is open
+   * @param to the moment to restore; null for the newest moment that can be restored
+   * @param fromStoreId the id of the store in the backup to restore from; null for the store that
+   *     the server has open
+   * @param replacedStoreId the {@linkplain #storeId id of the store} that you intend to replace;
+   *     the call fails with status 412 if the server has a different store open
    */
   public RestoreReport restoreTo(
       @Nullable StorePoint to, @Nullable String fromStoreId, String replacedStoreId) {
@@ -195,38 +231,51 @@ public final class VarveAdmin {
     return runJob(post(BACKUPS + "/restore" + restoreQuery).json(body)).read(AdminJson::restore);
   }
 
-  /** Returns the holds, in the order of their revisions. */
+  /** Returns all holds, ordered by the revisions that they protect. */
   public List<HoldInfo> holds() {
     return list(HOLDS, "holds", AdminJson::hold);
   }
 
-  /** Keeps the newest revision readable for {@code ttl}, across prunes and restarts. */
+  /**
+   * Creates a hold that keeps the newest revision readable for the duration {@code ttl}. The hold
+   * protects the revision from being pruned, and survives restarts of the server.
+   */
   public HoldInfo createHold(Duration ttl) {
     return createHold(ttl, null, null);
   }
 
   /**
-   * Keeps a revision readable for {@code ttl}, across prunes and restarts.
+   * Creates a hold that keeps a revision readable for the duration {@code ttl}. The hold protects
+   * the revision from being pruned, and survives restarts of the server.
    *
-   * @param revision the revision; null for the newest
-   * @param label tells other operators what the hold is for; may be null
+   * @param revision the revision to protect; null for the newest revision
+   * @param label a description that tells other operators the purpose of the hold; may be null
    */
   public HoldInfo createHold(Duration ttl, @Nullable Long revision, @Nullable String label) {
     return change(post(HOLDS).json(RequestJson.hold(ttl, revision, label))).read(AdminJson::hold);
   }
 
-  /** Lets a hold expire after {@code ttl} from now. Retried like a read. */
+  /**
+   * Changes the expiry of a hold to {@code ttl} from now. This call is retried according to the
+   * {@link RetryPolicy}, because repeating it is harmless.
+   */
   public HoldInfo renewHold(String id, Duration ttl) {
     Call call = Call.of("PUT", RequestPaths.element(HOLDS, id), Call.Kind.SAFE);
     return change(call.json(RequestJson.member("ttl", ttl))).read(AdminJson::hold);
   }
 
-  /** Ends a hold. Fails with status 404 if it does not exist. */
+  /**
+   * Releases a hold, so that the hold no longer protects its revision. The call fails with status
+   * 404 if the hold does not exist.
+   */
   public void releaseHold(String id) {
     change(delete(HOLDS, id));
   }
 
-  /** Returns the ranges that the server mirrors from other stores, in the order of their names. */
+  /**
+   * Returns the status of each mirror, ordered by name. A mirror is a range of keys that the server
+   * copies from another store.
+   */
   public List<MirrorInfo> mirrors() {
     return list(MIRRORS, "mirrors", AdminJson::mirror);
   }
@@ -241,43 +290,50 @@ public final class VarveAdmin {
     change(post(RequestPaths.element(MIRRORS, name) + "/resume"));
   }
 
-  /** Makes the range of a mirror equal to its source, even if that was replaced or is empty. */
+  /**
+   * Resynchronizes a mirror, so that its range becomes an exact copy of the source. The server does
+   * this even if the source store has been replaced or is empty.
+   */
   public void resyncMirror(String name) {
     change(post(RequestPaths.element(MIRRORS, name) + "/resync"));
   }
 
-  /** Ends a mirror. Its keys stay, and can be written again. */
+  /**
+   * Detaches a mirror from its source. The copied keys remain in the store, and clients can write
+   * them again.
+   */
   public void detachMirror(String name) {
     change(post(RequestPaths.element(MIRRORS, name) + "/detach"));
   }
 
-  /** Returns the members of the cluster and its leader. Needs no particular role. */
+  /** Returns the members and the leader of the cluster. This call requires no particular role. */
   public ClusterInfo cluster() {
     return transport.send(Call.read("/v1/cluster")).read(AdminJson::cluster);
   }
 
-  /** Adds a running node to the cluster, and waits until it has a copy of the store. */
+  /** Adds a running node to the cluster, and waits until that node has a copy of the store. */
   public void addMember(ClusterInfo.Member member) {
     runJob(post(MEMBERS).json(RequestJson.of(member)));
   }
 
-  /** Removes a node from the cluster. It keeps its files. */
+  /** Removes a node from the cluster. The files of the removed node are not deleted. */
   public void removeMember(String id) {
     change(delete(MEMBERS, id));
   }
 
   /**
-   * Makes another node the leader.
+   * Transfers the leadership of the cluster to another node.
    *
-   * @param id the id of that node; null lets the cluster choose
+   * @param id the id of the new leader; null lets the cluster choose the new leader
    */
   public void transferLeadership(@Nullable String id) {
     change(post("/v1/admin/cluster/transfer").json(RequestJson.member("to", id)));
   }
 
   /**
-   * Compares the stores of all nodes at one revision, which makes each read its whole store. A node
-   * that differs from the majority begins to repair itself; this does not wait for that.
+   * Compares the data of all nodes at the same revision. Each node reads its whole store for the
+   * comparison. A node whose data differs from the majority starts to repair itself, but this
+   * method does not wait for the repair.
    */
   public ComparisonReport compareNodes() {
     return runJob(post("/v1/admin/cluster/compare")).read(AdminJson::comparison);

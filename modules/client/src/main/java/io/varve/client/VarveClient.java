@@ -18,8 +18,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A client of a Varve server, or of a cluster of them. Immutable; any number of threads may share
- * one.
+ * A client for a Varve server or cluster. The client is immutable and thread-safe, so an
+ * application can share one instance among all its threads.
  *
  * <pre>{@code
  * try (var varve = VarveClient.connect(URI.create("http://localhost:8080"))) {
@@ -33,12 +33,14 @@ import tools.jackson.databind.json.JsonMapper;
  * }
  * }</pre>
  *
- * <p>A call that gets no response, or finds the server too busy, is retried according to the {@link
- * RetryPolicy}. That is safe for writes too: each carries its own call id, under which the server
- * does it once. Calls that wait at the same moment share a request, and stay independent. Ordinary
- * outcomes, such as a missing key or a condition that does not hold, are results. Everything else
- * is a {@link VarveException}. A write that may or may not have been done is an {@link
- * UnknownOutcomeException}.
+ * <p>If a call gets no response or the server is too busy, the client retries the call according to
+ * the {@link RetryPolicy}. Retrying a write is safe, because each write carries a unique call id,
+ * and the server applies a write only once per call id. The client may combine concurrent calls
+ * into one HTTP request, but each call still succeeds or fails independently.
+ *
+ * <p>Expected outcomes, such as a missing key or a false condition, are returned as results. Every
+ * other failure throws a {@link VarveException}. If the client cannot tell whether a write was
+ * applied, it throws the subclass {@link UnknownOutcomeException}.
  */
 public final class VarveClient implements EntryReader, AutoCloseable {
   private static final String BASE = "/v1";
@@ -51,28 +53,33 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     this.newest = new HttpEntryReader(transport, transport::send, BASE, null);
   }
 
-  /** Creates a client of the server at {@code baseUri}, such as {@code http://localhost:8080}. */
+  /**
+   * Creates a client with default settings for the server at {@code baseUri}, such as {@code
+   * http://localhost:8080}. The client connects when it is first used.
+   */
   public static VarveClient connect(URI baseUri) {
     return builder(baseUri).build();
   }
 
   /**
-   * Starts to build a client of the server at {@code first}. In a cluster, that is any of its
-   * nodes: the client finds the others, sends writes to the leader, and goes to another node when
-   * one fails.
+   * Returns a builder for a client of the server at {@code first}. For a cluster, pass the URI of
+   * any node. The client discovers the other nodes, sends writes to the leader, and switches to
+   * another node when a node fails.
    *
-   * @param others more nodes of the cluster, in case the first cannot be reached at the start
+   * @param others further nodes of the cluster, which the client uses if it cannot reach the first
+   *     node at startup
    */
   public static Builder builder(URI first, URI... others) {
     return new Builder(Stream.concat(Stream.of(first), Stream.of(others)).toList());
   }
 
   /**
-   * Returns a view of this client whose writes, transactions and bulk loads record {@code message}
-   * with their commits. It is cheap and need not be closed; closing either one closes both.
+   * Returns a view of this client that records {@code message} with every commit made through the
+   * view, including transactions and bulk loads. A view is cheap to create, and does not need to be
+   * closed. Closing the view also closes this client, and vice versa.
    *
-   * @param message one line of at most 256 bytes in UTF-8, or null for none. The server refuses a
-   *     write with any other as malformed
+   * @param message a single line of at most 256 bytes in UTF-8, or null for no message. If the
+   *     message breaks these limits, the server refuses each write as malformed
    */
   public VarveClient withMessage(@Nullable String message) {
     return new VarveClient(new HttpTransport(transport, message));
@@ -108,26 +115,31 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return newest.count(range);
   }
 
-  /** The keys of a range that were put or deleted after {@code revision}, as they are now. */
+  /**
+   * Returns the current state of each key in a range that was written or deleted after {@code
+   * revision}.
+   */
   public Stream<ChangedEntry> changedSince(Scan range, long revision) {
     return newest.changedSince(range, revision);
   }
 
-  /** Reads the store as it was at {@code revision}. */
+  /** Returns a reader that sees the store as it was at {@code revision}. */
   public EntryReader at(long revision) {
     return new HttpEntryReader(transport, transport::send, BASE, "revision=" + revision);
   }
 
-  /** Reads the store as it was at {@code time}. */
+  /** Returns a reader that sees the store as it was at {@code time}. */
   public EntryReader at(Instant time) {
     return new HttpEntryReader(transport, transport::send, BASE, "at=" + time);
   }
 
   /**
-   * The entries of a range, in one response that is read as it comes. Faster than {@link #scan} for
-   * many entries. The stream must be closed, and read without long pauses. It throws a {@link
-   * VarveException} if the response is incomplete, or if the server is silent for longer than
-   * {@link Builder#idleTimeout}.
+   * Returns the entries of a range, streamed from the server in a single response. For many
+   * entries, this method is faster than {@link #scan}. You must close the stream, and must consume
+   * it without long pauses.
+   *
+   * <p>The stream throws a {@link VarveException} if the response is incomplete, or if the server
+   * sends nothing for longer than {@link Builder#idleTimeout}.
    */
   public Stream<VarveEntry> scanAll(Scan scan) {
     Call call =
@@ -136,20 +148,26 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return EntryStreamReader.stream(transport.open(call));
   }
 
-  /** The newest versions of a key, as many as the server gives in one response. */
+  /** Returns the newest versions of a key, up to the server's default limit for one response. */
   public KeyHistory history(String key) {
     return history(VarveKey.of(key), null);
   }
 
-  /** The newest versions of a key, at most {@code limit}; null for the server's default. */
+  /**
+   * Returns the newest versions of a key.
+   *
+   * @param limit the maximum number of versions; null for the server's default
+   */
   public KeyHistory history(VarveKey key, @Nullable Integer limit) {
     return history(key, limit, null);
   }
 
   /**
-   * The newest versions of a key below the revision {@code before}, at most {@code limit}; null for
-   * no bound, and for the server's default. To continue a history, pass the revision of its last
-   * version.
+   * Returns the newest versions of a key that are older than a given revision. To fetch the next
+   * page of a history, pass the revision of the last version in the previous page.
+   *
+   * @param limit the maximum number of versions; null for the server's default
+   * @param before the exclusive upper bound for the revisions; null to start at the newest version
    */
   public KeyHistory history(VarveKey key, @Nullable Integer limit, @Nullable Long before) {
     RequestPaths.Query query =
@@ -162,26 +180,31 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Returns the keys of a range that differ between two states, with both entries, in the order of
-   * keys. Reads page by page.
+   * Returns the keys of a range that differ between two states of the store, in key order. Each
+   * result contains the entry from both states. The stream fetches the results page by page.
    *
-   * @param to the later state; null for the newest
-   * @throws VarveException with status 410 if the range is pruned at one of the states
+   * @param from the earlier state
+   * @param to the later state; null for the newest state
+   * @throws VarveException with status 410 if the history of the range has been pruned at either
+   *     state
    */
   public Stream<KeyDifference> diff(Scan range, StorePoint from, @Nullable StorePoint to) {
     return between(from, to).diff(range);
   }
 
-  /** Returns the keys of a {@link #diff}, without transferring their values. */
+  /**
+   * Returns the keys of a range that differ between two states, like {@link #diff}, but without
+   * transferring their values.
+   */
   public Stream<VarveKey> diffKeys(Scan range, StorePoint from, @Nullable StorePoint to) {
     return between(from, to).diffKeys(range);
   }
 
   /**
-   * Returns when a commit was made, by whom and why.
+   * Returns the time, the author and the message of the commit at {@code revision}.
    *
-   * @throws VarveException with status 404 if no commit has this revision, or 410 if the server no
-   *     longer knows
+   * @throws VarveException with status 404 if no commit has this revision, or with status 410 if
+   *     the server no longer has information about the commit
    */
   public CommitInfo commit(long revision) {
     return transport
@@ -190,12 +213,15 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Returns the keys that one commit changed, with both entries, in the order of keys. Leaves out
-   * the keys that the caller may not read, and see {@link CommitInfo#isInLog}. Reads page by page.
+   * Returns the keys that one commit changed, in key order, each with its entry before and after
+   * the commit. The stream fetches the results page by page.
+   *
+   * <p>Keys that the caller may not read are omitted. If the commit is no longer in the commit log,
+   * keys whose history has been pruned or erased are omitted too; see {@link CommitInfo#isInLog}.
    *
    * @param range the keys of interest, such as {@link Scan#all}
-   * @throws VarveException with status 404 if no commit has this revision, or 410 if its keys are
-   *     pruned
+   * @throws VarveException with status 404 if no commit has this revision, or with status 410 if
+   *     the keys of the commit have been pruned
    */
   public Stream<KeyDifference> changes(long revision, Scan range) {
     return newest.changes(revision, range);
@@ -207,10 +233,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Counts the commits that wrote a key of a range, in equal periods.
+   * Divides a span of history into periods of equal length, and counts the commits in each period
+   * that wrote to a range of keys.
    *
-   * @param from the start; null for as far back as the range can be read
-   * @param to the end; null for now
+   * @param from the start of the span; null for the oldest point at which the range can be read
+   * @param to the end of the span; null for the present
    * @param buckets the number of periods, at most 1,000
    */
   public Timeline timeline(
@@ -221,113 +248,139 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Makes a range what it was earlier, in one new commit.
+   * Returns a range of keys to an earlier state, or undoes one commit. The server makes all changes
+   * in a single new commit.
    *
-   * @throws VarveException with status 400 for a time before the first commit of the store, 410 if
-   *     that state is pruned, or 413 if the revert is larger than a transaction; nothing was
-   *     written
+   * @throws VarveException with status 400 if the target time is before the first commit of the
+   *     store, with status 410 if the target state has been pruned, or with status 413 if the
+   *     revert exceeds the size limit of a transaction. In these cases nothing was written
    */
   public RevertResult revert(Revert revert) {
     return transport.send(revertCall(revert, null)).read(ResponseJson::reverted);
   }
 
   /**
-   * Reverts a range as {@link #revert} does, unless it was written after {@code revision}, such as
-   * that of a dry run.
+   * Reverts a range like {@link #revert}, but only if no key in the range was written after {@code
+   * revision}. Pass the revision of a dry run to make sure that the revert does exactly what the
+   * dry run reported.
    */
   public Conditional<RevertResult> revertIfUnchanged(Revert revert, long revision) {
     return conditionally(
         revertCall(revert, revision), response -> response.read(ResponseJson::reverted));
   }
 
-  /** A dry run has no call id, whose record would be a commit. */
+  /**
+   * Creates the call for a revert. A dry run gets no call id, because storing its idempotency
+   * record would require a commit.
+   */
   private Call revertCall(Revert revert, @Nullable Long ifUnchangedSince) {
     String target = BASE + "/revert";
     Call call = revert.dryRun() ? Call.of("POST", target, Call.Kind.SAFE) : write("POST", target);
     return call.json(RequestJson.of(revert, ifUnchangedSince));
   }
 
-  /** Writes a text. */
+  /** Writes a string to a key as UTF-8 text, and replaces any existing value and expiry. */
   public PutResult put(String key, String text) {
     return put(VarveKey.of(key), VarveValue.text(text));
   }
 
-  /** Writes a value. */
+  /** Writes a value to a key, and replaces any existing value and expiry. */
   public PutResult put(String key, VarveValue value) {
     return put(VarveKey.of(key), value);
   }
 
-  /** Writes a value. */
+  /** Writes a value to a key, and replaces any existing value and expiry. */
   public PutResult put(VarveKey key, VarveValue value) {
     return putResult(transport.send(putCall(key, value)));
   }
 
-  /** Writes an object as {@linkplain #toJson JSON}. Like every put, it removes an expiry. */
+  /**
+   * Converts an object to {@linkplain #toJson JSON}, and writes the JSON to a key. As with every
+   * put, an existing expiry of the key is removed.
+   */
   public PutResult putJson(String key, Object value) {
     return put(key, toJson(value));
   }
 
   /**
-   * Replaces the JSON value of a key with the result of {@code function}, atomically, and keeps its
-   * expiry. This is a {@linkplain #transact(TransactionWork) transaction}: after a conflict, the
-   * function runs again.
+   * Atomically reads the JSON value of a key, applies {@code function} to the value, and writes the
+   * result back. The key keeps its expiry. The update runs in a {@linkplain
+   * #transact(TransactionWork) transaction}, so the function is called again after a conflict.
    *
-   * @return the new value; empty if the key does not exist, and nothing is written then
-   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if it is not of this type
+   * @return the new value, or an empty result if the key does not exist, in which case nothing is
+   *     written
+   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if the value is not valid
+   *     JSON for the given type
    */
   public <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> function) {
     return transact(transaction -> transaction.update(key, type, function));
   }
 
   /**
-   * Updates a key as {@link #update(String, Class, UnaryOperator)} does. If it does not exist,
-   * {@code function} gets {@code initial}, and the key is created without an expiry.
+   * Updates the JSON value of a key like {@link #update(String, Class, UnaryOperator)}, and returns
+   * the new value. If the key does not exist, {@code function} is applied to {@code initial}, and
+   * the result is written to a new key that has no expiry.
    */
   public <T> T update(String key, Class<T> type, T initial, UnaryOperator<T> function) {
     return transact(transaction -> transaction.update(key, type, initial, function));
   }
 
-  /** Writes a text, if the key does not exist. */
+  /** Writes a string to a key, but only if the key does not exist. */
   public Conditional<PutResult> putIfAbsent(String key, String text) {
     return putIfAbsent(VarveKey.of(key), VarveValue.text(text));
   }
 
-  /** Writes a value, if the key does not exist. */
+  /** Writes a value to a key, but only if the key does not exist. */
   public Conditional<PutResult> putIfAbsent(VarveKey key, VarveValue value) {
     return conditionally(putCall(key, value).header("If-None-Match", "*"), VarveClient::putResult);
   }
 
-  /** Writes a text in place of {@code entry}, if that is still the current version. */
+  /**
+   * Writes a string to the key of {@code entry}, but only if the key has not changed since {@code
+   * entry} was read.
+   */
   public Conditional<PutResult> replace(VarveEntry entry, String text) {
     return replace(entry.key(), entry.etag(), VarveValue.text(text));
   }
 
-  /** Writes a value, if the current version still has this tag. */
+  /**
+   * Writes a value to a key, but only if the key's current version has the entity tag {@code etag};
+   * see {@link VarveEntry#etag}.
+   */
   public Conditional<PutResult> replace(VarveKey key, String etag, VarveValue value) {
     return conditionally(putCall(key, value).header("If-Match", etag), VarveClient::putResult);
   }
 
-  /** Removes a key, if it exists. */
+  /** Deletes a key. If the key does not exist, this method has no effect. */
   public DeleteResult delete(String key) {
     return delete(VarveKey.of(key));
   }
 
-  /** Removes a key, if it exists. */
+  /** Deletes a key. If the key does not exist, this method has no effect. */
   public DeleteResult delete(VarveKey key) {
     return deleteResult(transport.send(deleteCall(key)));
   }
 
-  /** Removes an entry, if it has not changed since it was read. */
+  /**
+   * Deletes the key of {@code entry}, but only if the key has not changed since {@code entry} was
+   * read.
+   */
   public Conditional<DeleteResult> deleteIf(VarveEntry entry) {
     return deleteIf(entry.key(), entry.etag());
   }
 
-  /** Removes a key, if the current version still has this tag. */
+  /**
+   * Deletes a key, but only if the key's current version has the entity tag {@code etag}; see
+   * {@link VarveEntry#etag}.
+   */
   public Conditional<DeleteResult> deleteIf(VarveKey key, String etag) {
     return conditionally(deleteCall(key).header("If-Match", etag), VarveClient::deleteResult);
   }
 
-  /** Runs a transaction in one request. The server itself retries it after conflicts. */
+  /**
+   * Runs a conditional transaction in a single request. If the transaction conflicts with another
+   * transaction, the server retries it automatically.
+   */
   public ConditionalTransactionResult run(ConditionalTransaction transaction) {
     Response response =
         transport.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
@@ -335,12 +388,13 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Runs a transaction that is already in the JSON of {@code POST /v1/txn}, and returns the JSON of
-   * the response.
+   * Runs a transaction that is given as the JSON body of {@code POST /v1/txn}, and returns the JSON
+   * body of the response.
    *
-   * @param idempotencyKey a key under which the server runs it once for 24 hours, even if another
-   *     process sends it; with null, only the retries of this call are recognized
-   * @throws UnknownOutcomeException if it may have been committed
+   * @param idempotencyKey a key that makes the server run the transaction only once within 24
+   *     hours, even if another process sends the same request. If the key is null, the server
+   *     recognizes only the client's own retries of this call
+   * @throws UnknownOutcomeException if the client cannot tell whether the transaction was committed
    */
   public String runJson(String transaction, @Nullable String idempotencyKey) {
     transport.beforeWrite();
@@ -354,10 +408,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Reads and deletes the first entries of a range: at most {@link Scan#pageSize}, or one if that
-   * is null. Each entry goes to one caller only.
+   * Atomically reads and deletes the first entries of a range, so that no other caller can receive
+   * the same entries. The method takes at most {@link Scan#pageSize()} entries, or one entry if no
+   * page size is set.
    *
-   * @throws IllegalArgumentException if the range has no bound, as with an empty prefix
+   * @throws IllegalArgumentException if the range covers all keys, for example because its prefix
+   *     is empty, or if the scan is reversed
    */
   public List<VarveEntry> pop(Scan range) {
     Response response =
@@ -367,9 +423,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Removes all keys of a range, however many there are.
+   * Deletes all keys of a range in one commit, regardless of their number.
    *
-   * @throws IllegalArgumentException if the range has no bound: see {@link
+   * @throws IllegalArgumentException if the range covers all keys. To delete every key, use {@link
    *     VarveOperation#deleteAll}
    */
   public OperationResult.RangeDeleted deleteRange(Scan range) {
@@ -378,12 +434,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
         .deletedRange(0);
   }
 
-  /** Runs several writes atomically. */
+  /** Applies several puts and deletes atomically, in one commit. */
   public BatchResult batch(VarveOperation.Write... writes) {
     return batch(List.of(writes));
   }
 
-  /** Runs several writes atomically. */
+  /** Applies several puts and deletes atomically, in one commit. */
   public BatchResult batch(List<? extends VarveOperation.Write> writes) {
     return transport
         .send(write("POST", BASE + "/batch").json(RequestJson.of(writes)))
@@ -391,16 +447,17 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Begins a transaction, without a request: its first read takes the snapshot. The caller must
-   * close it, which rolls it back unless it is committed.
+   * Begins a transaction with the server's default options; see {@link
+   * #begin(ClientTransactionOptions)}.
    */
   public ClientTransaction begin() {
     return begin(ClientTransactionOptions.DEFAULT);
   }
 
   /**
-   * Begins a transaction, without a request: its first read takes the snapshot. The caller must
-   * close it, which rolls it back unless it is committed.
+   * Begins a transaction. This method sends no request, because the server takes the snapshot at
+   * the first read. The caller must close the transaction, which rolls it back unless it has been
+   * committed.
    */
   public ClientTransaction begin(ClientTransactionOptions options) {
     return new ClientTransaction(transport, options);
@@ -416,15 +473,18 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Runs {@code work} in a transaction and commits it, exactly once. If the transaction conflicts
-   * or takes too long, the work runs again in a new one, so its side effects must be repeatable. An
-   * exception from the work rolls the transaction back, and is rethrown.
+   * Runs {@code work} in a transaction, commits the transaction, and returns the result of the
+   * work. The writes of the work are committed only once.
    *
-   * @throws UnknownOutcomeException if it is unknown whether the transaction is committed; the work
-   *     is not run again then
-   * @throws VarveException if it still conflicts when {@link Builder#conflictRetry} ends, by
-   *     default after a minute, or fails otherwise when {@link Builder#retry} ends; nothing was
-   *     written
+   * <p>If the transaction conflicts or expires, the work runs again in a new transaction, so any
+   * side effects outside the transaction must be safe to repeat. If the work throws an exception,
+   * the client rolls the transaction back and rethrows the exception.
+   *
+   * @throws UnknownOutcomeException if the client cannot tell whether the transaction was
+   *     committed; in that case the work is not run again
+   * @throws VarveException if the transaction still conflicts when {@link Builder#conflictRetry}
+   *     allows no more attempts, by default after one minute, or still fails for another reason
+   *     when {@link Builder#retry} allows no more attempts. In both cases nothing was written
    */
   public <T extends @Nullable Object, E extends Exception> T transact(
       ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
@@ -434,18 +494,25 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return TransactionRunner.run(transport, options, work);
   }
 
-  /** Loads many writes; see {@link #bulkLoad(Stream, Consumer)}. */
+  /**
+   * Loads a large number of writes without reporting progress; see {@link #bulkLoad(Stream,
+   * Consumer)}.
+   */
   public BulkResult bulkLoad(Stream<? extends VarveOperation.Write> writes) {
     return bulkLoad(writes, chunk -> {});
   }
 
   /**
-   * Loads many writes, as fast as the server takes them, and holds only a few in memory at a time.
-   * They are committed in chunks, in order. The load as a whole is neither atomic nor retried. The
-   * calling thread reads the stream, and closes it.
+   * Loads a large number of writes as fast as the server accepts them, while holding only a few
+   * writes in memory at a time. The calling thread consumes the stream and closes it.
    *
-   * @param progress receives every chunk, in the calling thread, some time after it is committed
-   * @throws BulkLoadException if the load stops early; it tells how much is committed
+   * <p>The server commits the writes in order, in groups that are called chunks. The load as a
+   * whole is not atomic, and the client does not retry a failed load.
+   *
+   * @param progress is called in the calling thread for every chunk, some time after the chunk is
+   *     committed
+   * @throws BulkLoadException if the load stops early; the exception tells how many writes were
+   *     committed
    */
   public BulkResult bulkLoad(
       Stream<? extends VarveOperation.Write> writes, Consumer<? super BulkChunk> progress) {
@@ -463,61 +530,69 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Follows the commits in a range. The returned {@link Watch} takes the start position and other
-   * options.
+   * Prepares a watch, which streams the commits that change a range of keys. Set the start position
+   * and other options on the returned {@link Watch}, and then call {@link Watch#open}.
    */
   public Watch watch(Scan range) {
     return new Watch(transport, range);
   }
 
-  /** Caches a range in memory, and follows the server until it is closed. */
+  /**
+   * Creates an in-memory cache of a range of keys. The cache loads in the background, and then
+   * stays up to date until you close it.
+   */
   public RangeCache cache(Scan range) {
     return watch(range).cache();
   }
 
   /**
-   * Returns the lock with this name, such as {@code locks/report}, without a request.
+   * Returns the distributed lock with the given name, such as {@code locks/report}. This method
+   * sends no request, and does not acquire the lock.
    *
-   * @throws IllegalArgumentException if the name is empty, or lies among the keys of a lock or
-   *     queue
+   * @throws IllegalArgumentException if the name is empty, or contains a segment that locks and
+   *     queues reserve for their own keys, such as {@code /_leases}
    */
   public VarveLock lock(String name) {
     return new VarveLock(transport, name);
   }
 
   /**
-   * Returns the queue with this name, such as {@code queues/mail}, without a request.
+   * Returns the job queue with the given name, such as {@code queues/mail}. This method sends no
+   * request.
    *
-   * @throws IllegalArgumentException if the name is empty, or lies among the keys of a lock or
-   *     queue
+   * @throws IllegalArgumentException if the name is empty, or contains a segment that locks and
+   *     queues reserve for their own keys, such as {@code /_jobs}
    */
   public VarveQueue queue(String name) {
     return new VarveQueue(transport, name);
   }
 
   /**
-   * Finds the locks and queues among the keys with a prefix that the caller may read. An idle lock
-   * and an empty queue have no keys, and are not found.
+   * Searches the keys with a prefix for locks and queues. Only keys that the caller may read are
+   * searched. An idle lock and an empty queue are not found, because they have no keys.
    *
-   * @param prefix such as {@code queues/}; empty for all keys
-   * @param readsAll whether to read every key. Otherwise the search skips the rest of a folder
-   *     after 1,000 keys without a lock or queue, and ends after 200,000 keys
-   * @throws VarveException if the caller may read none of these keys, or the server cannot be
-   *     reached
+   * @param prefix the prefix to search, such as {@code queues/}; an empty prefix searches all keys
+   * @param readsAll whether to read every key. If false, the search skips the rest of a folder
+   *     after 1,000 keys without a lock or a queue, and stops after 200,000 keys in total
+   * @throws VarveException if the caller may not read any key with the prefix, or if the server
+   *     cannot be reached
    */
   public Discovery discover(String prefix, boolean readsAll) {
     return new DiscoveryScan(transport, newest, readsAll).run(prefix);
   }
 
-  /** Returns the calls that operate the server. They share the connections of this client. */
+  /**
+   * Returns the administrative operations of the server. The returned object uses the connections
+   * of this client.
+   */
   public VarveAdmin admin() {
     return new VarveAdmin(transport);
   }
 
   /**
-   * Aborts the calls that are running, ends all watches and caches, and closes all connections.
-   * Later calls fail without being sent. Locks and jobs that are still held are lost, and become
-   * free when their leases expire.
+   * Closes the client. This method aborts all running calls, ends all watches and caches, and
+   * closes all connections. Later calls fail without being sent. Any locks and jobs that the client
+   * still holds are lost, and become available to other clients when their leases expire.
    */
   @Override
   public void close() {
@@ -552,7 +627,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
         : new Conditional.Refused<>(response.header("ETag").orElse(null));
   }
 
-  /** Builds a {@link VarveClient}. */
+  /** Configures and builds a {@link VarveClient}. A builder is not thread-safe. */
   public static final class Builder {
     private final List<String> baseUris;
     private Duration connectTimeout = Duration.ofSeconds(5);
@@ -573,23 +648,25 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets whether the client finds the other nodes of a cluster and its leader; true by default.
-     * Otherwise it uses only the given nodes, which saves a short program those requests.
+     * Sets whether the client discovers the other nodes and the leader of a cluster. The default is
+     * true. If false, the client uses only the configured nodes, which saves a short-lived program
+     * the discovery requests.
      */
     public Builder discoverNodes(boolean discover) {
       discoversNodes = discover;
       return this;
     }
 
-    /** Sets how long making a connection may take; 5 s by default. */
+    /** Sets the time limit for establishing a connection. The default is 5 seconds. */
     public Builder connectTimeout(Duration timeout) {
       connectTimeout = positive("connectTimeout", timeout);
       return this;
     }
 
     /**
-     * Sets how long one attempt at a call may take; 30 s by default. In a bulk load, it is how long
-     * the server may read nothing.
+     * Sets the time limit for one attempt at a call. The default is 30 seconds. For a bulk load,
+     * the limit applies to each period in which the server accepts no data, and not to the whole
+     * load.
      */
     public Builder requestTimeout(Duration timeout) {
       requestTimeout = positive("requestTimeout", timeout);
@@ -597,8 +674,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets how long the server may send nothing within the response to {@link VarveClient#scanAll};
-     * 1 min by default. Watches have {@link Watch#progress} instead.
+     * Sets how long the client waits for more data in the response to {@link VarveClient#scanAll}.
+     * The default is 1 minute. This timeout does not apply to watches, which use {@link
+     * Watch#progress} instead.
      */
     public Builder idleTimeout(Duration timeout) {
       idleTimeout = positive("idleTimeout", timeout);
@@ -606,8 +684,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets the token to send with every call, as {@code Authorization: Bearer}. Without {@code
-     * https}, it can be read on the network.
+     * Sets the token that the client sends with every call, in the header {@code Authorization:
+     * Bearer}. Unless you use {@code https}, the token crosses the network unencrypted.
+     *
+     * @throws IllegalArgumentException if the token contains characters that a bearer token may not
+     *     contain
      */
     public Builder token(String newToken) {
       token = BearerToken.of(newToken);
@@ -615,9 +696,10 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets the source of a token that may change. It is called in the thread that makes the call,
-     * again for every attempt, so it should be fast. If it provides no valid token, the call fails
-     * with {@link Problem#NO_TOKEN} and nothing is sent.
+     * Sets a supplier for a token that may change over time. The supplier should be fast, because
+     * the client calls it for every attempt, in the thread that makes the call. If the supplier
+     * provides no valid token, the call fails with the code {@link Problem#NO_TOKEN}, and nothing
+     * is sent.
      */
     public Builder token(Supplier<String> source) {
       token = BearerToken.from(source);
@@ -625,8 +707,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets the certificates to trust, such as that of your own authority, and the certificate to
-     * present to a server that asks for one. The default is that of the JDK.
+     * Sets the TLS context. The context determines which certificates the client trusts, for
+     * example your own certificate authority, and which client certificate is presented if the
+     * server asks for one. By default, the client uses the JDK's default context.
+     *
+     * @throws IllegalArgumentException if a URI of the client does not use {@code https}
      */
     public Builder sslContext(SSLContext context) {
       for (String baseUri : baseUris) {
@@ -638,15 +723,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       return this;
     }
 
-    /** Sets how often to try a call that fails; {@link RetryPolicy#DEFAULT} by default. */
+    /** Sets the policy for retrying failed calls. The default is {@link RetryPolicy#DEFAULT}. */
     public Builder retry(RetryPolicy policy) {
       retry = policy;
       return this;
     }
 
     /**
-     * Sets how often {@code transact} and {@code update} run again after conflicts, counted from
-     * the first one; {@link RetryPolicy#CONFLICTS} by default.
+     * Sets the policy by which {@code transact} and {@code update} run their work again after a
+     * conflict. The time limit of the policy starts at the first conflict. The default is {@link
+     * RetryPolicy#CONFLICTS}.
      */
     public Builder conflictRetry(RetryPolicy policy) {
       conflictRetry = policy;
@@ -654,8 +740,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets the mapper for typed values; the default has Jackson's default settings. It does not
-     * affect the JSON of the API.
+     * Sets the mapper that converts between your objects and JSON values. The default mapper has
+     * Jackson's default settings. The mapper has no effect on the JSON of the HTTP API itself.
      */
     public Builder jsonMapper(JsonMapper mapper) {
       jsonMapper = mapper;
@@ -663,10 +749,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets the source of additional headers for every request, such as the {@code traceparent} of
-     * the current trace. It is called in the thread that makes the call, again for every attempt.
-     * If it throws, the attempt has failed with {@link Problem#NO_HEADERS}, and is retried like
-     * others. Headers that the client itself sets take precedence.
+     * Sets a supplier of additional headers for every request, such as the {@code traceparent} of
+     * the current trace. The client calls the supplier for every attempt, in the thread that makes
+     * the call. If the supplier throws, the attempt fails with the code {@link Problem#NO_HEADERS},
+     * and the call is retried according to the retry policy. Headers that the client sets itself
+     * take precedence over the supplied headers.
      */
     public Builder headers(Supplier<Map<String, String>> supplier) {
       headers = supplier;
@@ -674,7 +761,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets the observer of all attempts at calls, for metrics and traces; by default there is none.
+     * Sets an observer that is notified of every attempt at every call, for metrics and tracing. By
+     * default, there is no observer.
      */
     public Builder observer(AttemptObserver newObserver) {
       observer = newObserver;
@@ -682,16 +770,20 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets a check that may refuse a write by throwing. A framework uses it to keep writes from
-     * bypassing its own transaction. It runs in the calling thread, once before each call that can
-     * commit values by itself; not for explicit transactions, leases or admin calls.
+     * Sets a check that runs before each write, and that can refuse the write by throwing an
+     * exception. A framework can use this check to keep writes from bypassing the framework's own
+     * transaction.
+     *
+     * <p>The check runs in the calling thread, once before each call that can commit values by
+     * itself. The check does not run for transactions started with {@code begin}, for the leases of
+     * locks and jobs, or for administrative calls.
      */
     public Builder beforeWrite(Runnable check) {
       beforeWrite = check;
       return this;
     }
 
-    /** Creates the client, which connects when it is first used. */
+    /** Creates the client. The client connects to the server when it is first used. */
     public VarveClient build() {
       return build(ClientRuntime.real());
     }

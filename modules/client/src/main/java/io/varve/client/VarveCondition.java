@@ -1,74 +1,85 @@
 package io.varve.client;
 
 /**
- * A condition of a {@link ConditionalTransaction}. If all of them hold, its first list of
- * operations runs.
+ * A condition of a {@link ConditionalTransaction}. The transaction runs its success operations only
+ * if all its conditions are true.
  */
 public sealed interface VarveCondition {
-  /** The key exists. */
+  /** Returns a condition that is true if the key exists. */
   static VarveCondition exists(String key) {
     return new Exists(VarveKey.of(key), true);
   }
 
-  /** The key does not exist. */
+  /** Returns a condition that is true if the key does not exist. */
   static VarveCondition absent(String key) {
     return new Exists(VarveKey.of(key), false);
   }
 
-  /** The key exists, and the revision that wrote it satisfies the comparison. */
+  /**
+   * Returns a condition that compares the revision that last wrote the key with {@code revision}.
+   * The condition is false if the key does not exist.
+   */
   static VarveCondition revision(String key, VarveComparison comparison, long revision) {
     return new OfRevision(VarveKey.of(key), comparison, revision);
   }
 
   /**
-   * The key exists, and its bytes satisfy the comparison with the UTF-8 form of {@code text}. As
-   * bytes, "9" is above "100": compare numbers with {@link #number}.
+   * Returns a condition that compares the bytes of the key's value with the UTF-8 bytes of {@code
+   * text}. The condition is false if the key does not exist. To compare numbers, use {@link
+   * #number} instead, because in a byte comparison "9" is greater than "100".
    */
   static VarveCondition value(String key, VarveComparison comparison, String text) {
     return new OfValue(VarveKey.of(key), comparison, VarveValue.text(text));
   }
 
   /**
-   * The decimal integer that the key holds satisfies the comparison; a key that does not exist
-   * counts as 0. For any other value the transaction fails with {@code NOT_A_NUMBER}.
+   * Returns a condition that reads the key's value as a decimal integer, and compares that integer
+   * with {@code number}. A key that does not exist counts as 0. If the value is not a decimal
+   * integer, the transaction fails with the code {@code NOT_A_NUMBER}.
    */
   static VarveCondition number(String key, VarveComparison comparison, long number) {
     return new OfNumber(VarveKey.of(key), comparison, number);
   }
 
-  /** The entry has not changed since it was read. */
+  /**
+   * Returns a condition that is true if the key of {@code entry} has not changed since the entry
+   * was read.
+   */
   static VarveCondition unchanged(VarveEntry entry) {
     return new OfRevision(entry.key(), VarveComparison.EQ, entry.revision());
   }
 
-  /** The number of keys in a range satisfies the comparison. */
+  /** Returns a condition that compares the number of keys in a range with {@code keys}. */
   static VarveCondition count(Scan range, VarveComparison comparison, long keys) {
     return new OfCount(range, comparison, keys);
   }
 
-  /** No key of a range was put or deleted after a revision. */
+  /**
+   * Returns a condition that is true if no key in the range was written or deleted after {@code
+   * revision}.
+   */
   static VarveCondition unchangedSince(Scan range, long revision) {
     return new Unchanged(range, revision);
   }
 
-  /** Whether the key exists. */
+  /** A condition that requires a key to exist or, if {@code exists} is false, to be absent. */
   record Exists(VarveKey key, boolean exists) implements VarveCondition {}
 
-  /** Compares the revision that wrote the key. */
+  /** A condition on the revision that last wrote a key. */
   record OfRevision(VarveKey key, VarveComparison comparison, long revision)
       implements VarveCondition {}
 
-  /** Compares the bytes of the value; the content type does not matter. */
+  /** A condition on the bytes of a key's value. The content type of the value is ignored. */
   record OfValue(VarveKey key, VarveComparison comparison, VarveValue value)
       implements VarveCondition {}
 
-  /** Compares the value as a decimal integer. */
+  /** A condition on a key's value, which is read as a decimal integer. */
   record OfNumber(VarveKey key, VarveComparison comparison, long number)
       implements VarveCondition {}
 
-  /** Compares the number of keys in a range. */
+  /** A condition on the number of keys in a range. */
   record OfCount(Scan range, VarveComparison comparison, long keys) implements VarveCondition {}
 
-  /** Whether the keys of a range are unchanged since a revision. */
+  /** A condition that requires that no key in a range was written or deleted after a revision. */
   record Unchanged(Scan range, long revision) implements VarveCondition {}
 }

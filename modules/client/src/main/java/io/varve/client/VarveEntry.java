@@ -1,24 +1,28 @@
 package io.varve.client;
 
 /**
- * A key and its value.
+ * A key and its value, as read from a store.
  *
  * @param key the key
- * @param value its value
- * @param revision the revision that wrote it; 0 for an uncommitted write of the transaction that
- *     reads it
- * @param storeId the id of the store it was read from
+ * @param value the value of the key
+ * @param revision the revision that wrote the value; 0 if a transaction reads its own uncommitted
+ *     write
+ * @param storeId the id of the store from which the entry was read
  */
 public record VarveEntry(VarveKey key, VarveValue value, long revision, String storeId) {
   /**
-   * The tag of this version of the entry, for {@link VarveClient#replace} and {@link
-   * VarveClient#deleteIf}.
+   * Returns the entity tag (ETag) that identifies this version of the entry. Pass the tag to {@link
+   * VarveClient#replace} or {@link VarveClient#deleteIf} to write only if the key has not changed.
    */
   public String etag() {
     return EntityTag.of(storeId, revision);
   }
 
-  /** The value as text; see {@link VarveValue#text()}. */
+  /**
+   * Returns the value as UTF-8 text.
+   *
+   * @throws IllegalStateException if the value is not valid UTF-8
+   */
   public String text() {
     return value.text();
   }

@@ -4,8 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a call fails, after all retries that could help. {@link #code} gives the reason, and
- * is stable across releases.
+ * Thrown when a call has failed, and the client has no retries left that could help. Use {@link
+ * #code} to distinguish the reasons for a failure, because the codes do not change between
+ * releases.
  */
 public class VarveException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -39,37 +40,40 @@ public class VarveException extends RuntimeException {
     };
   }
 
-  /** The reason for the failure, in full. */
+  /** Returns the full description of the failure. */
   public Problem problem() {
     return problem;
   }
 
-  /** The HTTP status; 0 where there was no response. */
+  /** Returns the HTTP status of the response, or 0 if there was no response. */
   public int status() {
     return problem.status();
   }
 
-  /** A stable name of the reason: one of the server's codes, or one of {@link Problem}'s. */
+  /**
+   * Returns a stable name for the reason of the failure. The name is either an error code of the
+   * server, or one of the constants in {@link Problem}.
+   */
   public String code() {
     return problem.code();
   }
 
-  /** Whether the same call may succeed later. */
+  /** Returns whether the same call may succeed later. */
   public boolean retryable() {
     return problem.retryable();
   }
 
-  /** What is known about the effect of the request. */
+  /** Returns what is known about the effect of the failed request. */
   FailureKind failureKind() {
     return failureKind;
   }
 
-  /** Whether waiting may help a request that is safe to repeat. */
+  /** Returns whether the request may succeed after a pause, provided that it is safe to repeat. */
   boolean isTransient() {
     return failureKind != FailureKind.REFUSED || code().equals(Problem.TRANSACTION_CONFLICT);
   }
 
-  /** How long the server asks to wait; zero if it does not ask. */
+  /** Returns the wait that the server requests, or zero if the server requests no wait. */
   Duration retryAfter() {
     return retryAfter;
   }

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** A key: one byte or more, ordered as unsigned bytes. Immutable. */
+/**
+ * The key of an entry, which is a sequence of one or more bytes. Keys are ordered by comparing
+ * their bytes as unsigned numbers. Immutable.
+ */
 public final class VarveKey implements Comparable<VarveKey> {
   private final byte[] bytes;
 
@@ -15,25 +18,33 @@ public final class VarveKey implements Comparable<VarveKey> {
     this.bytes = bytes;
   }
 
-  /** The key of the UTF-8 form of {@code text}. */
+  /**
+   * Returns the key that consists of the UTF-8 bytes of {@code text}.
+   *
+   * @throws IllegalArgumentException if the text is empty, or contains an unpaired surrogate
+   */
   public static VarveKey of(String text) {
     return new VarveKey(Utf8.encode(text));
   }
 
-  /** The key of these bytes, which are copied. */
+  /**
+   * Returns a key that consists of a copy of the given bytes.
+   *
+   * @throws IllegalArgumentException if the array is empty
+   */
   public static VarveKey of(byte[] bytes) {
     return new VarveKey(bytes.clone());
   }
 
-  /** A copy of the bytes. */
+  /** Returns a copy of the bytes of the key. */
   public byte[] bytes() {
     return bytes.clone();
   }
 
   /**
-   * The key as text.
+   * Returns the key as text.
    *
-   * @throws IllegalStateException if it is not UTF-8
+   * @throws IllegalStateException if the key is not valid UTF-8
    */
   public String text() {
     String text = Utf8.decode(bytes);
@@ -43,7 +54,7 @@ public final class VarveKey implements Comparable<VarveKey> {
     return text;
   }
 
-  /** The bytes themselves, which must not be changed. */
+  /** Returns the internal array, which the caller must not modify. */
   byte[] array() {
     return bytes;
   }
@@ -63,7 +74,10 @@ public final class VarveKey implements Comparable<VarveKey> {
     return Arrays.hashCode(bytes);
   }
 
-  /** The text, or the base64 form if the key is not UTF-8. */
+  /**
+   * Returns the key as text. If the key is not valid UTF-8, the result is {@code base64:} followed
+   * by the key in base64.
+   */
   @Override
   public String toString() {
     String text = Utf8.decode(bytes);

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A distributed lock with a lease and fencing tokens. Waiters get it in the order of their arrival,
- * and each one watches only the waiter before it. Immutable; any number of threads may share one.
+ * A distributed lock with a lease and fencing tokens. Waiters acquire the lock in the order of
+ * their arrival, and each waiter watches only the waiter directly ahead of it. Instances are
+ * immutable and thread-safe.
  *
  * <pre>{@code
  * try (HeldLock held = varve.lock("locks/report").acquire()) {
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The lock is not reentrant: a thread that acquires it twice waits for itself. Its keys are
- * below its name and a slash, so the caller must be allowed to read and write there.
+ * <p>The lock is not reentrant, so a thread that tries to acquire the lock a second time blocks
+ * itself. The lock stores its state in keys with the prefix {@code NAME/}, where {@code NAME} is
+ * the name of the lock. The caller needs read and write access to that prefix.
  */
 public final class VarveLock {
   /*
@@ -35,7 +37,7 @@ public final class VarveLock {
    * docs/reference/locks-and-queues.md describes this layout, and the examples for Python and Node.js use it.
    */
 
-  /** The lease of a lock that was given no other: 15 s. */
+  /** The default duration of a lock's lease, which is 15 seconds. */
   public static final Duration DEFAULT_LEASE = Lease.DEFAULT_DURATION;
 
   private static final int MAX_LISTED_WAITERS = 1_000;
@@ -44,14 +46,16 @@ public final class VarveLock {
   private final String name;
   private final Duration lease;
 
-  /** Null for the default, which is looked up only when it is needed. */
+  /**
+   * The name of the owner, or null for the default name, which is looked up only when it is needed.
+   */
   private final @Nullable String owner;
 
   /**
    * The current holder of a lock.
    *
-   * @param owner its {@linkplain VarveLock#owner(String) name}
-   * @param token its fencing token
+   * @param owner the {@linkplain VarveLock#owner(String) owner name} of the holder
+   * @param token the fencing token of the holder
    */
   public record Holder(String owner, long token) {}
 
@@ -67,18 +71,20 @@ public final class VarveLock {
   }
 
   /**
-   * Returns a copy with another lease: how long a holder or a waiter that has died blocks the
-   * others. A holder outlasts an outage of up to half of it.
+   * Returns a copy of this lock with the given lease duration. The lease determines how long a
+   * holder or a waiter that has crashed keeps other clients from acquiring the lock. A running
+   * holder keeps the lock through a server outage of up to half the lease.
    *
-   * @throws IllegalArgumentException if it is shorter than a second, or longer than a year
+   * @throws IllegalArgumentException if the lease is shorter than 1 second, or longer than 365 days
    */
   public VarveLock lease(Duration newLease) {
     return new VarveLock(calls, name, Lease.checked(newLease), owner);
   }
 
   /**
-   * Returns a copy whose holder shows this name in {@link #holder}, such as its address. It need
-   * not be unique. The default is the name of the host and the id of the process.
+   * Returns a copy of this lock with an owner name, such as the address of this process. Other
+   * clients see the name in {@link #holder} while this process holds the lock. The name does not
+   * need to be unique. The default consists of the host name and the process id.
    */
   public VarveLock owner(String newOwner) {
     return new VarveLock(calls, name, lease, newOwner);
@@ -90,19 +96,23 @@ public final class VarveLock {
   }
 
   /**
-   * Waits for the lock. Once the caller is in the queue, it outlasts restarts and outages of the
-   * server. An interrupt takes it out of the queue.
+   * Acquires the lock, and waits for as long as necessary. After the caller has joined the queue of
+   * waiters, the wait continues through restarts and outages of the server.
    *
-   * @throws VarveException if the first request fails, the server refuses, or the client is closed
+   * @throws InterruptedException if the thread is interrupted, which also removes the caller from
+   *     the queue of waiters
+   * @throws VarveException if the first request fails, if the server refuses a request, or if the
+   *     client is closed
    */
   public HeldLock acquire() throws InterruptedException {
     return contender().acquire(Long.MAX_VALUE).orElseThrow();
   }
 
   /**
-   * Takes the lock if it has no holder and no waiter. Works in an interrupted thread too.
+   * Acquires the lock if it has no holder and no waiter, and otherwise returns an empty result
+   * without waiting. This method also works in an interrupted thread.
    *
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public Optional<HeldLock> tryAcquire() {
     boolean wasInterrupted = Thread.interrupted();
@@ -119,22 +129,26 @@ public final class VarveLock {
   }
 
   /**
-   * Waits for the lock as {@link #acquire} does, but at most for {@code timeout}. A request that is
-   * running then is completed first.
+   * Waits for the lock like {@link #acquire}, but returns an empty result after {@code timeout}. If
+   * a request is in progress when the timeout passes, this method waits for that request to
+   * complete.
    */
   public Optional<HeldLock> tryAcquire(Duration timeout) throws InterruptedException {
     return contender().acquire(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
   }
 
-  /** Reads the current holder; empty if the lock is free, or is passing to a waiter. */
+  /**
+   * Reads the current holder from the server. The result is empty if the lock is free, or is being
+   * handed over to a waiter.
+   */
   public Optional<Holder> holder() {
     return holderIn(read(1));
   }
 
   /**
-   * Reads the holder and up to 1,000 waiters.
+   * Reads the current holder and up to 1,000 waiters from the server.
    *
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public LockStatus status() {
     OperationResults state = read(MAX_LISTED_WAITERS + 1);
@@ -171,8 +185,9 @@ public final class VarveLock {
   }
 
   /**
-   * Campaigns for the lock in the background, and runs {@code task} whenever this candidate holds
-   * it. {@link #holder} names the leader.
+   * Starts a leader election that is based on this lock. The returned candidate competes for the
+   * lock in the background, and runs {@code task} each time it acquires the lock. To find the
+   * current leader, call {@link #holder}.
    */
   public LeaderElection elect(LeaderElection.Task task) {
     return LeaderElection.start(this, calls.transport(), task);
@@ -190,7 +205,7 @@ public final class VarveLock {
     return new LockContender(calls, this, lease, owner == null ? ThisProcess.NAME : owner);
   }
 
-  /** Holds the default owner. */
+  /** Computes the default owner name on first use. */
   private static final class ThisProcess {
     static final String NAME = host() + " pid " + ProcessHandle.current().pid();
 

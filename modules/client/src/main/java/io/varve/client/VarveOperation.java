@@ -3,135 +3,165 @@ package io.varve.client;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** An operation of a transaction. Each one sees the writes of those before it. */
+/**
+ * An operation in a transaction. Each operation sees the writes of the earlier operations in the
+ * same transaction.
+ */
 public sealed interface VarveOperation {
-  /** Reads a key. */
+  /** Returns an operation that reads a key. */
   static Get get(String key) {
     return new Get(VarveKey.of(key));
   }
 
-  /** Writes a text. */
+  /** Returns an operation that writes a string to a key, as UTF-8 text. */
   static Put put(String key, String text) {
     return put(key, VarveValue.text(text));
   }
 
-  /** Writes a value. */
+  /** Returns an operation that writes a value to a key. */
   static Put put(String key, VarveValue value) {
     return new Put(VarveKey.of(key), value);
   }
 
   /**
-   * Writes a value under a key that begins with {@code prefix} and ends with the revision of the
-   * commit.
+   * Returns an operation that writes a value to a new key. The server generates the key, which
+   * begins with {@code prefix} and ends with the revision of the commit.
    */
   static Append append(String prefix, VarveValue value) {
     return new Append(prefix, value);
   }
 
-  /** Removes a key, if it exists. */
+  /** Returns an operation that deletes a key if the key exists. */
   static Delete delete(String key) {
     return new Delete(VarveKey.of(key));
   }
 
-  /** Reads a range, at most {@link Scan#pageSize} entries of it. */
+  /** Returns an operation that reads at most {@link Scan#pageSize()} entries of a range. */
   static ReadRange scan(Scan scan) {
     return new ReadRange(scan);
   }
 
-  /** Adds to the decimal integer that a key holds; a key that does not exist counts as 0. */
+  /**
+   * Returns an operation that adds {@code delta} to the decimal integer that is stored in a key. A
+   * key that does not exist counts as 0.
+   */
   static Add add(String key, long delta) {
     return new Add(VarveKey.of(key), delta);
   }
 
-  /** Sets when a key expires: after {@code ttl} from now, in place of any earlier time. */
+  /**
+   * Returns an operation that makes a key expire {@code ttl} from now, and replaces any previous
+   * expiry.
+   */
   static Touch touch(String key, Duration ttl) {
     return new Touch(VarveKey.of(key), ttl);
   }
 
-  /** Removes the expiry of a key. */
+  /** Returns an operation that removes the expiry of a key, so that the key no longer expires. */
   static Touch persist(String key) {
     return new Touch(VarveKey.of(key), null);
   }
 
-  /** Counts the keys of a range. */
+  /** Returns an operation that counts the keys in a range. */
   static Count count(Scan range) {
     return new Count(range);
   }
 
   /**
-   * Reads and deletes the first entries of a range: at most {@link Scan#pageSize}, or one if that
-   * is null.
+   * Returns an operation that reads and deletes the first entries of a range. The operation takes
+   * at most {@link Scan#pageSize()} entries, or one entry if no page size is set.
    *
-   * @throws IllegalArgumentException if the range has no bound, as with an empty prefix
+   * @throws IllegalArgumentException if the range covers all keys, for example because its prefix
+   *     is empty, or if the scan is reversed
    */
   static Pop pop(Scan range) {
     return new Pop(range);
   }
 
   /**
-   * Removes all keys of a range, however many there are.
+   * Returns an operation that deletes all keys of a range, regardless of their number.
    *
-   * @throws IllegalArgumentException if the range has no bound, as with an empty prefix: that would
-   *     delete every key, see {@link #deleteAll}
+   * @throws IllegalArgumentException if the range covers all keys, for example because its prefix
+   *     is empty. To delete every key, use {@link #deleteAll}
    */
   static DeleteRange deleteRange(Scan range) {
     return new DeleteRange(range);
   }
 
-  /** Removes every key in the store. */
+  /** Returns an operation that deletes every key in the store. */
   static DeleteRange deleteAll() {
     return new DeleteRange(null);
   }
 
-  /** An operation that writes without reading, as batches and bulk loads need. */
+  /**
+   * An operation that writes without reading. Batches and bulk loads accept only operations of this
+   * type.
+   */
   sealed interface Write extends VarveOperation {}
 
-  /** Reads a key; gives {@link OperationResult.Got}. */
+  /** An operation that reads a key. Its result is an {@link OperationResult.Got}. */
   record Get(VarveKey key) implements VarveOperation {}
 
-  /** Writes a key; gives {@link OperationResult.Written}. */
+  /**
+   * An operation that writes a value to a key. Its result is an {@link OperationResult.Written}.
+   */
   record Put(VarveKey key, VarveValue value) implements Write {}
 
-  /** Writes a key that ends with the revision; gives {@link OperationResult.Appended}. */
+  /**
+   * An operation that writes a value to a generated key, which ends with the revision of the
+   * commit. Its result is an {@link OperationResult.Appended}.
+   */
   record Append(String prefix, VarveValue value) implements VarveOperation {}
 
-  /** Removes a key; gives {@link OperationResult.Deleted}. */
+  /** An operation that deletes a key. Its result is an {@link OperationResult.Deleted}. */
   record Delete(VarveKey key) implements Write {}
 
-  /** Reads a range; gives {@link OperationResult.Scanned}. */
+  /**
+   * An operation that reads the entries of a range. Its result is an {@link
+   * OperationResult.Scanned}.
+   */
   record ReadRange(Scan scan) implements VarveOperation {}
 
   /**
-   * Adds to a number; gives {@link OperationResult.Added}. If the sum is below {@code min} or above
-   * {@code max}, the call fails with {@code NUMBER_OUT_OF_RANGE} and writes nothing. Null is no
-   * bound.
+   * An operation that adds {@code delta} to the number that is stored in a key. Its result is an
+   * {@link OperationResult.Added}. If the sum would be less than {@code min} or greater than {@code
+   * max}, the call fails with the code {@code NUMBER_OUT_OF_RANGE} and writes nothing. A bound that
+   * is null is not checked.
    */
   record Add(VarveKey key, long delta, @Nullable Long min, @Nullable Long max)
       implements VarveOperation {
-    /** Creates an addition without bounds. */
+    /** Creates an add operation that has no bounds for the sum. */
     public Add(VarveKey key, long delta) {
       this(key, delta, null, null);
     }
 
-    /** Returns this addition with the lowest sum that is allowed. */
+    /** Returns a copy of this operation that fails if the sum would be less than {@code lowest}. */
     public Add withMin(long lowest) {
       return new Add(key, delta, lowest, max);
     }
 
-    /** Returns this addition with the highest sum that is allowed. */
+    /**
+     * Returns a copy of this operation that fails if the sum would be greater than {@code highest}.
+     */
     public Add withMax(long highest) {
       return new Add(key, delta, min, highest);
     }
   }
 
-  /** Changes when a key expires, null for never; gives {@link OperationResult.Touched}. */
+  /**
+   * An operation that makes a key expire {@code ttl} from now or, if {@code ttl} is null, removes
+   * the expiry. Its result is an {@link OperationResult.Touched}.
+   */
   record Touch(VarveKey key, @Nullable Duration ttl) implements VarveOperation {}
 
-  /** Counts keys; gives {@link OperationResult.Counted}. */
+  /**
+   * An operation that counts the keys in a range. Its result is an {@link OperationResult.Counted}.
+   */
   record Count(Scan range) implements VarveOperation {}
 
   /**
-   * Removes all keys of a range, null for every key; gives {@link OperationResult.RangeDeleted}.
+   * An operation that deletes all keys of a range or, if the range is null, every key in the store.
+   * Its result is an {@link OperationResult.RangeDeleted}.
    */
   record DeleteRange(@Nullable Scan range) implements VarveOperation {
     public DeleteRange {
@@ -142,7 +172,10 @@ public sealed interface VarveOperation {
     }
   }
 
-  /** Reads the first entries of a range and deletes them; gives {@link OperationResult.Popped}. */
+  /**
+   * An operation that reads and deletes the first entries of a range. Its result is an {@link
+   * OperationResult.Popped}.
+   */
   record Pop(Scan range) implements VarveOperation {
     public Pop {
       if (range.isAll()) {

@@ -13,22 +13,23 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A queue of jobs with at-least-once delivery. A job stays in the store until a consumer
- * acknowledges it, and is delivered again if that consumer fails. After too many failures it
- * becomes a dead letter, which stays until it is requeued or canceled. Immutable; any number of
- * threads may share one.
+ * A job queue with at-least-once delivery. A job stays in the store until a consumer acknowledges
+ * it. If the consumer fails, the job is delivered again. After too many failures, the job becomes a
+ * dead letter, which stays in the store until it is requeued or canceled. Instances are immutable
+ * and thread-safe.
  *
- * <p>Its keys are below its name and a slash, so the caller must be allowed to read and write
- * there.
+ * <p>The queue stores its state in keys with the prefix {@code NAME/}, where {@code NAME} is the
+ * name of the queue. The caller needs read and write access to that prefix.
  */
 public final class VarveQueue {
   /*
-   * NAME/_jobs/ID has the value. NAME/_claims/ID is the lease of the consumer that works on it, and
-   * NAME/_deliveries/ID counts such leases. The value is written once, however often the lease is.
+   * NAME/_jobs/ID has the value of a job. NAME/_claims/ID is the lease of the consumer that works
+   * on the job, and NAME/_deliveries/ID counts these leases. The keys are separate so that renewing
+   * a lease does not rewrite the value.
    * docs/reference/locks-and-queues.md describes all keys.
    */
 
-  /** The value of the claim of a job that waits for the end of a delay. */
+  /** The value of a job's claim key while the job waits for its delay to end. */
   static final String DELAYED = "delayed";
 
   private static final int MAX_LISTED_JOBS = 1_000;
@@ -49,7 +50,8 @@ public final class VarveQueue {
   }
 
   /**
-   * Adds a job, and returns its id. Ids sort in the order of their commits.
+   * Adds a job to the queue, and returns the id of the job. The ids sort in the order in which the
+   * jobs were committed.
    *
    * @throws IllegalArgumentException if the value has an expiry
    */
@@ -60,7 +62,8 @@ public final class VarveQueue {
   }
 
   /**
-   * Returns the operation that adds a job, for a transaction that also writes other keys.
+   * Returns an operation that adds a job to the queue. Use this operation to add a job in the same
+   * transaction as other writes.
    *
    * @throws IllegalArgumentException if the value has an expiry
    */
@@ -72,32 +75,39 @@ public final class VarveQueue {
     return VarveOperation.append(jobPrefix(), value);
   }
 
-  /** Counts the jobs that are ready, running or delayed. Dead letters do not count. */
+  /**
+   * Returns the number of jobs that are ready, running or delayed. Dead letters are not counted.
+   */
   public long size() {
     VarveOperation count = VarveOperation.count(Scan.prefix(jobPrefix()));
     return calls.read(ConditionalTransaction.of(count)).results().count(0);
   }
 
-  /** Opens a consumer with a lease of 15 s; see {@link #consumer(Duration)}. */
+  /**
+   * Opens a consumer with a lease of 15 seconds and the default redelivery policy; see {@link
+   * #consumer(Duration, RedeliveryPolicy)}.
+   */
   public QueueConsumer consumer() {
     return consumer(Lease.DEFAULT_DURATION);
   }
 
   /**
-   * Opens a consumer with the default policy; see {@link #consumer(Duration, RedeliveryPolicy)}.
+   * Opens a consumer with the default redelivery policy; see {@link #consumer(Duration,
+   * RedeliveryPolicy)}.
    */
   public QueueConsumer consumer(Duration lease) {
     return consumer(lease, RedeliveryPolicy.DEFAULT);
   }
 
   /**
-   * Opens a consumer, which the caller must close.
+   * Opens a consumer that takes jobs from this queue. The caller must close the consumer.
    *
-   * @param lease how long a job waits for a consumer that has died. It is renewed in the
-   *     background, so it does not limit the time for the work
-   * @param policy what happens to the jobs that fail in this consumer
-   * @throws IllegalArgumentException if the lease is shorter than a second, or longer than a year
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @param lease how long a job stays reserved after its consumer has crashed. The lease does not
+   *     limit how long the work may take, because the client renews the lease in the background
+   * @param policy determines how often, and after which delays, jobs that fail in this consumer are
+   *     delivered again
+   * @throws IllegalArgumentException if the lease is shorter than 1 second, or longer than 365 days
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public QueueConsumer consumer(Duration lease, RedeliveryPolicy policy) {
     return new QueueConsumer(
@@ -105,11 +115,12 @@ public final class VarveQueue {
   }
 
   /**
-   * Removes a job or a dead letter. If a consumer works on the job, it loses its lease and cannot
-   * acknowledge, so its writes are not committed.
+   * Removes a job or a dead letter from the queue. If a consumer is working on the job, that
+   * consumer loses its lease and can no longer acknowledge the job. The writes that belong to the
+   * acknowledgment are therefore not committed.
    *
    * @return false if the queue has no job or dead letter with this id
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public boolean cancel(String id) {
     calls.transport().beforeWrite();
@@ -125,10 +136,11 @@ public final class VarveQueue {
   }
 
   /**
-   * Makes a dead letter a job again, with the same id and with all its attempts.
+   * Moves a dead letter back into the queue. The job keeps its id, and its count of failed attempts
+   * is reset to zero.
    *
    * @return false if the queue has no dead letter with this id
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public boolean requeue(String id) {
     calls.transport().beforeWrite();
@@ -140,9 +152,11 @@ public final class VarveQueue {
   }
 
   /**
-   * Requeues the dead letters that exist now, in several commits, and returns their number.
+   * Moves all current dead letters back into the queue, and returns how many were moved. This
+   * method is not atomic, because it may use several commits.
    *
-   * @throws VarveException if the server refuses, or cannot be reached; some may be requeued then
+   * @throws VarveException if the server refuses a request, or cannot be reached. Some dead letters
+   *     may already have been requeued
    */
   public long requeueAll() {
     calls.transport().beforeWrite();
@@ -166,7 +180,10 @@ public final class VarveQueue {
     return requeued;
   }
 
-  /** Requeues all of these dead letters, or none if one has changed since it was read. */
+  /**
+   * Requeues all of these dead letters atomically. If any of them has changed since it was read,
+   * nothing is requeued.
+   */
   private boolean tryRequeue(List<VarveEntry> letters) {
     List<VarveCondition> conditions = new ArrayList<>();
     List<VarveOperation> writes = new ArrayList<>();
@@ -184,9 +201,10 @@ public final class VarveQueue {
   }
 
   /**
-   * Counts the jobs by their state, and reads the age of the first one.
+   * Returns the number of jobs in each state, and the time at which the first job in the queue was
+   * added.
    *
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public QueueStatus status() {
     EntryReader reader = calls.reader();
@@ -216,10 +234,10 @@ public final class VarveQueue {
   }
 
   /**
-   * Reads the first jobs, in the order of their ids.
+   * Returns the first {@code limit} jobs of the queue, ordered by id, without taking them.
    *
-   * @throws IllegalArgumentException if {@code limit} is not from 1 to 1,000
-   * @throws VarveException if the server refuses, or cannot be reached
+   * @throws IllegalArgumentException if {@code limit} is not between 1 and 1,000
+   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public List<JobInfo> jobs(int limit) {
     Map<String, VarveValue> jobs = first(jobPrefix(), limit);
@@ -246,7 +264,12 @@ public final class VarveQueue {
     return List.copyOf(result);
   }
 
-  /** Reads the first dead letters; otherwise behaves like {@link #jobs}. */
+  /**
+   * Returns the first {@code limit} dead letters of the queue, ordered by id.
+   *
+   * @throws IllegalArgumentException if {@code limit} is not between 1 and 1,000
+   * @throws VarveException if the server refuses the request, or cannot be reached
+   */
   public List<JobInfo> deadLetters(int limit) {
     Map<String, VarveValue> letters = first(deadPrefix(), limit);
     Map<String, VarveEntry> errors =

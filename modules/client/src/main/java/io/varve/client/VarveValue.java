@@ -7,11 +7,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value: bytes with a content type. A value that was stored without one has {@link
- * #OCTET_STREAM}. Immutable.
+ * The value of an entry, which consists of bytes, a content type and an optional expiry. A value
+ * that was stored without a content type reports the type {@link #OCTET_STREAM}. Immutable.
  */
 public final class VarveValue {
-  /** The content type of values that were stored without one. */
+  /** The content type that is reported for a value that was stored without a content type. */
   public static final String OCTET_STREAM = "application/octet-stream";
 
   private static final String TEXT = "text/plain;charset=UTF-8";
@@ -19,10 +19,13 @@ public final class VarveValue {
 
   private final byte[] bytes;
 
-  /** Null for a value without a content type. */
+  /** The declared content type, or null if the value has no content type. */
   private final @Nullable String contentType;
 
-  /** An instant, a duration from when it is written, or null. */
+  /**
+   * The expiry: an {@link Instant}, a {@link Duration} that starts at the write, or null for no
+   * expiry.
+   */
   private final @Nullable Object expires;
 
   private VarveValue(byte[] bytes, @Nullable String contentType, @Nullable Object expires) {
@@ -31,17 +34,23 @@ public final class VarveValue {
     this.expires = expires;
   }
 
-  /** A text, stored as UTF-8 under {@code text/plain}. */
+  /**
+   * Returns a value that contains the UTF-8 bytes of {@code text}, with the content type {@code
+   * text/plain}.
+   */
   public static VarveValue text(String text) {
     return new VarveValue(Utf8.encode(text), TEXT, null);
   }
 
-  /** A JSON text, stored as UTF-8 under {@code application/json}. It is not checked. */
+  /**
+   * Returns a value that contains the UTF-8 bytes of {@code json}, with the content type {@code
+   * application/json}. This method does not check that the text is valid JSON.
+   */
   public static VarveValue json(String json) {
     return new VarveValue(Utf8.encode(json), JSON, null);
   }
 
-  /** These bytes, which are copied, without a content type. */
+  /** Returns a value that contains a copy of the given bytes, and has no content type. */
   public static VarveValue of(byte[] bytes) {
     return wrap(bytes.clone(), null);
   }
@@ -53,22 +62,32 @@ public final class VarveValue {
     return new VarveValue(bytes, contentType, null);
   }
 
-  /** Returns a copy with another content type, such as {@code image/png}. */
+  /** Returns a copy of this value with the given content type, such as {@code image/png}. */
   public VarveValue as(String newContentType) {
     return new VarveValue(bytes, newContentType, expires);
   }
 
-  /** Returns a copy that expires: the store deletes its key {@code ttl} after the write. */
+  /**
+   * Returns a copy of this value with a time to live. After you write the copy to a key, the store
+   * deletes the key when {@code ttl} has passed.
+   */
   public VarveValue expiringAfter(Duration ttl) {
     return new VarveValue(bytes, contentType, ttl);
   }
 
-  /** Returns a copy whose key the store deletes at this time; null to keep it. */
+  /**
+   * Returns a copy of this value with an expiry time. After you write the copy to a key, the store
+   * deletes the key at that time. If {@code time} is null, the key does not expire.
+   */
   public VarveValue expiringAt(@Nullable Instant time) {
     return new VarveValue(bytes, contentType, time);
   }
 
-  /** When the store deletes the key; empty if it does not, or if that is not known yet. */
+  /**
+   * Returns the time at which the store deletes the key. The result is empty if the key does not
+   * expire. The result is also empty for a value from {@link #expiringAfter}, because its expiry
+   * time is determined only when the value is written.
+   */
   public Optional<Instant> expiresAt() {
     return expires instanceof Instant time ? Optional.of(time) : Optional.empty();
   }
@@ -78,33 +97,38 @@ public final class VarveValue {
     return expires instanceof Duration ttl ? ttl : null;
   }
 
-  /** A copy of the bytes. */
+  /** Returns a copy of the bytes of the value. */
   public byte[] bytes() {
     return bytes.clone();
   }
 
-  /** The number of bytes. */
+  /** Returns the size of the value in bytes. */
   public int length() {
     return bytes.length;
   }
 
-  /** The content type of the bytes; {@link #OCTET_STREAM} if none was declared. */
+  /**
+   * Returns the content type of the value, or {@link #OCTET_STREAM} if no content type was
+   * declared.
+   */
   public String contentType() {
     return contentType == null ? OCTET_STREAM : contentType;
   }
 
   /**
-   * The content type that the value was given; empty if it has none. {@link EntryReader#get} reads
-   * raw bytes, and so reports a declared {@link #OCTET_STREAM} as none.
+   * Returns the content type that was declared for the value, or an empty result if no content type
+   * was declared. For a value that {@link EntryReader#get} has read, the result is also empty if
+   * the declared type is {@link #OCTET_STREAM}, because a raw HTTP response does not distinguish
+   * the two cases.
    */
   public Optional<String> declaredContentType() {
     return Optional.ofNullable(contentType);
   }
 
   /**
-   * The value as text, whatever its content type.
+   * Decodes the value as UTF-8 text, regardless of its content type.
    *
-   * @throws IllegalStateException if it is not UTF-8
+   * @throws IllegalStateException if the value is not valid UTF-8
    */
   public String text() {
     String text = Utf8.decode(bytes);
@@ -114,7 +138,7 @@ public final class VarveValue {
     return text;
   }
 
-  /** The bytes themselves, which must not be changed. */
+  /** Returns the internal array, which the caller must not modify. */
   byte[] array() {
     return bytes;
   }
@@ -124,7 +148,10 @@ public final class VarveValue {
     return contentType != null;
   }
 
-  /** Compares bytes and content type, but not the expiry. */
+  /**
+   * Returns true if {@code other} is a value with the same bytes and the same content type. The
+   * expiry is ignored.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof VarveValue that
@@ -137,7 +164,10 @@ public final class VarveValue {
     return 31 * Arrays.hashCode(bytes) + contentType().hashCode();
   }
 
-  /** The size and the content type: values do not belong in a log. */
+  /**
+   * Returns the size and the content type. The bytes are omitted, so that stored data does not end
+   * up in a log.
+   */
   @Override
   public String toString() {
     return "VarveValue[" + bytes.length + " bytes, " + contentType() + "]";

@@ -5,13 +5,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version of a key.
+ * One version in the history of a key.
  *
- * @param revision the revision that wrote it
- * @param written its value; null if it deleted the key
- * @param time when it was committed
- * @param author the principal that committed it, such as {@code token:deploy}, or null
- * @param message the {@linkplain VarveClient#withMessage message} of its commit, or null
+ * @param revision the revision that wrote this version
+ * @param written the value of this version, or null if this version is a deletion of the key
+ * @param time the time of the commit
+ * @param author the principal that made the commit, such as {@code token:deploy}, or null
+ * @param message the {@linkplain VarveClient#withMessage message} of the commit, or null
  */
 public record VarveVersion(
     long revision,
@@ -19,12 +19,12 @@ public record VarveVersion(
     Instant time,
     @Nullable String author,
     @Nullable String message) {
-  /** The value; empty if this version deleted the key. */
+  /** Returns the value, or an empty result if this version is a deletion of the key. */
   public Optional<VarveValue> value() {
     return Optional.ofNullable(written);
   }
 
-  /** Whether this version deleted the key. */
+  /** Returns whether this version is a deletion of the key. */
   public boolean deleted() {
     return written == null;
   }

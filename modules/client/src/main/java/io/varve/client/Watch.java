@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the commits in a range of keys. The options change this object, as in a builder; then
- * {@link #open} a stream, or create a {@link #publisher}.
+ * Configures a watch, which streams the commits that change a range of keys. This class is a
+ * builder: each option method modifies and returns this object, so the class is not thread-safe.
+ * After setting the options, call {@link #open} or {@link #publisher}.
  *
  * <pre>{@code
  * try (WatchStream events = varve.watch(Scan.prefix("users/")).after(saved).open()) {
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Each transaction is delivered once, whole, when it is durable, in the order of the commits. A
- * watch without a position begins with the first commit after it has connected.
+ * <p>The watch delivers each transaction exactly once, as a single event, after the transaction has
+ * become durable. Transactions arrive in commit order. If you set no start position, the watch
+ * starts with the first commit after the watch has connected.
  */
 public final class Watch {
   private static final Pattern POSITION = Pattern.compile("\\w+-\\d{1,19}");
@@ -46,13 +48,21 @@ public final class Watch {
     this.range = range;
   }
 
-  /** Begins after this revision, such as that of the last write or read. */
+  /**
+   * Starts the watch with the first commit after {@code revision}. A typical argument is the
+   * revision of your last write or read.
+   */
   public Watch after(long revision) {
     after = Long.toString(revision);
     return this;
   }
 
-  /** Begins after the {@linkplain WatchEvent.ResumePoint#position position} of an earlier watch. */
+  /**
+   * Resumes an earlier watch after the {@linkplain WatchEvent.ResumePoint#position position} that
+   * you saved from one of its events.
+   *
+   * @throws IllegalArgumentException if the text is not a valid position
+   */
   public Watch after(String position) {
     if (!POSITION.matcher(position).matches()) {
       throw new IllegalArgumentException(
@@ -62,37 +72,46 @@ public final class Watch {
     return this;
   }
 
-  /** Begins with the oldest commit that the server still has. */
+  /** Starts the watch with the oldest commit that the server still has. */
   public Watch fromOldest() {
     after = "oldest";
     return this;
   }
 
   /**
-   * Delivers the entries of the range first, then the commits after them. A watch with a position
-   * does so only if the server can no longer resume there. Without this option, it fails then with
-   * the code {@code REVISION_PRUNED} or {@code REVISION_LOST}.
+   * Makes the watch deliver a snapshot of all entries in the range first, followed by the commits
+   * after that snapshot.
+   *
+   * <p>If the watch has a start position, it delivers a snapshot only if the server can no longer
+   * resume from that position. Without this option, a watch that cannot resume fails with the code
+   * {@code REVISION_PRUNED} or {@code REVISION_LOST}.
    */
   public Watch snapshot() {
     snapshot = true;
     return this;
   }
 
-  /** Whether changes include their new and previous values; true by default. */
+  /**
+   * Sets whether the events contain values. If false, the events contain only keys, without new or
+   * previous values. The default is true.
+   */
   public Watch values(boolean wanted) {
     values = wanted;
     return this;
   }
 
-  /** Whether changes include the versions that they replaced; false by default. */
+  /**
+   * Sets whether each change includes the version that the change replaced. The default is false.
+   */
   public Watch previous(boolean wanted) {
     previous = wanted;
     return this;
   }
 
   /**
-   * How often a quiet stream reports its position, from 1 s to 5 min; 10 s by default. A connection
-   * that is silent for three times as long is replaced.
+   * Sets how often the server reports the current position while no commits arrive. The interval
+   * must be between 1 second and 5 minutes, and the default is 10 seconds. If a connection is
+   * silent for three intervals, the client reconnects.
    */
   public Watch progress(Duration interval) {
     progress = interval;
@@ -100,8 +119,9 @@ public final class Watch {
   }
 
   /**
-   * The maximum size of a large transaction in bytes; 64 MiB by default. The server sends it in
-   * parts, and the client keeps them in memory until it is complete.
+   * Sets the maximum size of a transaction that the client accepts, in bytes. The default is 64
+   * MiB. The limit protects the heap, because the server sends a large transaction in parts, and
+   * the client keeps these parts in memory until the last part has arrived.
    */
   public Watch maxCommitBytes(long bytes) {
     maxCommitBytes = bytes;
@@ -109,18 +129,25 @@ public final class Watch {
   }
 
   /**
-   * Watches on behalf of a mirror, a store that mirrors the range. Its lineage id is the store id
-   * that it had before any restore. The server refuses a range that the caller may not read as a
-   * whole, and one that it mirrors from that very store. If the server has another history, such a
-   * watch fails with {@code REVISION_LOST} instead of delivering a new {@linkplain #snapshot
-   * snapshot}.
+   * Declares that this watch feeds a mirror, which is another store that keeps a copy of the range.
+   * The server then refuses the watch if the caller may read only part of the range, or if the
+   * server itself copies the range from that other store. If the server's history has been
+   * replaced, for example by a restore, the watch fails with the code {@code REVISION_LOST} and
+   * does not deliver a new {@linkplain #snapshot snapshot}.
+   *
+   * @param lineageId the original id of the mirroring store, which it had before any restore
    */
   public Watch mirror(String lineageId) {
     mirror = lineageId;
     return this;
   }
 
-  /** Connects, and returns the stream of events. */
+  /**
+   * Connects to the server, and returns the stream of events. The caller must close the stream.
+   *
+   * @throws VarveException if the server refuses the watch, or cannot be reached
+   * @throws IllegalStateException if {@link #snapshot} is combined with {@code values(false)}
+   */
   public WatchStream open() {
     WatchStream stream = unconnected();
     stream.connect();
@@ -133,10 +160,16 @@ public final class Watch {
   }
 
   /**
-   * Creates a publisher of the commits. Each subscriber has its own connection and daemon thread (a
-   * virtual one from Java 21 on), and gets the commits after its {@code onSubscribe}. The
-   * connection is read only as far as the subscriber requests. A slow subscriber falls behind, and
-   * nothing is buffered for it in memory.
+   * Creates a publisher that delivers the commits to reactive subscribers. Each subscriber gets its
+   * own connection and its own daemon thread, which is a virtual thread on Java 21 and later.
+   * Unless a start position is set, a subscriber receives the commits that follow its {@code
+   * onSubscribe} call.
+   *
+   * <p>The client reads from the connection only as many commits as the subscriber has requested. A
+   * slow subscriber therefore falls behind, but the client buffers no commits for that subscriber.
+   *
+   * @throws IllegalStateException if {@link #snapshot} is set, because a publisher delivers only
+   *     commits
    */
   public Flow.Publisher<WatchEvent.Commit> publisher() {
     if (snapshot) {

@@ -9,8 +9,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MappingIterator;
 
 /**
- * One response of {@code GET /v1/watch}, read event by event. It ends with a {@link
- * VarveException}, whatever the reason. For one reader; any thread may close it.
+ * One response to {@code GET /v1/watch}, which is read event by event. The response always ends
+ * with a {@link VarveException}, whatever the reason for the end. Only one thread may read the
+ * events, but any thread may close the connection.
  */
 final class WatchConnection implements AutoCloseable {
   private final String name;
@@ -61,14 +62,17 @@ final class WatchConnection implements AutoCloseable {
   }
 
   /**
-   * The position of the store when it responded: a stream without a start position has missed
-   * nothing before it.
+   * Returns the position of the store at the time of the response. A stream that had no start
+   * position can resume from this position without missing a commit.
    */
   String startPosition() {
     return startPosition;
   }
 
-  /** The lineage ids of the stores that the range comes through; empty unless this is a mirror. */
+  /**
+   * Returns the lineage ids of the stores through which the range is mirrored. The list is empty
+   * unless the watch feeds a mirror.
+   */
   List<String> origins() {
     return origins;
   }
@@ -98,8 +102,8 @@ final class WatchConnection implements AutoCloseable {
   }
 
   /**
-   * Returns the event of a line; null for a part of a commit, and for an event unknown to this
-   * client.
+   * Converts a line to an event. Returns null if the line is a non-final part of a commit, or is an
+   * event that this client does not know.
    */
   private @Nullable WatchEvent event(JsonNode line) {
     Problem problem = ResponseJson.problemInLine(line);

@@ -7,35 +7,43 @@ import org.jspecify.annotations.Nullable;
 
 /** An event of a {@link WatchStream}. */
 public sealed interface WatchEvent {
-  /** An event with a position, after which a later watch can resume. */
+  /**
+   * An event that has a position. If you save the position, a later watch can resume after this
+   * event.
+   */
   sealed interface ResumePoint extends WatchEvent {
-    /** The id of the store that is watched. */
+    /** Returns the id of the store that is being watched. */
     String storeId();
 
-    /** The revision up to which everything has been delivered. */
+    /** Returns the revision up to which the watch has delivered all commits. */
     long revision();
 
-    /** The position to save, and to pass to {@link Watch#after(String)} later. */
+    /**
+     * Returns the position of this event. To resume after this event later, save the position and
+     * pass it to {@link Watch#after(String)}.
+     */
     default String position() {
       return storeId() + '-' + revision();
     }
   }
 
   /**
-   * A committed transaction, with all of its changes in the watched range.
+   * A committed transaction, with all the changes that it made in the watched range.
    *
-   * @param storeId the id of the store in which it was committed
-   * @param revision the revision that it created
-   * @param time when it was committed
-   * @param transactionId the id of the transaction; null for a write without one
-   * @param label the name that the transaction was given, or null
-   * @param author the principal that committed it, such as {@code token:deploy}, or null
-   * @param message its {@linkplain VarveClient#withMessage message}, or null
-   * @param origins the stores that it was mirrored from, the first one first; empty if it was made
-   *     in this one
-   * @param deletedRanges the ranges whose keys it deleted, except for those in {@code changes}
-   * @param changes one for each key that was put or deleted
-   * @param renewals one for each key with a value above 1 KiB of which only the expiry changed
+   * @param storeId the id of the store in which the transaction was committed
+   * @param revision the revision that the transaction created
+   * @param time the time of the commit
+   * @param transactionId the id of the transaction; null for a write that had no transaction id
+   * @param label the label of the transaction, or null
+   * @param author the principal that made the commit, such as {@code token:deploy}, or null
+   * @param message the {@linkplain VarveClient#withMessage message} of the commit, or null
+   * @param origins the stores through which the commit was mirrored, starting with the store in
+   *     which it was made; empty if the commit was made in the watched store
+   * @param deletedRanges the ranges in which the transaction deleted all keys, except for the keys
+   *     that are listed in {@code changes}
+   * @param changes one element for each key that was written or deleted
+   * @param renewals one element for each key whose expiry changed while its value stayed the same,
+   *     if that value is larger than 1 KiB
    */
   record Commit(
       String storeId,
@@ -58,29 +66,36 @@ public sealed interface WatchEvent {
     }
   }
 
-  /** The progress of a quiet stream: there was no other commit in the range up to this revision. */
+  /**
+   * A periodic event that the server sends while no commits arrive. The event confirms that the
+   * watch has delivered every commit in the range up to this revision.
+   */
   record Progress(String storeId, long revision) implements ResumePoint {}
 
   /**
-   * The start of a snapshot: the entries of the range follow, up to {@link SnapshotEnd}. Discard
-   * the entries of an earlier snapshot, complete or not, since keys may have been deleted since.
+   * Marks the start of a snapshot. All entries of the range follow as {@link SnapshotEntry} events,
+   * and then a {@link SnapshotEnd} event. When you receive this event, discard the entries of any
+   * earlier snapshot, whether complete or not, because keys may have been deleted in the meantime.
    */
   record SnapshotStart() implements WatchEvent {}
 
-  /** An entry of the snapshot. Entries come in the order of their keys. */
+  /** One entry of a snapshot. The entries arrive in key order. */
   record SnapshotEntry(VarveEntry entry) implements WatchEvent {}
 
-  /** The end of the snapshot. Its entries are those of this revision. */
+  /**
+   * Marks the end of a snapshot. The entries of the snapshot show the range as it was at this
+   * event's revision.
+   */
   record SnapshotEnd(String storeId, long revision) implements ResumePoint {}
 
   /**
-   * A range of keys that a transaction deleted together.
+   * A range of keys that a transaction deleted in one operation.
    *
-   * @param start the first key; null for no lower bound
-   * @param end where the range ends, exclusive; null for no upper bound
+   * @param start the lower bound, inclusive; null for no lower bound
+   * @param end the upper bound, exclusive; null for no upper bound
    */
   record DeletedRange(@Nullable VarveKey start, @Nullable VarveKey end) {
-    /** Whether the range contains {@code key}. */
+    /** Returns whether the range contains {@code key}. */
     public boolean contains(VarveKey key) {
       return (start == null || start.compareTo(key) <= 0)
           && (end == null || key.compareTo(end) < 0);
@@ -88,17 +103,21 @@ public sealed interface WatchEvent {
   }
 
   /**
-   * A transaction's change to a key.
+   * A write or a deletion of one key by a transaction.
    *
    * @param key the key
-   * @param deleted whether it was deleted
-   * @param written the new value; null after a delete, and in a watch without values
-   * @param previous the version before; null if the key did not exist, or the watch did not ask for
-   *     it
+   * @param deleted whether the transaction deleted the key
+   * @param written the new value; null if the key was deleted, or if the watch does not include
+   *     values
+   * @param previous the version that this change replaced; null if the key did not exist before, or
+   *     if the watch does not include previous versions
    */
   record Change(
       VarveKey key, boolean deleted, @Nullable VarveValue written, @Nullable Previous previous) {
-    /** The new value; empty after a delete, and in a watch without values. */
+    /**
+     * Returns the new value. The result is empty if the key was deleted, or if the watch does not
+     * include values.
+     */
     public Optional<VarveValue> value() {
       return Optional.ofNullable(written);
     }
@@ -113,19 +132,21 @@ public sealed interface WatchEvent {
   }
 
   /**
-   * A new version of a key that has the value of the version before, and another expiry.
+   * A change of a key's expiry that leaves the value of the key unchanged.
    *
    * @param key the key
-   * @param expiresAt when the key expires now; null if it does not
-   * @param previous the version before, without its value; null if the watch did not ask for it
+   * @param expiresAt the new expiry time; null if the key no longer expires
+   * @param previous the version that this change replaced, without its value; null if the watch
+   *     does not include previous versions
    */
   record Renewal(VarveKey key, @Nullable Instant expiresAt, @Nullable Previous previous) {}
 
   /**
    * The version of a key that a change replaced.
    *
-   * @param revision the revision that wrote it; 0 if the version has been pruned and is unknown
-   * @param value its value; null if it is unknown, and in a watch without values
+   * @param revision the revision that wrote the replaced version; 0 if that version has been pruned
+   * @param value the value of the replaced version; null if that version has been pruned, or if the
+   *     watch does not include values
    */
   record Previous(long revision, @Nullable VarveValue value) {}
 }

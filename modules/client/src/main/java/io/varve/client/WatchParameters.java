@@ -4,10 +4,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a {@link Watch}, which it needs each time it connects.
+ * The options of a {@link Watch}, which are needed again for each reconnection.
  *
- * @param after the position to begin after; null for now, or for a snapshot
- * @param persistent whether to keep trying even after a refusal
+ * @param after the position to start after; null to start at the present, or with a snapshot
+ * @param persistent whether to keep trying even after the server has refused the watch
  */
 record WatchParameters(
     Scan range,
@@ -20,12 +20,15 @@ record WatchParameters(
     @Nullable String mirror,
     boolean persistent) {
   /**
-   * Progress intervals without data after which a connection counts as dead. A few reports may be
-   * late, or lost in a pause of the server.
+   * The number of progress intervals without data after which a connection counts as dead. The
+   * limit is above 1, because a pause of the server can delay a progress report.
    */
   private static final int MISSED_PROGRESS = 3;
 
-  /** Creates the request that resumes after {@code position}. It is sent once. */
+  /**
+   * Creates the request that resumes after {@code position}. The transport does not retry this
+   * request.
+   */
   Call call(@Nullable String position) {
     RequestPaths.Query query =
         RequestPaths.scan(range, null)

@@ -7,19 +7,24 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a {@link Watch}, in the order of the commits, without gaps or repeats. Both {@link
- * #hasNext} and {@link #next} wait for the next event, however long that takes.
+ * The events of a {@link Watch}, in commit order, without gaps or duplicates. Both {@link #hasNext}
+ * and {@link #next} block until the next event arrives, with no time limit.
  *
- * <p>When a connection breaks, falls silent or is ended by the server, the stream connects again
- * and resumes where it was; in a cluster, on another node. It never gives up, and uses the pauses
- * of the client's {@link RetryPolicy}. A {@link VarveException} means that waiting does not help;
- * calling again tries again.
+ * <p>If the connection breaks, falls silent or is closed by the server, the stream reconnects and
+ * resumes after the last delivered event. In a cluster, the stream reconnects to another node. The
+ * stream retries indefinitely, with the pauses of the client's {@link RetryPolicy}. It throws a
+ * {@link VarveException} only for a failure that retrying is not expected to fix. If you read from
+ * the stream again after such an exception, the stream tries to reconnect.
  *
- * <p>For one thread. Another thread may close the stream, which then ends.
+ * <p>Only one thread may read the stream. Any thread may close the stream, which ends a blocked
+ * read.
  */
 public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
 
-  /** The pause after a refusal, which ends only when a token or a grant is renewed. */
+  /**
+   * The pause after the server has refused the watch. The pause is long, because a refusal lasts
+   * until a token or a grant is renewed.
+   */
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(10);
 
   private final HttpTransport transport;
@@ -29,7 +34,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   private Backoff backoff;
   private @Nullable WatchEvent ahead;
 
-  /** Written by the reader only. */
+  /** Only the reading thread writes this field. */
   private volatile @Nullable WatchConnection connection;
 
   private volatile @Nullable VarveException failure;
@@ -49,8 +54,8 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   }
 
   /**
-   * Waits for the next event, and returns whether there is one. Returns false only once the stream
-   * or its client is closed.
+   * Blocks until the next event arrives, and then returns true. Returns false only after the stream
+   * or its client has been closed.
    */
   @Override
   public boolean hasNext() {
@@ -71,8 +76,9 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   }
 
   /**
-   * The lineage ids of the stores that the range comes through, the watched one last. Empty unless
-   * this is the watch of a {@linkplain Watch#mirror mirror}.
+   * Returns the lineage ids of the stores through which the range is mirrored, ending with the
+   * watched store. A lineage id is the id that a store had before any restore. The list is empty
+   * unless this watch feeds a {@linkplain Watch#mirror mirror}.
    */
   public List<String> origins() {
     WatchConnection current = connection;
@@ -85,8 +91,9 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   }
 
   /**
-   * The failure that interrupted the stream. Null if there is none, or if the stream has reached a
-   * resume point since. Any thread may call this.
+   * Returns the failure that interrupted the stream. The result is null if the stream has not
+   * failed, or if the stream has since recovered and received a {@link WatchEvent.ResumePoint}. Any
+   * thread may call this method.
    */
   public @Nullable VarveException failure() {
     return failure;
@@ -152,7 +159,9 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
     return null;
   }
 
-  /** Waits until another attempt is due. Throws {@code reason} if none would help. */
+  /**
+   * Waits until another attempt is due. Throws {@code reason} if another attempt would not help.
+   */
   private void recover(VarveException reason, Backoff pauses) {
     if (isClosed || transport.isClosed()) {
       return;
@@ -172,13 +181,16 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
     }
   }
 
-  /** Whether the log no longer reaches from the position to now, and a snapshot replaces it. */
+  /**
+   * Returns whether the stream should start over with a snapshot, because the server cannot resume
+   * from the position.
+   */
   private boolean startsOver(VarveException reason) {
     boolean isLost = reason.code().equals(Problem.REVISION_LOST) && request.mirror() == null;
     return request.snapshot() && (isLost || reason.code().equals(Problem.REVISION_PRUNED));
   }
 
-  /** Ends the stream and its connection. */
+  /** Closes the stream and its connection. Any thread may call this method. */
   @Override
   public void close() {
     isClosed = true;

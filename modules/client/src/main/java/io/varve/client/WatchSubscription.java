@@ -6,7 +6,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers the commits of a stream to a subscriber, as many as it has requested. */
+/**
+ * Delivers the commits of a stream to a subscriber, but never more commits than the subscriber has
+ * requested.
+ */
 final class WatchSubscription implements Flow.Subscription {
   private final WatchStream events;
   private final Flow.Subscriber<? super WatchEvent.Commit> subscriber;
@@ -20,7 +23,7 @@ final class WatchSubscription implements Flow.Subscription {
   @GuardedBy("lock")
   private @Nullable IllegalArgumentException misuse;
 
-  /** Written under the lock. */
+  /** Whether the subscription is canceled. This field is written only while the lock is held. */
   private volatile boolean isCancelled;
 
   WatchSubscription(WatchStream events, Flow.Subscriber<? super WatchEvent.Commit> subscriber) {
@@ -37,7 +40,7 @@ final class WatchSubscription implements Flow.Subscription {
       try {
         events.connect();
       } finally {
-        // This must come before every other signal, also before the failure to connect.
+        // onSubscribe must precede every other signal, even the failure to connect.
         subscriber.onSubscribe(this);
       }
       while (awaitDemand() && events.hasNext()) {

@@ -5,9 +5,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the attempts at one write have left open, and the slot that the write holds. It lasts as
- * long as its {@link Call}, so a write that is in doubt can be sent again later. For one thread at
- * a time.
+ * Tracks the attempts at one write: whether an attempt may have been applied, and which slot the
+ * write holds. This object lives as long as its {@link Call}, so a write with an unknown outcome
+ * can be sent again later. Not thread-safe.
  */
 final class WriteAttempts {
   private final boolean isNumbered;
@@ -15,12 +15,18 @@ final class WriteAttempts {
   private boolean hasBeenSent;
   private boolean mayBeDone;
 
-  /** Creates the attempts at a write that is named by a slot, or else by an idempotency key. */
+  /**
+   * Creates the state for a write that is identified by a call id if {@code isNumbered} is true,
+   * and otherwise by an idempotency key.
+   */
   WriteAttempts(boolean isNumbered) {
     this.isNumbered = isNumbered;
   }
 
-  /** Returns the header that names the write, if it needs one, and takes a slot if it has none. */
+  /**
+   * Returns the call id header, if the write needs a call id. Takes a slot if the write has no slot
+   * yet.
+   */
   Headers headers(Supplier<ClientIds.Slot> slots) {
     if (!isNumbered) {
       return Headers.NONE;
@@ -30,8 +36,9 @@ final class WriteAttempts {
   }
 
   /**
-   * Notes a failed attempt, and returns whether the write must be sent again under a new number.
-   * That is so only if the old number has certainly written nothing, and never will.
+   * Records a failed attempt, and returns whether the write must be sent again with a new call id.
+   * A new call id is used only if nothing was written under the old call id, and nothing ever will
+   * be.
    *
    * @param tookNanos how long ago the attempt began
    */
@@ -62,12 +69,14 @@ final class WriteAttempts {
     return false;
   }
 
-  /** Whether an attempt may have succeeded, and no response has judged the write since. */
+  /**
+   * Returns whether an attempt may have succeeded, and no later response has settled the outcome.
+   */
   boolean mayBeDone() {
     return mayBeDone;
   }
 
-  /** Notes that the write has an outcome. If it is sent again, it is a new write. */
+  /** Records that the write has an outcome. If the call is sent again, it counts as a new write. */
   void settle() {
     releaseSlot();
     hasBeenSent = false;

@@ -1,8 +1,8 @@
 /**
- * The Java client. It knows the HTTP API and none of the server's classes; besides the JDK, it
- * needs only Jackson and Apache HttpComponents Core.
+ * The Java client for Varve's HTTP API. The client does not depend on any class of the server.
+ * Besides the JDK, it needs only Jackson and Apache HttpComponents Core.
  *
- * <p>Begin at {@link io.varve.client.VarveClient}.
+ * <p>Start with {@link io.varve.client.VarveClient}.
  */
 @NullMarked
 package io.varve.client;
