@@ -11,7 +11,10 @@ import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** A transaction that Spring has bound to a thread, under its client. Used by that thread. */
+/**
+ * A transaction that Spring has bound to a thread, with its client as the resource key. Only that
+ * thread uses this object.
+ */
 final class BoundTransaction extends ResourceHolderSupport implements TransactionSynchronization {
   private final ClientTransaction transaction;
   private @Nullable DataAccessException failure;
@@ -24,7 +27,10 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
     this.transaction = transaction;
   }
 
-  /** Returns the transaction of this thread and {@code client}, or null. */
+  /**
+   * Returns the transaction that this thread has for {@code client}, or null if the thread has no
+   * such transaction.
+   */
   static @Nullable BoundTransaction of(VarveClient client) {
     return TransactionSynchronizationManager.getResource(client) instanceof BoundTransaction bound
             && !bound.isSetAside()
@@ -44,20 +50,29 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
     }
   }
 
-  /** Binds this to the thread, in place of a transaction that {@link #isSetAside}. */
+  /**
+   * Binds this transaction to the thread. It replaces an outer transaction that is {@linkplain
+   * #isSetAside set aside}, if such a transaction exists.
+   */
   void bind(VarveClient client) {
     outer = (BoundTransaction) TransactionSynchronizationManager.unbindResourceIfPossible(client);
     TransactionSynchronizationManager.bindResource(client, this);
   }
 
-  /** Gives the thread back to the transaction that {@link #bind} has replaced, if any. */
+  /**
+   * Binds the outer transaction to the thread again, if {@link #bind} has replaced an outer
+   * transaction.
+   */
   void restoreOuter(VarveClient client) {
     if (outer != null) {
       TransactionSynchronizationManager.bindResource(client, outer);
     }
   }
 
-  /** Spring calls this when any manager begins a transaction inside this one. */
+  /**
+   * Spring calls this method when any transaction manager begins a transaction inside this
+   * transaction.
+   */
   @Override
   public void suspend() {
     hasInnerTransaction = true;
@@ -69,15 +84,17 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
   }
 
   /**
-   * Whether the transaction of another manager, such as that of a database, runs inside this one.
+   * Returns whether a transaction of another manager, such as a database transaction, is running
+   * inside this transaction.
    */
   boolean hasInnerTransaction() {
     return hasInnerTransaction;
   }
 
   /**
-   * Whether the listeners of such an inner transaction run now. That transaction has ended for
-   * good, so their writes must not be rolled back with this one.
+   * Returns whether the completion listeners of another manager's inner transaction are running
+   * now. The writes of these listeners must not be rolled back with this transaction, because the
+   * inner transaction has already ended.
    */
   boolean isSetAside() {
     return hasInnerTransaction && !TransactionSynchronizationManager.isSynchronizationActive();
@@ -88,8 +105,9 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
   }
 
   /**
-   * Translates the failure of a call. After a transient one, a write may or may not be part of the
-   * transaction, which then must not commit even if the application catches the exception.
+   * Translates the failure of a call. After a transient failure, it is unknown whether a write is
+   * part of the transaction. The transaction is therefore marked so that it cannot commit, even if
+   * the application catches the exception.
    */
   RuntimeException failed(VarveException e) {
     RuntimeException translated = ExceptionTranslation.uncommitted(e);
@@ -100,8 +118,9 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
   }
 
   /**
-   * Marks a transient failure of the request that begins the transaction. Applications exclude that
-   * one from their retries, so that they do not wait through a long outage.
+   * Wraps a transient failure in {@link CannotCreateTransactionException} if the transaction has
+   * not begun on the server. Applications exclude that exception from their retries, so that they
+   * do not wait through a long outage.
    */
   RuntimeException unlessNeverBegun(RuntimeException translated) {
     return translated instanceof TransientDataAccessException && !transaction.hasSnapshot()
@@ -115,7 +134,8 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
   }
 
   /**
-   * In a nested transaction, sends the writes at once, so that their errors are thrown within it.
+   * Sends the buffered writes immediately if a nested transaction is open, so that their errors are
+   * thrown inside the nested transaction.
    */
   void afterWrite() {
     if (savepoints > 0) {
@@ -131,7 +151,7 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
     return hasEnded;
   }
 
-  /** Throws the transient failure of an earlier call, if there was one. */
+  /** Rethrows the transient failure of an earlier call, if a call has failed in that way. */
   void requireIntact() {
     if (failure != null) {
       throw unlessNeverBegun(failure);

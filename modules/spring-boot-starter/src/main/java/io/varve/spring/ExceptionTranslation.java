@@ -14,8 +14,9 @@ import org.springframework.transaction.HeuristicCompletionException;
 import org.springframework.transaction.TransactionTimedOutException;
 
 /**
- * Translates the failures of the client into Spring's exceptions. An exception is transient only if
- * nothing was committed, so an application can retry every transient one.
+ * Translates the failures of the client into Spring's exceptions. A translated exception is
+ * transient only if nothing was committed, so an application can safely retry after every transient
+ * exception.
  */
 final class ExceptionTranslation {
   private static final int BAD_REQUEST = 400;

@@ -13,12 +13,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Observes each attempt at a call as {@code http.client.requests}, with the tags of Spring's own
- * HTTP clients. A meter registry gets a timer from that, and a tracer gets a span and sends its
- * headers. Thread-safe.
+ * Records each attempt at a call as the observation {@code http.client.requests}, with the same
+ * tags as Spring's own HTTP clients. From this observation, a meter registry creates a timer, and a
+ * tracer creates a span and adds the trace headers. Thread-safe.
  */
 final class MicrometerAttemptObserver implements AttemptObserver {
-  /** The {@code uri} tag leaves out keys, which would each get a meter. */
+  /**
+   * Matches the part of a path that is used for the {@code uri} tag. The tag omits keys, because
+   * each key would otherwise get its own meter.
+   */
   private static final Pattern CALL = Pattern.compile("/v1/[^/]+");
 
   private static final List<String> OUTCOMES =
@@ -43,7 +46,8 @@ final class MicrometerAttemptObserver implements AttemptObserver {
             .lowCardinalityKeyValue("client.name", uri.getHost())
             .lowCardinalityKeyValue("method", method)
             .lowCardinalityKeyValue("uri", call.find() ? call.group() : "none");
-    // A meter has the same tags while it is active as when it ends.
+    // All tags are set from the start, because a meter must have the same tags while it is active
+    // as when it ends.
     return new Running(tagged(observation, "CLIENT_ERROR", "UNKNOWN", "none").start());
   }
 

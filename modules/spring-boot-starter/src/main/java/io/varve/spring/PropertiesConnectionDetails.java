@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 
-/** The connection that {@code varve.client} describes. */
+/** The connection details that the properties {@code varve.client.*} specify. */
 record PropertiesConnectionDetails(
     VarveClientProperties properties, Function<String, SslBundle> bundles)
     implements VarveConnectionDetails {

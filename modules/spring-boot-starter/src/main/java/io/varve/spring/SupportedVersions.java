@@ -5,11 +5,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.cfg.PackageVersion;
 
-/** Refuses the libraries with which the starter would fail later, in words that do not name it. */
+/**
+ * Stops the startup if the application uses unsupported library versions. Without this check, the
+ * application would fail later with an error that does not mention Varve.
+ */
 final class SupportedVersions {
   private static final Pattern OLD_BOOT = Pattern.compile("([12]|3\\.[0-4])\\..*");
 
-  /** New in jackson-annotations 2.21. Jackson 3.1 cannot initialize a mapper without it. */
+  /**
+   * A class that was added in jackson-annotations 2.21. Jackson 3.1 cannot initialize a mapper
+   * without this class.
+   */
   private static final String NEWEST_ANNOTATION =
       "com.fasterxml.jackson.annotation.JsonSerializeAs";
 
@@ -24,7 +30,7 @@ final class SupportedVersions {
               + ".",
           null);
     }
-    // Spring Boot 4.0 may have Jackson 3.0, whose annotations it manages to match.
+    // Spring Boot 4.0 may use Jackson 3.0, and then provides a matching version of the annotations.
     if (PackageVersion.VERSION.getMinorVersion() > 0
         && !ClassUtils.isPresent(NEWEST_ANNOTATION, libraries)) {
       throw new VarveStartupException(

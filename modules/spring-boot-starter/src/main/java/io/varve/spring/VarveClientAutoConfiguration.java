@@ -15,9 +15,9 @@ import org.springframework.context.annotation.Conditional;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Creates a {@link VarveClient} if {@code varve.client.url} is set, or if there is a {@link
- * VarveConnectionDetails} bean. The client has metrics and traces if there is an {@link
- * ObservationRegistry}.
+ * Auto-configuration that creates a {@link VarveClient} if the property {@code varve.client.url} is
+ * set, or if the application has a {@link VarveConnectionDetails} bean. If the application has an
+ * {@link ObservationRegistry}, the client records metrics and traces.
  */
 @AutoConfiguration
 @Conditional(VarveClientAutoConfiguration.OnConnection.class)

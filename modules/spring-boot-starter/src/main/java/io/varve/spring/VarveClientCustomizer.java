@@ -2,7 +2,11 @@ package io.varve.spring;
 
 import io.varve.client.VarveClient;
 
-/** Sets options of the client that have no property, such as retries. Beans apply in order. */
+/**
+ * A callback for setting client options that have no configuration property, such as the retry
+ * policy. Declare a customizer as a bean. Several customizers are applied according to their
+ * {@code @Order}.
+ */
 @FunctionalInterface
 public interface VarveClientCustomizer {
   /** Customizes the builder before the client is created. */

@@ -12,13 +12,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * The client for a Varve server, or for a cluster of them.
+ * The settings of the client for a Varve server or cluster.
  *
- * @param url where the server listens; for a cluster one of its nodes or more, separated by commas
- * @param token the bearer token for every request; omit it if the server requires none
- * @param sslBundle the SSL bundle with the trusted certificates and, optionally, a client
- *     certificate
- * @param connectTimeout the time limit for connecting
+ * @param url the URL of the server; for a cluster, the comma-separated URLs of one or more nodes
+ * @param token the bearer token that is sent with every request; omit the token if the server
+ *     requires no authentication
+ * @param sslBundle the name of the SSL bundle that has the trusted certificates and, optionally, a
+ *     client certificate
+ * @param connectTimeout the time limit for establishing a connection
  * @param requestTimeout the time limit for one attempt at a call
  */
 @ConfigurationProperties(prefix = VarveClientProperties.PREFIX, ignoreUnknownFields = false)
@@ -32,10 +33,11 @@ public record VarveClientProperties(
   public static final String PREFIX = "varve.client";
 
   /**
-   * Returns a builder of a client with these settings.
+   * Returns a client builder that is configured with these settings.
    *
-   * @param bundles finds an SSL bundle by its name
-   * @throws VarveStartupException if there is no URL, or a library is too old for the client
+   * @param bundles looks up an SSL bundle by its name
+   * @throws VarveStartupException if no URL is set, or if the application's version of Spring Boot
+   *     or Jackson is too old
    */
   public VarveClient.Builder builder(Function<String, SslBundle> bundles) {
     return builder(new PropertiesConnectionDetails(this, bundles));
@@ -65,7 +67,7 @@ public record VarveClientProperties(
     return client;
   }
 
-  /** Returns a description without the token. */
+  /** Returns a description of these settings that omits the token. */
   @Override
   public String toString() {
     return "VarveClientProperties" + url;

@@ -7,19 +7,23 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Tells the client where the server is, and how to authenticate. A bean of this type replaces the
- * properties {@code url}, {@code token} and {@code ssl-bundle} of {@code varve.client}.
+ * Provides the address of the server and the credentials for the client. If the application has a
+ * bean of this type, the starter ignores the properties {@code url}, {@code token} and {@code
+ * ssl-bundle} under {@code varve.client}.
  */
 public interface VarveConnectionDetails extends ConnectionDetails {
-  /** Returns the URL of the server, or those of one or more nodes of a cluster. */
+  /** Returns the URL of the server or, for a cluster, the URLs of one or more nodes. */
   List<URI> getUrls();
 
-  /** Returns the bearer token, or null if the server requires none. */
+  /** Returns the bearer token, or null if the server requires no token. */
   default @Nullable String getToken() {
     return null;
   }
 
-  /** Returns the certificates to trust and to present, or null for those of the JDK. */
+  /**
+   * Returns the SSL bundle that has the trusted certificates and any client certificate, or null to
+   * use the JDK's defaults.
+   */
   default @Nullable SslBundle getSslBundle() {
     return null;
   }

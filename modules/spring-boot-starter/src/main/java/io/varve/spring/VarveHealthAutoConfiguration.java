@@ -14,8 +14,9 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Creates the health indicator {@code varve}, which reports whether the server serves reads and
- * accepts the token. Spring Boot 3.5 and 4 have the same types for that in different packages.
+ * Auto-configuration that creates the health indicator {@code varve}. The indicator reports whether
+ * the server serves reads and accepts the client's token. The indicator is declared twice, because
+ * Spring Boot 3.5 and 4 keep the health types in different packages.
  */
 @AutoConfiguration(after = VarveClientAutoConfiguration.class)
 @ConditionalOnSingleCandidate(VarveClient.class)
@@ -64,7 +65,7 @@ public final class VarveHealthAutoConfiguration {
     try {
       client.get("health");
     } catch (ForbiddenException e) {
-      // The token is valid, but for other keys.
+      // The token is valid, although it may not read this key.
     }
   }
 }

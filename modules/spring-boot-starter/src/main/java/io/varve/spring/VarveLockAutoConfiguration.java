@@ -11,9 +11,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Provides locks below {@code locks/}: a {@link VarveLockRegistry} if the application has Spring
- * Integration, and a {@link VarveLockProvider} if it has ShedLock. Each yields to a bean of the
- * application.
+ * Auto-configuration for distributed locks, whose keys have the prefix {@code locks/}. It creates a
+ * {@link VarveLockRegistry} if Spring Integration is on the class path, and a {@link
+ * VarveLockProvider} if ShedLock is on the class path. Neither bean is created if the application
+ * defines its own bean of the same interface.
  */
 @AutoConfiguration(after = VarveClientAutoConfiguration.class)
 @ConditionalOnSingleCandidate(VarveClient.class)

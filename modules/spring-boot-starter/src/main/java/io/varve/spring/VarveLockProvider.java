@@ -16,10 +16,12 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
 /**
- * Provides the locks of ShedLock's {@code @SchedulerLock}, each backed by a {@link VarveLock}. The
- * server's clock ends a lock, so the clocks of the hosts need not agree on that. Thread-safe.
+ * A ShedLock provider that backs each {@code @SchedulerLock} with a {@link VarveLock}. The server's
+ * clock decides when a lock expires, so expiry does not depend on synchronized clocks among the
+ * application's hosts. Thread-safe.
  *
- * <p>As ShedLock specifies, a lock ends after {@code lockAtMostFor} even if its job still runs.
+ * <p>As ShedLock specifies, a lock expires after {@code lockAtMostFor} even if the scheduled job is
+ * still running.
  */
 public final class VarveLockProvider implements ExtensibleLockProvider {
   private static final Log log = LogFactory.getLog(VarveLockProvider.class);
@@ -30,9 +32,9 @@ public final class VarveLockProvider implements ExtensibleLockProvider {
   private final String prefix;
 
   /**
-   * Creates a provider, and sends no request.
+   * Creates a provider. The constructor sends no request.
    *
-   * @param prefix precedes the name of each lock
+   * @param prefix the text that is prepended to the name of each lock, such as {@code locks/}
    */
   public VarveLockProvider(VarveClient client, String prefix) {
     this.client = client;
@@ -40,9 +42,9 @@ public final class VarveLockProvider implements ExtensibleLockProvider {
   }
 
   /**
-   * Takes the lock if it is free.
+   * Acquires the lock if it is free, and otherwise returns an empty result without waiting.
    *
-   * @throws LockException if the server refuses, or cannot be reached
+   * @throws LockException if the server refuses the request, or cannot be reached
    * @throws IllegalArgumentException if {@code lockAtMostFor} is longer than 365 days
    */
   @Override

@@ -16,8 +16,8 @@ import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Provides Spring Integration's locks, each backed by a {@link VarveLock}. It keeps nothing for a
- * lock that is not held. Thread-safe.
+ * A Spring Integration lock registry that backs each lock with a {@link VarveLock}. The registry
+ * keeps state only for locks that are currently held, so unused locks need no cleanup. Thread-safe.
  */
 @SuppressWarnings("rawtypes") // LockRegistry has no type parameter in Spring Integration 6
 public final class VarveLockRegistry implements LockRegistry {
@@ -35,10 +35,10 @@ public final class VarveLockRegistry implements LockRegistry {
   }
 
   /**
-   * Creates a registry, and sends no request.
+   * Creates a registry. The constructor sends no request.
    *
-   * @param prefix precedes the name of each lock
-   * @param lease how long a lock outlives a holder that has crashed; at least 1 s
+   * @param prefix the text that is prepended to the name of each lock, such as {@code locks/}
+   * @param lease how long a lock stays taken after its holder has crashed; at least 1 second
    */
   public VarveLockRegistry(VarveClient client, String prefix, Duration lease) {
     this.client = client;
@@ -46,19 +46,24 @@ public final class VarveLockRegistry implements LockRegistry {
     this.lease = lease;
   }
 
-  /** Returns the lock that is named by the prefix and the {@code toString()} of the key. */
+  /**
+   * Returns the lock for {@code lockKey}, without acquiring it. The name of the lock is the
+   * registry's prefix, followed by {@code lockKey.toString()}.
+   */
   @Override
   public FencedLock obtain(Object lockKey) {
     return new FencedLock(client.lock(prefix + lockKey).lease(lease));
   }
 
   /**
-   * A reentrant lock that one thread of one process holds at a time. Acquiring it throws {@link
-   * CannotAcquireLockException} if the server refuses, or cannot be reached.
+   * A reentrant lock that only one thread in one process can hold at a time. The methods that
+   * acquire the lock throw {@link CannotAcquireLockException} if the server refuses the request, or
+   * cannot be reached.
    *
-   * <p>A lock is lost if its lease cannot be renewed. The holder's next call reports that once, and
-   * ends all its holds: {@code tryLock} returns false, and the other methods throw {@link
-   * ConcurrentModificationException}, as {@code unlock} of {@code JdbcLockRegistry} does.
+   * <p>The lock is lost if its lease cannot be renewed. The holder's next attempt to lock or unlock
+   * reports the loss once, and resets the thread's hold count to zero. To report the loss, {@code
+   * tryLock} returns false, and the other methods throw {@link ConcurrentModificationException},
+   * which {@code JdbcLockRegistry} also throws from {@code unlock}.
    */
   public final class FencedLock implements Lock {
     private final VarveLock lock;
@@ -68,9 +73,10 @@ public final class VarveLockRegistry implements LockRegistry {
     }
 
     /**
-     * Returns the acquisition of this thread, which has the fencing token. Do not close it.
+     * Returns the {@link HeldLock} of the current thread, which provides the fencing token. Do not
+     * close the returned object; call {@link #unlock} instead.
      *
-     * @throws IllegalMonitorStateException if this thread does not hold the lock
+     * @throws IllegalMonitorStateException if the current thread does not hold the lock
      */
     public HeldLock held() {
       return hold().lock();
@@ -137,7 +143,10 @@ public final class VarveLockRegistry implements LockRegistry {
       }
     }
 
-    /** Releases the lock at a count of 0, or if it is lost. Returns false if it is lost. */
+    /**
+     * Sets the hold count, and releases the lock if the count is 0 or the lock is lost. Returns
+     * false if the lock is lost.
+     */
     private boolean setCount(HeldLock held, long count) {
       boolean isHeld = held.isHeld();
       if (isHeld && count > 0) {
@@ -148,7 +157,10 @@ public final class VarveLockRegistry implements LockRegistry {
       return held.release() && isHeld;
     }
 
-    /** Throws {@link UnsupportedOperationException}. */
+    /**
+     * Always throws {@link UnsupportedOperationException}, because this lock does not support
+     * conditions.
+     */
     @Override
     public Condition newCondition() {
       throw new UnsupportedOperationException("A Varve lock has no conditions. Watch a key.");

@@ -5,13 +5,14 @@ import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /**
- * Stops the start of an application. Its message states the fact and the remedy, and Spring Boot
- * prints that in place of a stack trace.
+ * Thrown when an application cannot start because of a problem with Varve or its settings. The
+ * message describes the problem and how to fix it. Spring Boot prints the message instead of a
+ * stack trace.
  */
 public final class VarveStartupException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates an exception whose message needs no stack trace to be understood. */
+  /** Creates the exception. The message must be understandable without a stack trace. */
   public VarveStartupException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

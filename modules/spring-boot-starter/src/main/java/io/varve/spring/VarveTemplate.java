@@ -28,19 +28,25 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads and writes in the current transaction of a {@link VarveTransactionManager}. Without one,
- * each call commits by itself. Thread-safe.
+ * Reads and writes keys within the current transaction of a {@link VarveTransactionManager}. If no
+ * transaction is active, each write commits immediately. Thread-safe.
  *
- * <p>Calls throw Spring's exceptions in place of {@link VarveException}. After a {@link
- * org.springframework.dao.TransientDataAccessException}, nothing was committed. A write in the
- * transaction of another manager throws {@link IllegalTransactionStateException}, because that
- * transaction could not roll it back. A write in a {@code @TransactionalEventListener} that runs
- * after the commit or the rollback, of any manager, commits by itself.
+ * <p>The methods throw Spring's exceptions instead of {@link VarveException}. A {@link
+ * org.springframework.dao.TransientDataAccessException} means that nothing was committed, so the
+ * work can be retried.
+ *
+ * <p>A write inside the transaction of another manager, such as a database transaction, throws
+ * {@link IllegalTransactionStateException}, because that transaction could not roll the write back.
+ * A write in a {@code @TransactionalEventListener} that runs after a commit or a rollback is
+ * allowed for any manager, and commits immediately.
  */
 public final class VarveTemplate implements EntryReader {
   private final VarveClient client;
 
-  /** Creates a template that joins the transactions of the manager with the same client. */
+  /**
+   * Creates a template that takes part in the transactions of the {@link VarveTransactionManager}
+   * that uses the same client.
+   */
   public VarveTemplate(VarveClient client) {
     this.client = client;
   }
@@ -85,27 +91,31 @@ public final class VarveTemplate implements EntryReader {
     return client.jsonMapper();
   }
 
-  /** Writes a text. */
+  /** Writes a string to a key, as UTF-8 text. */
   public void put(String key, String text) {
     put(key, VarveValue.text(text));
   }
 
-  /** Writes a value. */
+  /** Writes a value to a key. */
   public void put(String key, VarveValue value) {
     write(transaction -> transaction.put(key, value), () -> client.put(key, value));
   }
 
-  /** Writes an object as JSON. */
+  /** Converts an object to JSON, and writes the JSON to a key. */
   public void putJson(String key, Object value) {
     put(key, translating(() -> client.toJson(value)));
   }
 
   /**
-   * Adds a job to a queue: a {@link VarveValue} as it is, and any other object as JSON. In a
-   * transaction of Varve, the job is part of the commit. In the transaction of another manager, the
-   * job is added after the commit, and is lost if that fails.
+   * Adds a job to a queue. A {@link VarveValue} is stored unchanged, and any other object is
+   * converted to JSON.
    *
-   * @throws IllegalArgumentException if the name is invalid, or the value has an expiry
+   * <p>In a Varve transaction, the job is committed atomically with the other writes. In the
+   * transaction of another manager, the job is added after that transaction has committed. If
+   * adding the job fails at that point, the job is lost.
+   *
+   * @throws IllegalArgumentException if the name of the queue is invalid, or if the value has an
+   *     expiry
    */
   public void enqueue(String queue, Object job) {
     VarveOperation addition =
@@ -122,23 +132,29 @@ public final class VarveTemplate implements EntryReader {
     }
   }
 
-  /** Removes a key, if it exists. */
+  /** Deletes a key. If the key does not exist, this method has no effect. */
   public void delete(String key) {
     write(transaction -> transaction.delete(key), () -> client.delete(key));
   }
 
   /**
-   * Replaces a JSON value with the result of {@code function}, and returns the result. Returns
-   * empty, and writes nothing, if the key does not exist.
+   * Reads the JSON value of a key, applies {@code function} to the value, and writes the result
+   * back.
+   *
+   * @return the new value, or an empty result if the key does not exist, in which case nothing is
+   *     written
    */
   public <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> function) {
     return execute(transaction -> transaction.update(key, type, function));
   }
 
   /**
-   * Runs {@code work} in the current transaction. Without one, runs it as {@link
-   * VarveClient#transact} does: in a transaction of its own, and again after each conflict. The
-   * work must use its argument, not this template, and must not catch a {@link VarveException}.
+   * Runs {@code work} in the current transaction, and returns the result of the work. If no
+   * transaction is active, this method behaves like {@link VarveClient#transact}: it runs the work
+   * in a new transaction, and runs the work again after each conflict.
+   *
+   * <p>The work must read and write through the {@link TransactionView} that it receives, and not
+   * through this template. The work must not catch {@link VarveException}.
    */
   public <T extends @Nullable Object, E extends Exception> T execute(TransactionWork<T, E> work)
       throws E {
@@ -196,7 +212,10 @@ public final class VarveTemplate implements EntryReader {
     }
   }
 
-  /** A stream fetches its pages while it is read, and can fail then. */
+  /**
+   * Wraps a stream so that its exceptions are translated, because a stream can fail when it fetches
+   * a later page.
+   */
   private <T> Stream<T> translatingPages(Stream<T> stream) {
     BoundTransaction bound = BoundTransaction.of(client);
     Spliterator<T> source = stream.spliterator();

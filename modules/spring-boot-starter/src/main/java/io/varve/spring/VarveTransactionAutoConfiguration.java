@@ -22,11 +22,12 @@ import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Creates a {@link VarveTemplate} and, unless the application has a transaction manager, a {@link
- * VarveTransactionManager}.
+ * Auto-configuration that creates a {@link VarveTemplate}. It also creates a {@link
+ * VarveTransactionManager}, unless the application already has a transaction manager.
  */
-// The managers of databases back off from any other. If this one came first, their transactions
-// would silently end.
+// Spring Boot creates the transaction manager of a database only if no other manager exists. If
+// Varve's manager were created first, the application would silently lose its database
+// transactions.
 @AutoConfiguration(
     after = VarveClientAutoConfiguration.class,
     afterName = {
@@ -82,7 +83,10 @@ public final class VarveTransactionAutoConfiguration {
     return new TransactionTemplate(manager);
   }
 
-  /** Spring Boot's own class for these settings differs between its versions. */
+  /**
+   * The settings under {@code spring.transaction}. Spring Boot's own class for these settings is
+   * not used, because that class differs between Spring Boot versions.
+   */
   record Defaults(@DurationUnit(ChronoUnit.SECONDS) @Nullable Duration defaultTimeout) {
     void applyTo(VarveTransactionManager manager) {
       if (defaultTimeout != null) {
@@ -92,8 +96,9 @@ public final class VarveTransactionAutoConfiguration {
   }
 
   /**
-   * Spring Boot 4 enables {@code @Transactional} in a module of its own. The starter cannot depend
-   * on that module, because it breaks Spring Boot 3.5.
+   * Enables {@code @Transactional} if Spring Boot does not. Spring Boot 4 enables the annotation in
+   * a separate module, and the starter cannot depend on that module because the module breaks
+   * Spring Boot 3.5.
    */
   @ConditionalOnMissingClass({OF_BOOT_3, OF_BOOT_4})
   @ConditionalOnMissingBean(AbstractTransactionManagementConfiguration.class)

@@ -19,13 +19,14 @@ import org.springframework.transaction.support.SmartTransactionObject;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Runs Spring's transactions in Varve. A {@link VarveTemplate} of the same client takes part in
- * them. All propagations, timeouts and read-only transactions are supported. {@code SERIALIZABLE}
- * is serializable, and the weaker levels use snapshot isolation. Thread-safe.
+ * A Spring transaction manager for Varve. A {@link VarveTemplate} that uses the same client takes
+ * part in the transactions of this manager. All propagation modes, timeouts and read-only
+ * transactions are supported. The isolation level {@code SERIALIZABLE} maps to Varve's serializable
+ * isolation, and all weaker levels map to snapshot isolation. Thread-safe.
  *
- * <p>A conflict throws {@link org.springframework.dao.OptimisticLockingFailureException}, and is
- * not retried here. A commit that may have been applied throws {@link
- * org.springframework.transaction.HeuristicCompletionException}.
+ * <p>A conflict throws {@link org.springframework.dao.OptimisticLockingFailureException}, and the
+ * manager does not retry the transaction. If it is unknown whether a commit was applied, the
+ * manager throws {@link org.springframework.transaction.HeuristicCompletionException}.
  */
 public final class VarveTransactionManager extends AbstractPlatformTransactionManager {
   private static final long serialVersionUID = 1L;
@@ -39,10 +40,13 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
   }
 
   /**
-   * Refuses a write of the client that would bypass the transaction of this thread. The starter
-   * passes it to {@link VarveClient.Builder#beforeWrite}; do so too if you build the client.
+   * Throws if the current thread is in a Varve transaction. This check prevents a direct write
+   * through {@link VarveClient} from bypassing that transaction. The starter installs the check
+   * with {@link VarveClient.Builder#beforeWrite}. If you build the client yourself, install the
+   * check in the same way.
    *
-   * @throws IllegalTransactionStateException if this thread is in a transaction of such a manager
+   * @throws IllegalTransactionStateException if the current thread is in a transaction of a {@code
+   *     VarveTransactionManager}
    */
   public static void requireNoTransaction() {
     for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
@@ -128,15 +132,19 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     }
   }
 
-  /** Throws nothing, which would hide the application's exception; the transaction expires. */
+  /**
+   * Rolls back without throwing, because an exception here would hide the application's exception.
+   * If the rollback request fails, the transaction expires on the server.
+   */
   @Override
   protected void doRollback(DefaultTransactionStatus status) {
     unbind(status).transaction().close();
   }
 
   /**
-   * Unbinds before the callbacks that follow a commit. If their calls reached the finished
-   * transaction, they would fail as transient, and a retry would commit the work a second time.
+   * Unbinds the transaction from the thread before Spring runs the after-commit callbacks.
+   * Otherwise a call from such a callback would reach the finished transaction and fail with a
+   * transient exception, and a retry would commit the work a second time.
    */
   private BoundTransaction unbind(DefaultTransactionStatus status) {
     TransactionSynchronizationManager.unbindResourceIfPossible(client);
@@ -150,7 +158,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     ((TransactionObject) status.getTransaction()).bound().setRollbackOnly();
   }
 
-  /** What Spring keeps for each call of a transactional method. */
+  /** The transaction object that Spring keeps for each call of a transactional method. */
   private static final class TransactionObject implements SmartTransactionObject, SavepointManager {
     private @Nullable BoundTransaction bound;
 

@@ -4,7 +4,7 @@ import io.varve.client.VarveException;
 import org.springframework.transaction.HeuristicCompletionException;
 import org.springframework.transaction.support.TransactionSynchronization;
 
-/** Makes a write once the transaction of another manager has committed. Used by one thread. */
+/** Performs a write after the transaction of another manager has committed. Not thread-safe. */
 final class WriteAfterCommit implements TransactionSynchronization {
   private final Runnable write;
   private boolean isAttempted;
@@ -13,7 +13,10 @@ final class WriteAfterCommit implements TransactionSynchronization {
     this.write = write;
   }
 
-  /** Spring passes an exception of this callback to the caller of the transaction. */
+  /**
+   * Performs the write. Spring passes an exception from this callback on to the caller of the
+   * transaction.
+   */
   @Override
   public void afterCommit() {
     isAttempted = true;
@@ -26,8 +29,9 @@ final class WriteAfterCommit implements TransactionSynchronization {
   }
 
   /**
-   * Spring skips {@link #afterCommit} if another such callback has thrown, or has registered this
-   * one.
+   * Performs the write if Spring has skipped {@link #afterCommit}. Spring skips that method if
+   * another after-commit callback has thrown, or if this synchronization was registered by such a
+   * callback.
    */
   @Override
   public void afterCompletion(int status) {

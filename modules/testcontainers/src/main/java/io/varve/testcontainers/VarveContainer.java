@@ -7,13 +7,18 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A throwaway Varve server for tests, with an empty store and no authentication. If the container
- * engine runs on this machine, the port is published on loopback only.
+ * A Testcontainers container that runs a disposable Varve server for tests. The server starts with
+ * an empty store, and requires no authentication. If the container engine runs on this machine, the
+ * port is published only on the loopback interface.
  */
 public final class VarveContainer extends GenericContainer<VarveContainer> {
   private static final int PORT = 8080;
 
-  /** A container of this image, for a test to start. */
+  /**
+   * Creates a container from the given image. The container is not started yet.
+   *
+   * @param image the name and the tag of a Varve image
+   */
   public VarveContainer(String image) {
     super(DockerImageName.parse(image));
     withExposedPorts(PORT);
@@ -28,7 +33,11 @@ public final class VarveContainer extends GenericContainer<VarveContainer> {
     }
   }
 
-  /** Where the server listens, for {@code VarveClient.connect}. */
+  /**
+   * Returns the URI of the running server, which you can pass to {@code VarveClient.connect}.
+   *
+   * @throws IllegalStateException if the container has not been started
+   */
   public URI uri() {
     return URI.create("http://" + getHost() + ":" + getMappedPort(PORT));
   }

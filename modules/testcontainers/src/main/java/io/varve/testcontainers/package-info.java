@@ -1,3 +1,3 @@
-/** Varve in a container, for tests of the programs that use it. */
+/** Runs a Varve server in a container, for integration tests of applications that use Varve. */
 @org.jspecify.annotations.NullMarked
 package io.varve.testcontainers;

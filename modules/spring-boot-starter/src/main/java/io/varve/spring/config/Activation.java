@@ -11,9 +11,10 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Decides which parts of a document count, as Spring Boot does for a file.
+ * Decides which documents of a multi-document value are active, by the same rules that Spring Boot
+ * applies to a configuration file.
  *
- * @param profiles the active profiles; the last one wins
+ * @param profiles the active profiles; a later profile overrides an earlier profile
  */
 record Activation(List<String> profiles, CloudPlatform platform) {
   static final String PREFIX = "spring.config.activate.";

@@ -3,17 +3,25 @@ package io.varve.spring.config;
 import java.util.List;
 import java.util.Set;
 
-/** What Spring Cloud adds to a change of properties, if the application has Spring Cloud. */
+/**
+ * The part of a configuration refresh that depends on whether the application uses Spring Cloud.
+ */
 interface BeanRefresher {
   /** Runs {@code work} while no other refresh runs. */
   void exclusively(Runnable work);
 
-  /** Returns the names of the beans that {@link #refresh} discards, to be created anew. */
+  /**
+   * Returns the names of the refresh-scoped beans, which {@link #refresh} discards so that they are
+   * created again.
+   */
   List<String> scopedBeans();
 
   /** Announces the names of changed properties, and discards the scoped beans. */
   void refresh(Set<String> changed);
 
-  /** Calls {@code listener} when others refresh the environment, before they refresh beans. */
+  /**
+   * Registers a listener that is called when other code has refreshed the environment, before that
+   * code refreshes any beans.
+   */
   void onOtherRefresh(Runnable listener);
 }

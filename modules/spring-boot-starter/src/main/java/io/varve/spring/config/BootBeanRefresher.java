@@ -3,7 +3,10 @@ package io.varve.spring.config;
 import java.util.List;
 import java.util.Set;
 
-/** For an application without Spring Cloud. */
+/**
+ * The refresher for an application without Spring Cloud. It only keeps refreshes from overlapping,
+ * because such an application has no refresh scope and no refresh events.
+ */
 final class BootBeanRefresher implements BeanRefresher {
 
   @Override

@@ -12,8 +12,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
- * Publishes the event and discards the beans as Spring Cloud's {@code /actuator/refresh} does, but
- * reads no configuration. So the beans get the values that were checked.
+ * The refresher for an application with Spring Cloud. Like {@code /actuator/refresh}, it publishes
+ * the change event and discards the refresh-scoped beans. Unlike that endpoint, it does not read
+ * the configuration again, so the beans get exactly the values that were validated.
  */
 final class CloudBeanRefresher
     implements BeanRefresher, ApplicationListener<EnvironmentChangeEvent>, Ordered {
@@ -22,7 +23,10 @@ final class CloudBeanRefresher
   private final RefreshScope scope;
   private volatile Runnable listener = () -> {};
 
-  /** Its source is not the context, so Spring Cloud's rebinder ignores it. */
+  /**
+   * The change event that this class publishes. Spring Cloud's rebinder ignores this event, because
+   * the source of the event is not the application context.
+   */
   private static final class OwnEvent extends EnvironmentChangeEvent {
     private static final long serialVersionUID = 1L;
 
@@ -40,7 +44,7 @@ final class CloudBeanRefresher
 
   @Override
   public void exclusively(Runnable work) {
-    synchronized (other) { // its own methods are synchronized
+    synchronized (other) { // ContextRefresher synchronizes on itself too
       work.run();
     }
   }

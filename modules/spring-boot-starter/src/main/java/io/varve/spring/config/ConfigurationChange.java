@@ -20,13 +20,18 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySourcesPropertyResolver;
 
 /**
- * The properties of an application before and after a change. Neither environment is in use.
+ * The properties of an application before and after a change. Both environments are copies that the
+ * application does not use.
  *
- * @param names the properties whose values differ, also through placeholders
+ * @param names the names of the properties whose values differ, including properties that change
+ *     through a placeholder
  */
 record ConfigurationChange(
     ConfigurableEnvironment before, ConfigurableEnvironment after, Set<String> names) {
-  /** Describes what happens if {@code next} replaces the property source of the same name. */
+  /**
+   * Computes the change that results if {@code next} replaces the property source that has the same
+   * name.
+   */
   static ConfigurationChange of(ConfigurableEnvironment environment, PropertySource<?> next) {
     ConfigurableEnvironment before = copy(environment);
     ConfigurableEnvironment after = copy(environment);
@@ -49,7 +54,10 @@ record ConfigurationChange(
     return copy;
   }
 
-  /** Leaves out the sources that list no names, since one of them invents random values. */
+  /**
+   * Returns the resolved values of all properties. Sources that cannot list their property names
+   * are ignored, because one such source generates random values.
+   */
   private static Map<String, @Nullable String> values(ConfigurableEnvironment environment) {
     MutablePropertySources listed = new MutablePropertySources();
     Set<String> names = new HashSet<>();

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-/** Reloads the configuration, in a thread of its own, whenever its keys may have changed. */
+/** Reloads the configuration in a dedicated thread whenever the imported keys may have changed. */
 final class ConfigurationWatcher implements AutoCloseable {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -25,13 +25,19 @@ final class ConfigurationWatcher implements AutoCloseable {
   private final Thread thread = new Thread(this::run, "varve-configuration");
   private final Semaphore changes = new Semaphore(0);
 
-  /** They only signal changes: a commit may span several of them, so a reload reads all anew. */
+  /**
+   * The caches serve only to signal changes. A reload reads all prefixes from the server again,
+   * because one commit may span several caches.
+   */
   private final Map<String, RangeCache> caches = new HashMap<>();
 
   private volatile boolean isConnected;
   private volatile boolean isClosed;
 
-  /** {@code reload} returns the prefixes to watch, or throws if it has not read them. */
+  /**
+   * Creates a watcher. The function {@code reload} reloads the configuration and returns the
+   * prefixes to watch, or throws if it cannot read the keys.
+   */
   ConfigurationWatcher(VarveClient client, Supplier<Set<String>> reload) {
     this.client = client;
     this.reload = reload;
@@ -42,7 +48,10 @@ final class ConfigurationWatcher implements AutoCloseable {
     thread.start();
   }
 
-  /** Whether a commit would arrive now. */
+  /**
+   * Returns whether the watches of all prefixes are connected, so that a commit would be noticed
+   * now.
+   */
   boolean isConnected() {
     return isConnected;
   }
@@ -59,8 +68,8 @@ final class ConfigurationWatcher implements AutoCloseable {
         changes.drainPermits();
         boolean wasConnected = isConnected;
         isConnected = !caches.isEmpty() && caches.values().stream().allMatch(RangeCache::isCurrent);
-        // A cache that begins empty signals nothing, though its last key may just have been
-        // deleted.
+        // Reload after connecting too, because a cache that starts empty signals no change even if
+        // the last key of its prefix has just been deleted.
         isStale = hasFailed || isSignaled || (isConnected && !wasConnected);
       }
     } catch (InterruptedException e) {

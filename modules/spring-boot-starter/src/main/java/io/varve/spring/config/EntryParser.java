@@ -24,12 +24,16 @@ import org.springframework.core.io.ByteArrayResource;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * Turns the entries below one prefix into properties. An entry is a YAML or properties document if
- * its key is directly below the prefix, and is {@code data} or has the extension of such a file.
- * Any other entry is one property.
+ * Converts the entries below one prefix into properties. An entry is parsed as a YAML or properties
+ * document if its key is directly below the prefix, and the key is either named {@code data} or
+ * ends in {@code .yml}, {@code .yaml} or {@code .properties}. Every other entry becomes a single
+ * property.
  */
 record EntryParser(String prefix, Activation activation) {
-  /** Spring Cloud Consul keeps a document under this key, and its name does not tell the format. */
+  /**
+   * The key under which Spring Cloud Consul keeps a document. The name of this key does not reveal
+   * the format of the document.
+   */
   private static final String DATA = "data";
 
   private static final Pattern DOCUMENT =
@@ -43,7 +47,10 @@ record EntryParser(String prefix, Activation activation) {
     }
   }
 
-  /** Returns the documents, then those of the profiles, then the single keys; the last one wins. */
+  /**
+   * Returns the general documents, then the profile-specific documents, and then the single keys. A
+   * later source overrides an earlier source.
+   */
   List<PropertySource<?>> parse(List<VarveEntry> entries) throws InvalidConfigurationException {
     List<PropertySource<?>> sources = new ArrayList<>();
     Map<String, List<PropertySource<?>>> byProfile = new LinkedHashMap<>();
@@ -119,7 +126,10 @@ record EntryParser(String prefix, Activation activation) {
         .anyMatch(ASSIGNMENT.asMatchPredicate());
   }
 
-  /** Spring Boot reads properties as ISO 8859-1, so all other characters are escaped. */
+  /**
+   * Parses a properties document. Non-ASCII characters are escaped first, because Spring Boot reads
+   * properties as ISO 8859-1.
+   */
   private static List<PropertySource<?>> loadProperties(String key, String text)
       throws IOException {
     String ascii =
@@ -136,7 +146,7 @@ record EntryParser(String prefix, Activation activation) {
     List<PropertySource<?>> documents =
         new YamlPropertySourceLoader().load(key, resource(key, text));
     for (PropertySource<?> document : documents) {
-      // That is how Spring reports a scalar or a list at the top.
+      // Spring uses the property name "document" if the top level is a scalar or a list.
       if (Arrays.stream(((MapPropertySource) document).getPropertyNames())
           .allMatch(Pattern.compile("document(\\[.*)?").asMatchPredicate())) {
         throw new InvalidConfigurationException(

@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
-/** The properties of one import, as they were read at the start. */
+/** The properties of one import, as they were read at startup. */
 final class ImportedPropertySource extends LayeredPropertySource {
   private final VarveConfigDataResource resource;
   private final @Nullable Long revision;
 
-  /** {@code revision} is null if nothing was read. */
+  /** Creates the source. {@code revision} is null if nothing was read from the server. */
   ImportedPropertySource(
       VarveConfigDataResource resource, @Nullable Long revision, List<PropertySource<?>> layers) {
     super("varve:" + resource.prefix(), layers);
@@ -23,7 +23,7 @@ final class ImportedPropertySource extends LayeredPropertySource {
     return new ImportedPropertySource(resource, null, List.of());
   }
 
-  /** Returns the imports of an environment; an earlier one overrides a later one. */
+  /** Returns the imports of an environment. An earlier import overrides a later import. */
   static List<ImportedPropertySource> allOf(ConfigurableEnvironment environment) {
     return environment.getPropertySources().stream()
         .filter(ImportedPropertySource.class::isInstance)

@@ -2,7 +2,10 @@ package io.varve.spring.config;
 
 import java.util.Objects;
 
-/** A configuration that the application cannot use. The message has no stored value. */
+/**
+ * Thrown when the application cannot use a configuration. The message never contains a stored
+ * value.
+ */
 final class InvalidConfigurationException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -7,13 +7,14 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Several property sources as one, so that they can be replaced in one step. Spring Boot still
- * binds them as separate sources: a list in an upper layer replaces that of a lower layer whole.
+ * Combines several property sources into one source, so that all of them can be replaced in one
+ * step. Spring Boot still binds the layers as separate sources, so a list in an upper layer
+ * completely replaces the same list in a lower layer.
  */
 class LayeredPropertySource extends CompositePropertySource {
   private final ConfigurableEnvironment layers = new AbstractEnvironment() {};
 
-  /** An earlier one of {@code sources} overrides a later one. */
+  /** Creates the source. An earlier element of {@code sources} overrides a later element. */
   LayeredPropertySource(String name, List<PropertySource<?>> sources) {
     super(name);
     for (PropertySource<?> source : sources) {
@@ -22,7 +23,10 @@ class LayeredPropertySource extends CompositePropertySource {
     }
   }
 
-  /** Spring Boot's binder descends into a property source whose source is an environment. */
+  /**
+   * Returns the layers as an environment, because Spring Boot's binder descends into a property
+   * source whose underlying source is an environment.
+   */
   @Override
   public final Object getSource() {
     return layers;

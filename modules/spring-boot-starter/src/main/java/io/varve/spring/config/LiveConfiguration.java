@@ -21,11 +21,12 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Keeps the imported properties of a running application current. Thread-safe.
+ * Keeps the imported properties of a running application up to date. Thread-safe.
  *
- * <p>One immutable property source holds all imports, and each change replaces it whole. So the
- * environment shows a commit whole or not at all, also if the commit spans imports. The sources of
- * the single imports stay, empty, to mark their places. See ADR 43.
+ * <p>A single immutable property source holds all imports, and each change replaces that source as
+ * a whole. The environment therefore never shows part of a commit, even if the commit spans several
+ * imports. The property sources of the individual imports remain in the environment as empty
+ * markers of their positions. See ADR 43.
  */
 final class LiveConfiguration implements SmartLifecycle {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);
@@ -38,10 +39,13 @@ final class LiveConfiguration implements SmartLifecycle {
   private final boolean isWatching;
   private final List<VarveConfigDataResource> imports;
 
-  /** The properties in force. Changed only while other refreshes are excluded. */
+  /** The properties that are in effect. This field changes only while no other refresh can run. */
   private volatile Map<VarveConfigDataResource, List<PropertySource<?>>> layers;
 
-  /** The entries that were last accepted or rejected, so that neither happens twice. */
+  /**
+   * The entries that were last accepted or rejected. They are kept so that the same entries are not
+   * processed twice.
+   */
   private volatile Map<String, List<VarveEntry>> examined = Map.of();
 
   private volatile Status status;
@@ -49,10 +53,11 @@ final class LiveConfiguration implements SmartLifecycle {
   private volatile boolean isRunning;
 
   /**
-   * What is in force.
+   * Describes the configuration that is in effect.
    *
-   * @param revision null if Varve has not been reached yet
-   * @param rejection why the newest configuration is not in force; null if it is
+   * @param revision the revision of that configuration; null if Varve has not been reached yet
+   * @param rejection the reason why the newest configuration is not in effect; null if the newest
+   *     configuration is in effect
    */
   record Status(@Nullable Long revision, @Nullable Rejection rejection) {}
 
@@ -87,7 +92,9 @@ final class LiveConfiguration implements SmartLifecycle {
     return status;
   }
 
-  /** Whether a commit would reach this application now. */
+  /**
+   * Returns whether the application is connected to Varve, so that it would receive a commit now.
+   */
   boolean isFollowing() {
     ConfigurationWatcher current = watcher;
     return current != null && current.isConnected();
@@ -119,7 +126,10 @@ final class LiveConfiguration implements SmartLifecycle {
     }
   }
 
-  /** Spring Cloud has imported the keys again, unchecked. That is undone, and then done here. */
+  /**
+   * Handles a refresh by Spring Cloud, which has imported the keys again without validating them.
+   * This method discards that import, and reloads the keys with validation.
+   */
   private void joinOtherRefresh() {
     takeOverImports();
     examined = Map.of();
@@ -130,7 +140,10 @@ final class LiveConfiguration implements SmartLifecycle {
     }
   }
 
-  /** Includes the sources between the imports, such as the file of a profile, to keep the order. */
+  /**
+   * Combines all imports into one property source. The result includes any sources that lie between
+   * the imports, such as the file of a profile, so that the order of precedence is preserved.
+   */
   private PropertySource<?> combine(
       Map<VarveConfigDataResource, List<PropertySource<?>>> byImport) {
     List<PropertySource<?>> combined = new ArrayList<>();
@@ -147,7 +160,10 @@ final class LiveConfiguration implements SmartLifecycle {
     return new LayeredPropertySource(SOURCE_NAME, combined);
   }
 
-  /** Reads while other refreshes are excluded, so that an older state never follows a newer one. */
+  /**
+   * Reads and applies the configuration while no other refresh can run, so that an older state
+   * never replaces a newer state.
+   */
   private Set<String> reload(VarveClient client) {
     Set<String> prefixes = new HashSet<>();
     refresher.exclusively(

@@ -30,7 +30,10 @@ record LogLevels(Map<String, LogLevel> byName) {
     }
   }
 
-  /** Sets the levels that differ from {@code earlier}. A logger without one inherits its level. */
+  /**
+   * Sets the levels that differ from {@code earlier}. A logger whose level was removed inherits the
+   * level of its parent again.
+   */
   void apply(LogLevels earlier, ConfigurableApplicationContext context) {
     LoggingSystem system = context.getBeanProvider(LoggingSystem.class).getIfAvailable();
     LoggerGroups groups =

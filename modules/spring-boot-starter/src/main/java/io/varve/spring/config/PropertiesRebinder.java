@@ -15,10 +15,11 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Gives changed properties to the singletons with {@code @ConfigurationProperties}.
+ * Applies changed properties to the singleton beans that have {@code @ConfigurationProperties}.
  *
- * <p>Spring Cloud's rebinder is not used, because it binds all beans and its versions differ: 4.3
- * keeps removed values, and 5.0.5 also resets the values that a {@code @Bean} method has set.
+ * <p>Spring Cloud's rebinder is not used, because it rebinds every bean and because its versions
+ * behave differently. Version 4.3 keeps removed values, and version 5.0.5 also resets the values
+ * that a {@code @Bean} method has set.
  */
 final class PropertiesRebinder {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);
@@ -31,7 +32,10 @@ final class PropertiesRebinder {
     this.binder = binder;
   }
 
-  /** A resource, such as a pool of connections, takes its settings only before it is opened. */
+  /**
+   * Returns whether a bean can be rebound in place. A closeable resource, such as a connection
+   * pool, cannot be rebound, because it reads its settings only before it is opened.
+   */
   boolean canRebind(ConfigurationPropertiesBean bean) {
     Object instance = Objects.requireNonNull(bean.getInstance());
     List<String> excluded =
@@ -53,8 +57,8 @@ final class PropertiesRebinder {
     context.getAutowireCapableBeanFactory().destroyBean(target);
     resetRemoved(bean, target, change);
     try {
-      // Spring Boot's binder remembers which prefixes had no properties, and then skips each class
-      // that has no default constructor.
+      // Bind here first, because Spring Boot's binder remembers which prefixes had no properties,
+      // and for such a prefix skips a class that has no default constructor.
       binder.bind(bean, Bindable.ofInstance(target), change.after());
     } catch (BindException e) {
       log.debug("Only Spring Boot's binder can bind " + bean.getName() + ".", e);

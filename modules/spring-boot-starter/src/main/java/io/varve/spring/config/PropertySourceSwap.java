@@ -14,7 +14,10 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
-/** Replaces a property source of a running application, unless its beans cannot take the change. */
+/**
+ * Replaces a property source of a running application, unless the application's beans cannot accept
+ * the new values.
+ */
 final class PropertySourceSwap {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);
 
@@ -31,11 +34,12 @@ final class PropertySourceSwap {
   }
 
   /**
-   * Puts {@code next} in the place of the source with its name, and refreshes the beans. The caller
-   * must exclude other refreshes.
+   * Replaces the property source that has the same name as {@code next}, and refreshes the beans.
+   * The caller must ensure that no other refresh runs.
    *
    * @return the names of the properties that have changed
-   * @throws InvalidConfigurationException if the earlier source stays in force
+   * @throws InvalidConfigurationException if the new values are rejected, in which case the
+   *     previous source stays in effect
    */
   Set<String> swap(PropertySource<?> next) throws InvalidConfigurationException {
     MutablePropertySources sources = context.getEnvironment().getPropertySources();
@@ -44,8 +48,9 @@ final class PropertySourceSwap {
       sources.replace(next.getName(), next);
       return change.names();
     }
-    // A bean that another thread created during the swap would read some old and some new values.
-    // So all of them are created before, and afterwards, when this thread can wait for that.
+    // If another thread created a refresh-scoped bean during the swap, the bean could read a mix of
+    // old and new values. This thread therefore creates all such beans before the swap, and again
+    // after the swap.
     List<String> scoped = refresher.scopedBeans().stream().filter(this::tryCreate).toList();
     List<ConfigurationPropertiesBean> affected = affectedBy(change);
     for (ConfigurationPropertiesBean bean : affected) {
@@ -70,7 +75,7 @@ final class PropertySourceSwap {
     return change.names();
   }
 
-  /** Returns what puts the new levels in force. */
+  /** Validates the new log levels, and returns the action that applies them. */
   private Runnable checkLogLevels(ConfigurationChange change) throws InvalidConfigurationException {
     LogLevels before = LogLevels.of(change.before());
     LogLevels after = LogLevels.of(change.after());
@@ -82,7 +87,7 @@ final class PropertySourceSwap {
       context.getBean(beanName);
       return true;
     } catch (BeansException e) {
-      return false; // it fails without the change, too
+      return false; // the bean fails even without the change
     }
   }
 
@@ -132,7 +137,10 @@ final class PropertySourceSwap {
             + " @RefreshScope.");
   }
 
-  /** The message of the failure may quote a value, which may be a secret. */
+  /**
+   * Describes a failure without quoting its message, because the message may contain a secret
+   * value.
+   */
   private static String explain(RuntimeException failure) {
     log.debug("A bean has refused the configuration.", failure);
     String who =

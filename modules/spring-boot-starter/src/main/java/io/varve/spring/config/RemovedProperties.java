@@ -9,8 +9,8 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * Sets removed properties of a bean back to their defaults. Spring Boot binds only the properties
- * that exist, so a bean would keep the value of a deleted key.
+ * Resets the removed properties of a bean to their defaults. Without this reset, a bean would keep
+ * the value of a deleted key, because Spring Boot binds only the properties that exist.
  */
 final class RemovedProperties {
   private RemovedProperties() {}

@@ -15,9 +15,10 @@ import java.util.Map;
 import org.springframework.core.env.PropertySource;
 
 /**
- * The keys of some imports, all at one revision.
+ * The entries of several imports, all read at the same revision.
  *
- * @param entriesByPrefix has each prefix that the token may read, also if it has no keys
+ * @param entriesByPrefix the entries of each prefix that the token may read, including prefixes
+ *     that have no keys
  */
 record StoredConfiguration(long revision, Map<String, List<VarveEntry>> entriesByPrefix) {
   private static final ClientTransactionOptions READ_ONLY =
@@ -33,7 +34,8 @@ record StoredConfiguration(long revision, Map<String, List<VarveEntry>> entriesB
           try {
             entries.put(prefix, snapshot.scan(Scan.prefix(prefix)).toList());
           } catch (ForbiddenException e) {
-            // An application that keeps no keys for a profile needs no right to them.
+            // An application that stores no keys for a profile does not need access to the prefix
+            // of that profile.
             if (prefix.equals(resource.prefix())) {
               throw e;
             }
@@ -48,7 +50,7 @@ record StoredConfiguration(long revision, Map<String, List<VarveEntry>> entriesB
     return entriesByPrefix.values().stream().anyMatch(entries -> !entries.isEmpty());
   }
 
-  /** Returns the properties of one import; an earlier source overrides a later one. */
+  /** Returns the property sources of one import. An earlier source overrides a later source. */
   List<PropertySource<?>> propertySources(VarveConfigDataResource resource)
       throws InvalidConfigurationException {
     List<PropertySource<?>> sources = new ArrayList<>();

@@ -44,11 +44,15 @@ import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * Binds properties to throwaway objects, as Spring Boot binds them to beans. So a bad value is
- * found before any part of the application sees it.
+ * Binds properties to objects in the same way as Spring Boot binds them to beans. The check methods
+ * bind to throwaway objects, so that an invalid value is found before any part of the application
+ * sees the value. {@link PropertiesRebinder} also uses this class to bind the real beans.
  */
 final class TrialBinder {
-  /** Spring Boot has this bean if the application has Jakarta Validation. */
+  /**
+   * The name of the validator bean that Spring Boot creates if Jakarta Validation is on the class
+   * path.
+   */
   private static final String BEAN_VALIDATOR = "defaultValidator";
 
   private final ConfigurableApplicationContext context;
@@ -68,12 +72,15 @@ final class TrialBinder {
     }
   }
 
-  /** Checks that each {@code @Value} of a bean can take the new values. Creates no bean. */
+  /**
+   * Checks that each {@code @Value} of a bean can accept the new values, without creating the bean.
+   */
   void checkValues(String beanName, ConfigurationChange change)
       throws InvalidConfigurationException {
     for (TypeDescriptor target : injectionPoints(beanName)) {
       Value value = target.getAnnotation(Value.class);
-      // An expression may call other beans, so only the bean's creation evaluates it.
+      // Expressions are skipped, because they may call other beans. They are evaluated only when
+      // the bean is created.
       if (value != null
           && !value.value().contains("#{")
           && newFailure(change, environment -> convert(value, target, environment)) != null) {
@@ -89,7 +96,11 @@ final class TrialBinder {
     }
   }
 
-  /** A trial that fails with the values in force, too, says nothing about the new values. */
+  /**
+   * Returns the failure of a trial with the new values, or null if the trial succeeds. A failure is
+   * ignored if the trial also fails with the current values, because the new values are then not
+   * the cause.
+   */
   private static @Nullable RuntimeException newFailure(
       ConfigurationChange change, Consumer<ConfigurableEnvironment> trial) {
     RuntimeException failure = failure(trial, change.after());
@@ -113,7 +124,7 @@ final class TrialBinder {
     if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
       return bind(bean, Bindable.of(type), environment);
     }
-    // The method that creates a resource may also open it.
+    // The bean method of a resource is not called, because the method may also open the resource.
     Object fresh =
         instance instanceof AutoCloseable
             ? BeanUtils.instantiateClass(type)
@@ -178,7 +189,9 @@ final class TrialBinder {
     }
   }
 
-  /** Returns the fields of a bean, and the parameters of all that creates or sets up the bean. */
+  /**
+   * Returns the fields of a bean, and the parameters of its constructors and its factory method.
+   */
   private List<TypeDescriptor> injectionPoints(String beanName) {
     List<TypeDescriptor> points = new ArrayList<>();
     Consumer<Executable> addParameters =
@@ -200,7 +213,10 @@ final class TrialBinder {
     return points;
   }
 
-  /** Spring's own messages quote the value, which may be a secret. */
+  /**
+   * Describes a binding failure. Spring's own messages are not used, because they quote the value,
+   * which may be a secret.
+   */
   private static String explain(RuntimeException failure, ConfigurationPropertiesBean bean) {
     String prefix = bean.getAnnotation().prefix();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -12,8 +12,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.ContextAnnotationAutowireCandidateResolver;
 
 /**
- * Creates a second object of a bean as the application has created the first, by its constructor or
- * its {@code @Bean} method, but does not bind or initialize it. So that object has the defaults.
+ * Creates a second instance of a bean through the same constructor or {@code @Bean} method as the
+ * application, but neither binds nor initializes the instance. The instance therefore has the
+ * bean's default values.
  */
 @SuppressWarnings("serial") // never serialized
 final class UnboundBeanFactory extends DefaultListableBeanFactory {
@@ -21,7 +22,10 @@ final class UnboundBeanFactory extends DefaultListableBeanFactory {
     super(application);
   }
 
-  /** Throws {@link BeansException} if the object cannot be created. */
+  /**
+   * Creates an unbound instance of a bean. Throws {@link BeansException} if the instance cannot be
+   * created.
+   */
   static Object create(ConfigurableApplicationContext context, String beanName) {
     ConfigurableListableBeanFactory application = context.getBeanFactory();
     var factory = new UnboundBeanFactory(application);

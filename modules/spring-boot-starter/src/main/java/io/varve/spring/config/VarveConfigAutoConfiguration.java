@@ -20,8 +20,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Keeps the properties of {@code spring.config.import=varve:PREFIX} current, and shows their
- * revision in {@code /actuator/info}.
+ * Auto-configuration that keeps the properties imported with {@code
+ * spring.config.import=varve:PREFIX} up to date while the application runs. It also shows the
+ * revision of these properties in {@code /actuator/info}.
  */
 @AutoConfiguration(afterName = "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration")
 @Conditional(VarveConfigAutoConfiguration.OnImport.class)

@@ -13,7 +13,7 @@ import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 import org.springframework.boot.logging.DeferredLogFactory;
 
-/** Reads the keys of one import at the start. {@link LiveConfiguration} follows their changes. */
+/** Reads the keys of one import at startup. {@link LiveConfiguration} applies later changes. */
 final class VarveConfigDataLoader implements ConfigDataLoader<VarveConfigDataResource> {
   private final Log log;
 
@@ -30,7 +30,8 @@ final class VarveConfigDataLoader implements ConfigDataLoader<VarveConfigDataRes
       throw new VarveStartupException("Cannot import " + resource + ". " + e.reason(), e);
     } catch (VarveException e) {
       String failure = "Cannot import " + resource + ". " + e.problem();
-      // Waiting does not mend a refused token, so defaults would replace what is stored for good.
+      // A refused token stops the startup even for an optional import, because waiting would not
+      // help and the application would run on its defaults permanently.
       boolean isRefused = e instanceof UnauthenticatedException || e instanceof ForbiddenException;
       if (!resource.mayBeMissing() || isRefused || !e.problem().retryable()) {
         throw new VarveStartupException(failure, e);

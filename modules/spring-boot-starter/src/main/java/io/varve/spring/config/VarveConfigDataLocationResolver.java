@@ -26,7 +26,7 @@ final class VarveConfigDataLocationResolver
     return location.hasPrefix(SCHEME);
   }
 
-  /** Waits for the profiles, which may name another server. */
+  /** Resolves nothing yet, because an active profile may name a different server. */
   @Override
   public List<VarveConfigDataResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
@@ -55,7 +55,10 @@ final class VarveConfigDataLocationResolver
             name -> bundle(binder, name)));
   }
 
-  /** The bean with the bundles does not exist yet. */
+  /**
+   * Builds an SSL bundle from its properties, because the bean that provides the bundles does not
+   * exist yet.
+   */
   private static SslBundle bundle(Binder binder, String name) {
     SslProperties.Bundles bundles =
         binder.bindOrCreate("spring.ssl", SslProperties.class).getBundle();

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.ssl.SslBundle;
 
-/** The keys that a location {@code varve:PREFIX} names. Equal prefixes are imported once. */
+/**
+ * The keys that a location {@code varve:PREFIX} refers to. Locations with the same prefix are
+ * imported only once.
+ */
 final class VarveConfigDataResource extends ConfigDataResource {
   private final String prefix;
   private final Activation activation;
@@ -18,7 +21,7 @@ final class VarveConfigDataResource extends ConfigDataResource {
   private final VarveClientProperties connection;
   private final Function<String, SslBundle> bundles;
 
-  /** {@code prefix} ends with a slash. */
+  /** Creates the resource. {@code prefix} must end with a slash. */
   VarveConfigDataResource(
       String prefix,
       Activation activation,
@@ -37,7 +40,10 @@ final class VarveConfigDataResource extends ConfigDataResource {
     return prefix;
   }
 
-  /** Returns the prefix, and then that of each profile, named as Spring Cloud Consul names it. */
+  /**
+   * Returns the base prefix, followed by the prefix of each active profile. Profile prefixes are
+   * named as in Spring Cloud Consul.
+   */
   List<String> prefixes() {
     String stem = prefix.substring(0, prefix.length() - 1);
     return Stream.concat(

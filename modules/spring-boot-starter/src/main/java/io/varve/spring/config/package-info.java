@@ -1,4 +1,7 @@
-/** Imports configuration from Varve, and keeps it current while the application runs. */
+/**
+ * Imports configuration from Varve, and keeps that configuration up to date while the application
+ * runs.
+ */
 @NullMarked
 package io.varve.spring.config;
 

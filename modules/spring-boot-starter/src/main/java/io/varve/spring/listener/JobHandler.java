@@ -16,7 +16,8 @@ import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 
 /**
- * Runs a {@link ListenerMethod} for one delivery at a time, and ends that delivery. Thread-safe.
+ * Runs a {@link ListenerMethod} for a delivered job, and then acknowledges, fails or releases the
+ * job. Thread-safe.
  */
 final class JobHandler {
   private static final Log LOG = LogFactory.getLog(JobHandler.class);
@@ -33,12 +34,18 @@ final class JobHandler {
   private final ListenerMethod method;
   private final ObservationRegistry observations;
 
-  /** Not a bean, because the application's manager may be that of a database. */
+  /**
+   * The handler has its own transaction manager, because the application's manager bean may belong
+   * to a database.
+   */
   private final VarveTransactionManager transactions;
 
   private final VarveTemplate template;
 
-  /** The class of the last failure. A dependency that is down fails every job in the same way. */
+  /**
+   * The class of the last failure. A repeated failure is logged without its stack trace, because an
+   * unavailable dependency fails every job in the same way.
+   */
   private final AtomicReference<String> lastFailure = new AtomicReference<>("");
 
   JobHandler(
@@ -54,10 +61,11 @@ final class JobHandler {
     this.template = new VarveTemplate(client);
   }
 
-  /** Handles a job, and ends its delivery whatever the method does. */
+  /** Handles a job, and ends its delivery whether the listener method returns or throws. */
   @SuppressWarnings("try") // the scope only needs to be open
   void handle(QueueJob job) {
-    // A meter has the same tags while it is active as when it ends.
+    // All tags are set from the start, because a meter must have the same tags while it is active
+    // as when it ends.
     Observation observation =
         Observation.createNotStarted("varve.listener", observations)
             .contextualName(settings.queue() + " process")
@@ -73,7 +81,7 @@ final class JobHandler {
             (settings.isTransactional() ? runInTransaction(job) : run(job))
                 ? ACKNOWLEDGED
                 : RELEASED;
-      } catch (Throwable e) { // a thread that ended here would leave its queue without a consumer
+      } catch (Throwable e) { // the thread must survive, or the queue loses a consumer
         observation.error(e);
         outcome = fail(job, e);
       }
@@ -88,7 +96,10 @@ final class JobHandler {
     return job.acknowledge();
   }
 
-  /** Returns false if the commit has met a conflict or an outage, and the job is released. */
+  /**
+   * Runs the listener in a transaction. Returns false if the commit failed because of a conflict or
+   * an outage, in which case the job has been released.
+   */
   private boolean runInTransaction(QueueJob job) throws Throwable {
     var definition = new DefaultTransactionDefinition();
     definition.setName("@VarveListener " + settings.queue());
@@ -119,7 +130,7 @@ final class JobHandler {
     try {
       method.invoke(client, job);
     } finally {
-      boolean unused = Thread.interrupted(); // which would abort the requests that follow
+      boolean unused = Thread.interrupted(); // an interrupt would abort later requests
     }
   }
 

@@ -51,9 +51,10 @@ final class ListenerMethod {
   }
 
   /**
-   * Calls the method, and throws what it throws.
+   * Calls the method, and rethrows any exception from the method.
    *
-   * @throws RejectJobException if the value of the job does not fit its parameter
+   * @throws RejectJobException if the value of the job cannot be converted to the type of the
+   *     parameter
    */
   void invoke(VarveClient client, QueueJob job) throws Throwable {
     Object[] arguments =

@@ -17,7 +17,10 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of a listener on one queue, from one start until they have stopped. Thread-safe. */
+/**
+ * The threads of one listener on one queue. Each start of the listener creates a new instance.
+ * Thread-safe.
+ */
 final class ListenerThreads {
   private static final Log LOG = LogFactory.getLog(ListenerThreads.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -27,10 +30,16 @@ final class ListenerThreads {
   private final JobHandler handler;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-  /** Held while the consumer is opened, which can take long and so must not block a stop. */
+  /**
+   * Held while the consumer is being opened. This is a separate lock, because opening can take long
+   * and must not block a stop.
+   */
   private final ReentrantLock opening = new ReentrantLock();
 
-  /** The reason why no jobs can be taken, so that it is logged once; empty while they can. */
+  /**
+   * The reason why no jobs can be taken at present, kept so that the reason is logged only once.
+   * Empty while jobs can be taken.
+   */
   private final AtomicReference<String> problem = new AtomicReference<>("");
 
   @GuardedBy("this")
@@ -111,7 +120,10 @@ final class ListenerThreads {
     }
   }
 
-  /** Returns the consumer that the threads share. Once open, it outlasts outages by itself. */
+  /**
+   * Returns the consumer that the threads share, and opens it if necessary. An open consumer
+   * recovers from outages by itself.
+   */
   private QueueConsumer consumer() throws InterruptedException {
     opening.lockInterruptibly();
     try {
@@ -177,7 +189,7 @@ final class ListenerThreads {
     return ended.isDone();
   }
 
-  /** Takes no further jobs. The result completes when the running ones have ended. */
+  /** Stops taking jobs. The returned future completes when the running jobs have ended. */
   synchronized CompletableFuture<Boolean> stop() {
     if (!isStopped) {
       isStopped = true;
@@ -194,7 +206,8 @@ final class ListenerThreads {
   }
 
   /**
-   * Stops, gives the running jobs back without using up an attempt, and interrupts their threads.
+   * Stops taking jobs, returns the running jobs to the queue without counting an attempt, and
+   * interrupts their threads.
    */
   void abort() {
     Map<Thread, QueueJob> unfinished;

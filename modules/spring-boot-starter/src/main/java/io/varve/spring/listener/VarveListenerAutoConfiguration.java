@@ -11,8 +11,9 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Runs the methods with {@link VarveListener}. It applies without a client too, so that a listener
- * without one stops the start instead of doing nothing.
+ * Auto-configuration that runs the methods annotated with {@link VarveListener}. This configuration
+ * applies even if the application has no Varve client. A listener without a client then makes the
+ * startup fail, instead of silently handling no jobs.
  */
 @AutoConfiguration(after = VarveClientAutoConfiguration.class)
 public final class VarveListenerAutoConfiguration {
@@ -22,7 +23,8 @@ public final class VarveListenerAutoConfiguration {
       ConfigurableListableBeanFactory beans,
       ObjectProvider<VarveClient> clients,
       ObjectProvider<ObservationRegistry> observations) {
-    // The client is created first, so it is closed after the last job is given back.
+    // Getting the client here makes Spring close the client after the registry, and therefore after
+    // the last job has been returned to its queue.
     return new VarveListenerRegistry(
         beans, clients.getIfUnique(), observations.getIfUnique(() -> ObservationRegistry.NOOP));
   }

@@ -21,10 +21,12 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 
 /**
- * Finds the methods with {@link VarveListener}, and starts and stops their threads with the
- * application. A stop lets the running jobs end, for at most {@code
- * spring.lifecycle.timeout-per-shutdown-phase}. Jobs that still run when the application closes
- * return to their queues. Thread-safe.
+ * Finds the methods annotated with {@link VarveListener}, and starts and stops their threads
+ * together with the application. Thread-safe.
+ *
+ * <p>On shutdown, running jobs may continue for at most {@code
+ * spring.lifecycle.timeout-per-shutdown-phase}. Jobs that are still running after that time are
+ * returned to their queues.
  */
 public final class VarveListenerRegistry
     implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
@@ -35,7 +37,10 @@ public final class VarveListenerRegistry
   @GuardedBy("this")
   private final List<Listener> listeners = new ArrayList<>();
 
-  /** Also has the threads that are stopped, while they still run a job. */
+  /**
+   * The threads of the started listeners. The list includes stopped threads that are still running
+   * a job.
+   */
   @GuardedBy("this")
   private final List<ListenerThreads> started = new ArrayList<>();
 
@@ -69,7 +74,7 @@ public final class VarveListenerRegistry
           if (!(e.getCause() instanceof LinkageError)) {
             throw e;
           }
-          // The methods of this bean name a class that the application lacks.
+          // A method of this bean refers to a class that is not on the class path.
         }
       }
     }
@@ -106,7 +111,10 @@ public final class VarveListenerRegistry
     }
   }
 
-  /** Without a placeholder configurer, Spring leaves an unknown placeholder as it is. */
+  /**
+   * Returns the text, or throws if it still contains a placeholder. Without a placeholder
+   * configurer, Spring leaves an unknown placeholder unresolved.
+   */
   private static String resolved(@Nullable String text) {
     if (text == null || text.contains("${")) {
       throw new IllegalArgumentException("Cannot resolve " + text + ". Set that property.");
@@ -125,7 +133,7 @@ public final class VarveListenerRegistry
   }
 
   /**
-   * Starts the listeners of a queue, unless they run.
+   * Starts the listeners of a queue. Listeners that are already running are not affected.
    *
    * @throws IllegalArgumentException if the queue has no listener
    */
@@ -157,9 +165,10 @@ public final class VarveListenerRegistry
   }
 
   /**
-   * Stops the listeners of a queue from taking jobs, without waiting.
+   * Stops the listeners of a queue from taking further jobs. This method does not wait for the
+   * running jobs.
    *
-   * @return completes when their running jobs have ended
+   * @return a future that completes when the running jobs of these listeners have ended
    * @throws IllegalArgumentException if the queue has no listener
    */
   public synchronized CompletableFuture<Void> stop(String queue) {

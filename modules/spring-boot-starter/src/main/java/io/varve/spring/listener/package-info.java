@@ -1,4 +1,7 @@
-/** Runs the methods with {@link io.varve.spring.listener.VarveListener} for the jobs of queues. */
+/**
+ * Handles the jobs of queues with methods that are annotated with {@link
+ * io.varve.spring.listener.VarveListener}.
+ */
 @NullMarked
 package io.varve.spring.listener;
 
