@@ -33,14 +33,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Commands that operate a server, most of which need the role admin. */
+/**
+ * The commands that operate a server. Most of these commands require the role operator or admin.
+ */
 final class AdminCommands {
   private static final int HOT_KEYS = 10;
 
   /** Clears the terminal and moves the cursor to its upper left corner. */
   private static final byte[] CLEAR = "\033[H\033[2J".getBytes(StandardCharsets.US_ASCII);
 
-  /** The members of the status that {@code top} prints as JSON, as JSON pointers. */
+  /** The JSON pointers of the status fields that {@code top} includes in its JSON output. */
   private static final List<String> TOP =
       List.of(
           "/state",
@@ -175,7 +177,7 @@ final class AdminCommands {
       try {
         shown = topView(context.admin());
       } catch (VarveException e) {
-        // On a screen, top outlasts a restart of the server.
+        // A top that runs until it is interrupted keeps going while the server restarts.
         if (view == 1 || times != null || !printer.isText() || !e.retryable()) {
           throw e;
         }

@@ -23,16 +23,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Commands that show who changed a range, and why. They read the histories of its keys, which reach
- * further back than the commit log.
+ * The commands that show who changed a range, and why. These commands read the history of each key,
+ * because key histories reach further back than the commit log.
  */
 final class AuthorCommands {
-  /** How many commits {@code blame} remembers, so that it need not ask for each of their keys. */
+  /**
+   * How many commits {@code blame} caches, so that it does not need a request for every key of a
+   * commit.
+   */
   private static final int MAX_KNOWN_COMMITS = 10_000;
 
   private AuthorCommands() {}
 
-  /** A commit: one of its versions without the value, and the keys that it wrote. */
+  /**
+   * A commit, represented by one of its versions (without the value) and by the keys that the
+   * commit wrote.
+   */
   private record Commit(VarveVersion version, List<VarveKey> keys) {}
 
   @Command(
@@ -66,8 +72,9 @@ final class AuthorCommands {
   }
 
   /**
-   * Returns keys by the revision that last wrote or deleted them, for the {@code limit} newest of
-   * those revisions. No other key has a version among the {@code limit} newest commits.
+   * Groups keys by the revision that last wrote or deleted them, and returns the groups of the
+   * {@code limit} newest revisions. Only these keys can have a version in the {@code limit} newest
+   * commits.
    */
   private static NavigableMap<Long, List<VarveKey>> lastWritten(
       VarveClient client, Scan range, int limit) {
@@ -84,7 +91,10 @@ final class AuthorCommands {
     return keys;
   }
 
-  /** Adds the versions of a key up to {@code revision} that are among the newest commits. */
+  /**
+   * Adds a key to each commit in {@code newest} that wrote the key, going back from {@code
+   * revision}. The map keeps only the {@code limit} newest commits.
+   */
   private static void addVersions(
       VarveClient client,
       VarveKey key,
@@ -123,7 +133,10 @@ final class AuthorCommands {
                 .map(entry -> CommandOutput.blamed(entry, version(client, entry, known))));
   }
 
-  /** Returns a version of the commit that wrote an entry, or null if it was pruned meanwhile. */
+  /**
+   * Returns the version that has the author and the message of the commit that wrote an entry, or
+   * null if that version has been pruned in the meantime.
+   */
   private static @Nullable VarveVersion version(
       VarveClient client, VarveEntry entry, Map<Long, VarveVersion> known) {
     if (!known.containsKey(entry.revision())) {

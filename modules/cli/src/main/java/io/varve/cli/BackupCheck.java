@@ -7,30 +7,34 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads backups without a server, which needs the code of the server. Its methods throw a {@link
- * io.varve.cli.output.CommandException} if a backup is missing, damaged or unreachable.
+ * Reads backups without a running server. The implementation is in the server's jar, because it
+ * needs the server's code. The methods throw a {@link io.varve.cli.output.CommandException} if a
+ * backup is missing, damaged or unreachable.
  */
 public interface BackupCheck {
 
   /**
-   * Where a continuous backup is.
+   * The location of a continuous backup.
    *
    * @param endpoint the URL of an S3 server, or null for AWS
-   * @param region the region of the bucket, or null for that of the environment
+   * @param region the region of the bucket, or null to take the region from the environment
    */
   record Location(String url, @Nullable String endpoint, @Nullable String region) {}
 
-  /** Returns what a continuous backup can restore, in the form of {@code GET /v1/admin/backups}. */
+  /**
+   * Returns the periods that can be restored from a continuous backup, in the format of {@code GET
+   * /v1/admin/backups}.
+   */
   JsonNode list(Location location);
 
   /**
-   * Compares all that a restore could need with its checksums, and returns it as {@link #list}
-   * does.
+   * Verifies the checksums of every file that a restore could need, and returns the same result as
+   * {@link #list}.
    *
-   * @param bytesRead is told the size of each part that was read
+   * @param bytesRead receives the size of each part that was read
    */
   JsonNode verify(Location location, LongConsumer bytesRead);
 
-  /** Compares an archive with its checksums, and returns its manifest. */
+  /** Verifies the checksums of an archive, and returns the manifest of the archive. */
   JsonNode verifyArchive(InputStream archive) throws IOException;
 }

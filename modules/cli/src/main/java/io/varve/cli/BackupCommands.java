@@ -111,7 +111,10 @@ final class BackupCommands {
     return ExitCode.OK;
   }
 
-  /** Only a file that is complete, verified and durable gets the name. */
+  /**
+   * Downloads a backup to a temporary file, and gives the file its final name only after the file
+   * is complete, verified and synced.
+   */
   private static JsonNode save(CommandContext context, Path file, boolean force)
       throws IOException {
     requireWritable(file, force);
@@ -184,7 +187,7 @@ final class BackupCommands {
     var _ = printList(context, verified);
   }
 
-  /** Lists the backup at {@code location}, or that of the server if it is null. */
+  /** Lists the backup at {@code location}, or the server's own backup if the location is null. */
   private static ExitCode list(CommandContext context, BackupCheck.@Nullable Location location) {
     return printList(
         context,
@@ -193,7 +196,10 @@ final class BackupCommands {
             : context.backupCheck().list(location));
   }
 
-  /** Prints what is wrong, and then a line for each range that can be restored. */
+  /**
+   * Prints the error of the backup, if there is an error, and then a line for each range that can
+   * be restored.
+   */
   private static ExitCode printList(CommandContext context, JsonNode listing) {
     List<String> columns =
         List.of("storeId", "fromRevision", "fromTime", "toRevision", "toTime", "current");
@@ -286,7 +292,10 @@ final class BackupCommands {
     print(context, context.printer().isText() ? result.without("warnings") : result);
   }
 
-  /** Verifies the file first, which is faster than an upload, and tells what it contains. */
+  /**
+   * Uploads a backup file. The file is verified first, because verifying is faster than uploading
+   * and shows the user what the file contains.
+   */
   private static RestoreReport upload(
       CommandContext context, VarveAdmin admin, Path file, @Nullable String replaced)
       throws IOException {
@@ -301,7 +310,10 @@ final class BackupCommands {
     }
   }
 
-  /** Returns the id of the store to replace: {@code given}, or else the one that the user types. */
+  /**
+   * Returns the id of the store to replace. If {@code given} is null, the user is asked to type the
+   * id.
+   */
   private static String confirmed(CommandContext context, @Nullable String given) {
     if (given != null) {
       return given;

@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Shows on a terminal how many bytes are done, with a bar if their total is known. Thread-safe. */
+/**
+ * Shows the progress of a transfer in bytes on a terminal, with a bar if the total size is known.
+ * Thread-safe.
+ */
 final class ByteProgress implements TransferListener, AutoCloseable {
   private static final long INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
   private static final int BAR_WIDTH = 20;
@@ -20,7 +23,10 @@ final class ByteProgress implements TransferListener, AutoCloseable {
   private long doneBytes;
   private long totalBytes = -1;
 
-  /** Shows {@code label} at once: the first byte may take a while. */
+  /**
+   * Creates the display and shows {@code label} immediately, because the first byte may take a
+   * while.
+   */
   ByteProgress(ShellEnvironment shell, String label) {
     this.shell = shell;
     this.label = label;
@@ -42,7 +48,7 @@ final class ByteProgress implements TransferListener, AutoCloseable {
     }
   }
 
-  /** Counts further bytes of a total that may be -1. */
+  /** Adds {@code bytes} to the progress. {@code total} is -1 if the total size is unknown. */
   synchronized void add(long bytes, long total) {
     transferred(doneBytes + bytes, total);
   }

@@ -39,7 +39,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The command line: runs one command, and returns an exit code that tells how it ended. */
 @Command(
     name = "varve",
-    addMethodSubcommands = false, // they come last
+    addMethodSubcommands = false, // the commands of this class are added last
     description = "A transactional key-value store that keeps its past.",
     footer = {
       "",
@@ -66,15 +66,19 @@ public final class Cli {
 
   private static final String SERVE = "serve";
 
-  /** The scripts set this property, with which only {@code serve} starts a server. */
+  /**
+   * The system property that the launcher scripts set. If the property is true, only the command
+   * {@code serve} starts a server.
+   */
   private static final String REQUIRES_COMMAND = "io.varve.command";
 
-  /** In place of bytes that Java could not read in an argument. */
+  /** The character that Java substitutes for bytes of an argument that it cannot decode. */
   private static final char UNREADABLE = '\uFFFD';
 
   /**
-   * Completes keys, and leaves all else to picocli's function. It splits the line itself, because
-   * the shell also splits words at the colons of a URL.
+   * A shell function that completes keys, and delegates all other completions to picocli's
+   * function. The function splits the command line itself, because the shell would also split words
+   * at the colons of a URL.
    */
   private static final String KEY_COMPLETION =
       """
@@ -116,14 +120,18 @@ public final class Cli {
   }
 
   /**
-   * Runs a command without the server's classes, which starts sooner. {@code serve}, {@code check},
-   * {@code backup} and {@code restore} need the main class of the server's jar instead.
+   * Runs a command without loading the server's classes, which makes the command start faster. The
+   * commands {@code serve}, {@code check}, {@code backup} and {@code restore} need the main class
+   * of the server's jar instead.
    */
   public static void main(String[] arguments) {
     System.exit(run(arguments, null, null));
   }
 
-  /** Returns the settings if these arguments of the jar start a server, or else nothing. */
+  /**
+   * Returns the server settings if these command-line arguments ask to start a server, and
+   * otherwise an empty result.
+   */
   public static Optional<List<String>> serverSettings(String... arguments) {
     List<String> all = List.of(arguments);
     if (!all.isEmpty() && all.getFirst().equals(SERVE)) {
@@ -137,8 +145,8 @@ public final class Cli {
 
   /** Replaces {@code --config FILE} with Spring Boot's setting for it. */
   private static List<String> withConfigAsSetting(List<String> arguments) {
-    // The argument would replace the variable, with which the script and the image name their
-    // files.
+    // This argument overrides the environment variable in which the script and the image name their
+    // files, so the argument must include the variable's value.
     String usual = System.getenv().getOrDefault("SPRING_CONFIG_ADDITIONAL_LOCATION", "");
     String setting =
         "--spring.config.additional-location=" + (usual.isEmpty() ? "" : usual + ',') + "file:";
@@ -152,12 +160,18 @@ public final class Cli {
     return settings;
   }
 
-  /** Whether Spring Boot can use this argument. The name of each of its settings has a dot. */
+  /**
+   * Returns whether an argument is a Spring Boot setting. Except for {@code debug} and {@code
+   * trace}, the name of every setting contains a dot.
+   */
   private static boolean isSetting(String argument) {
     return argument.matches("(?s)--([^=]+\\.[^=]+|debug|trace)(=.*)?");
   }
 
-  /** Returns a part of the server's code, which is null if {@link #main} runs the command. */
+  /**
+   * Returns {@code part}, which is implemented by the server's code, or fails with a usage error if
+   * it is null. The part is null if the command was started through {@link #main}.
+   */
   static <T> T fromServerJar(@Nullable T part) {
     if (part == null) {
       throw new CommandException(
@@ -169,9 +183,9 @@ public final class Cli {
   /** Runs a command in this process, and returns its exit code. */
   public static int run(
       String[] arguments, @Nullable DirectoryCheck check, @Nullable BackupCheck backups) {
-    // A warning of the client is one line, like the other messages.
+    // Print each warning of the client on one line, like the other messages.
     System.setProperty("java.util.logging.SimpleFormatter.format", "%5$s%n");
-    // Spares picocli the search for classes that no option uses.
+    // These properties keep picocli from searching for classes that no option uses.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     return run(ShellEnvironment.ofProcess(), check, backups, arguments);
@@ -228,7 +242,10 @@ public final class Cli {
     return COMMANDS.stream().flatMap(group -> CommandLine.getCommandMethods(group, null).stream());
   }
 
-  /** Returns the command with this name, or none. Reads no annotations of later classes. */
+  /**
+   * Returns the command with this name, or an empty list. The search stops at the first match, so
+   * the annotations of later classes are not read.
+   */
   private static List<Method> commandNamed(String name) {
     return commandMethods()
         .filter(method -> names(method.getAnnotation(Command.class)).anyMatch(name::equals))
@@ -327,7 +344,10 @@ public final class Cli {
     return ExitCode.of(cause).code;
   }
 
-  /** Runs only if {@link #serverSettings} has refused the arguments. */
+  /**
+   * Reports an invalid argument. This method runs only if {@link #serverSettings} has refused the
+   * arguments.
+   */
   @Command(
       name = SERVE,
       description = "Starts the server.",

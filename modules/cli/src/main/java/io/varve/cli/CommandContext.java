@@ -20,7 +20,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that all commands have, and the client and the printer that follow from them. */
+/**
+ * Holds the options that all commands share, and creates the client and the printer from these
+ * options.
+ */
 final class CommandContext implements AutoCloseable {
   @Option(
       names = "--url",
@@ -94,7 +97,10 @@ final class CommandContext implements AutoCloseable {
     return client(true);
   }
 
-  /** Returns a client that skips the search for other nodes, since it would outlast the read. */
+  /**
+   * Returns a client that does not discover the other nodes, because the discovery would take
+   * longer than the single read.
+   */
   VarveClient clientForOneRead() {
     return client(false);
   }
@@ -140,7 +146,10 @@ final class CommandContext implements AutoCloseable {
     }
   }
 
-  /** Asks for consent to an effect that cannot be undone, and ends the command without it. */
+  /**
+   * Asks the user to confirm an effect that cannot be undone, and ends the command if the user does
+   * not confirm.
+   */
   void confirm(String effect) {
     if (!ask(effect + " Continue? [y/N] ").strip().matches("(?i)y|yes")) {
       throw new CommandException(

@@ -6,9 +6,12 @@ import java.io.PrintStream;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option of the commands that change many keys, and the question that it turns off. */
+/**
+ * The option {@code --yes} of the commands that change many keys, and the confirmation prompt that
+ * this option skips.
+ */
 final class ConfirmOption {
-  /** How many keys a question shows. */
+  /** The maximum number of keys that a confirmation prompt shows. */
   static final int SHOWN_KEYS = 20;
 
   @Option(
@@ -20,16 +23,19 @@ final class ConfirmOption {
     return isConfirmed;
   }
 
-  /** Whether a person can be asked, and has not confirmed already. */
+  /**
+   * Returns whether to prompt, which is the case if the command is interactive and {@code --yes}
+   * was not given.
+   */
   boolean asks(CommandContext context) {
     return !isConfirmed && context.shell().isInteractive();
   }
 
   /**
-   * Shows the first of {@code total} keys, and ends the command unless the user consents. Does
-   * nothing for a single key.
+   * Shows the first few of {@code total} keys, and ends the command unless the user confirms. Does
+   * nothing if there is only one key.
    *
-   * @param effect a sentence, with {@code %s} for the number of keys
+   * @param effect a sentence that describes the effect, with {@code %s} for the number of keys
    */
   static void confirmKeys(CommandContext context, String effect, List<VarveKey> first, long total) {
     if (total > 1) {
@@ -38,7 +44,7 @@ final class ConfirmOption {
     }
   }
 
-  /** Prints the first of {@code total} keys. */
+  /** Prints the keys in {@code first}, and how many more of the {@code total} keys there are. */
   static void show(CommandContext context, List<VarveKey> first, long total) {
     PrintStream err = context.shell().err();
     first.forEach(

@@ -3,7 +3,10 @@ package io.varve.cli;
 import java.io.PrintStream;
 import java.nio.file.Path;
 
-/** Does the work of the command {@code check}, which needs the storage engine of the server. */
+/**
+ * Implements the command {@code check}. The implementation is in the server's jar, because it needs
+ * the storage engine.
+ */
 @FunctionalInterface
 public interface DirectoryCheck {
 

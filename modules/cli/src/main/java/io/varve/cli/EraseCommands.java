@@ -98,7 +98,10 @@ final class EraseCommands {
                 options.isPrefix() ? "all keys with the prefix" : "the key"));
   }
 
-  /** Waits until the erasure is done, or waits only for what the user must remove. */
+  /**
+   * Waits until the erasure is done, until the erasure is blocked by a hold or a checkpoint that
+   * the user must remove, or until the time limit passes.
+   */
   private static ErasureInfo await(VarveAdmin admin, ErasureInfo ordered, Duration limit)
       throws InterruptedException {
     long startNanos = System.nanoTime();
@@ -129,7 +132,9 @@ final class EraseCommands {
     return erasures.stream().allMatch(ErasureInfo::done) ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  /** The text has one line for the erasure, and one for each obstacle. */
+  /**
+   * Describes an erasure. The text has one line for the erasure, and one line for each obstacle.
+   */
   private static CommandOutput describe(ErasureInfo erasure) {
     ObjectNode json = (ObjectNode) JsonMapper.shared().readTree(erasure.json());
     String line =

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the keys and folders directly below a folder, in order. A folder is the part of a key up to
- * and including a slash. A folder with many keys is skipped with one request.
+ * and including a slash. Skipping a subfolder takes one request, however many keys the subfolder
+ * contains.
  */
 final class FolderLister {
   private static final int PAGE = 100;
@@ -25,8 +26,8 @@ final class FolderLister {
   private boolean isExhausted;
 
   /**
-   * Lists the level below a folder, given with or without its slash. An empty folder is the top
-   * level.
+   * Creates a lister for a folder, whose name may be given with or without the trailing slash. An
+   * empty name selects the top level.
    */
   FolderLister(EntryReader reader, byte[] folder) {
     boolean isComplete = folder.length == 0 || folder[folder.length - 1] == SLASH;
@@ -48,7 +49,8 @@ final class FolderLister {
   }
 
   /**
-   * Lists the keys and folders that begin with {@code prefix}, on the level of its last segment.
+   * Creates a lister for the keys and folders that begin with {@code prefix} and are in the same
+   * folder as the last segment of the prefix.
    */
   static FolderLister startingWith(EntryReader reader, byte[] prefix) {
     return prefix.length == 0
@@ -61,7 +63,7 @@ final class FolderLister {
     return Stream.generate(this::nextPage).takeWhile(page -> !page.isEmpty()).flatMap(Set::stream);
   }
 
-  /** Reads the next page; an empty one after the last. */
+  /** Reads the next page. After the last page, the result is empty. */
   private Set<VarveKey> nextPage() {
     Set<VarveKey> rows = new LinkedHashSet<>();
     if (isExhausted) {
@@ -82,7 +84,10 @@ final class FolderLister {
     return rows;
   }
 
-  /** The length of the folder of this level that a key is in; 0 if it is in none. */
+  /**
+   * Returns the length of the name of the subfolder that contains a key, or 0 if the key is
+   * directly in the listed folder.
+   */
   private int folderLength(byte[] key) {
     for (int i = depth; i < key.length; i++) {
       if (key[i] == SLASH) {

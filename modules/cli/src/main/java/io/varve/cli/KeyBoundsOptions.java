@@ -15,7 +15,10 @@ final class KeyBoundsOptions {
   @Option(names = "--end", paramLabel = "KEY", description = "End key (exclusive).")
   private @Nullable VarveKey end;
 
-  /** Returns the scan of these bounds, or else of {@code prefix}; refuses both at once. */
+  /**
+   * Returns a scan of {@code prefix} or, if the prefix is null, of these bounds. A prefix together
+   * with a bound is a usage error.
+   */
   Scan scan(@Nullable VarveKey prefix) {
     if (prefix == null) {
       return Scan.range(start, end);

@@ -40,7 +40,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for single keys. */
 final class KeyCommands {
-  /** The largest value to read: the most that a server can be set to accept. */
+  /**
+   * The size of the largest value to read, which is the highest limit that a server can be
+   * configured with.
+   */
   private static final int MAX_VALUE_BYTES = 512 << 20;
 
   private KeyCommands() {}
@@ -161,7 +164,8 @@ final class KeyCommands {
   }
 
   /**
-   * The server counts 1,000 keys of a delete. All of them can be counted in the state before it.
+   * Returns the number of keys that a delete has removed. The server stops counting at 1,000 keys,
+   * so a larger number is counted at the revision before the delete.
    */
   private static RangeDeleted counted(
       CommandContext context, VarveKey prefix, ConditionalTransactionResult done) {
@@ -197,7 +201,7 @@ final class KeyCommands {
     KeyHistory history = client.history(key, limit);
     List<VarveVersion> versions = new ArrayList<>(history.versions());
     int shown = versions.size();
-    if (history.more() && printer.isPretty()) { // the last one is compared with its predecessor
+    if (history.more() && printer.isPretty()) { // the oldest shown version needs a predecessor
       versions.addAll(client.history(key, 1, versions.getLast().revision()).versions());
     }
     printer.table(

@@ -29,14 +29,15 @@ final class KeyOrPrefix {
     return prefix;
   }
 
-  /** Whether the command line has neither of the two. */
+  /** Returns whether the command line has neither a key nor a prefix. */
   boolean isEmpty() {
     return key == null && prefix == null;
   }
 
   /**
-   * Returns the key, or null. Refuses an argument that was evidently meant as a prefix: no version
-   * of such a key is known, but other keys begin with it.
+   * Returns the key, or null if no key was given. An argument that was evidently meant as a prefix
+   * is a usage error. That is the case if the store has no version of such a key, but has other
+   * keys that begin with the argument.
    */
   @Nullable VarveKey key(CommandContext context) {
     if (key != null && prefix != null) {
@@ -60,7 +61,7 @@ final class KeyOrPrefix {
           .filter(entry -> !entry.key().equals(key))
           .isPresent(); // deleted keys count
     } catch (ForbiddenException _) {
-      return false; // the command itself says what the caller may not do
+      return false; // the command itself reports the missing permission
     }
   }
 }

@@ -21,17 +21,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a program only while a lock is held. Until it is closed, a signal to this process stops the
- * program and releases the lock before the process exits. Use it in one thread.
+ * Runs a program only while a lock is held. Until this object is closed, a signal to this process
+ * stops the program and releases the lock before the process exits. Not thread-safe.
  */
 final class LockedProgram implements AutoCloseable {
-  /** The exit code of shells for a program that cannot be started. */
+  /** The exit code that shells use for a program that cannot be started. */
   private static final int NOT_STARTED = 127;
 
-  /** Stands for the exit code after a signal, which the JVM sets itself. */
+  /**
+   * A placeholder for the exit code after a signal, because the JVM sets the real exit code itself.
+   */
   private static final OptionalInt SIGNALED = OptionalInt.of(128);
 
-  /** The client reports a loss when a tenth of the lease is left. */
+  /**
+   * The divisor of the lease that gives the grace period after a loss. The client reports a loss
+   * when a tenth of the lease is left.
+   */
   private static final int LEASE_PARTS = 10;
 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -49,7 +54,10 @@ final class LockedProgram implements AutoCloseable {
 
   private boolean isWaitingForServer;
 
-  /** The thread that waits for the lock. An interrupt at another time could abort the release. */
+  /**
+   * The thread that is waiting for the lock, or null. A signal interrupts the thread only during
+   * that wait, because a later interrupt could abort the release.
+   */
   @GuardedBy("this")
   private @Nullable Thread waiter;
 
@@ -111,7 +119,7 @@ final class LockedProgram implements AutoCloseable {
     }
   }
 
-  /** Returns nothing after a signal. */
+  /** Acquires the lock. Returns an empty result if a signal has arrived. */
   private Optional<HeldLock> acquire(@Nullable Duration timeout) {
     setWaiter(Thread.currentThread());
     try {
@@ -167,9 +175,13 @@ final class LockedProgram implements AutoCloseable {
     }
   }
 
-  /** Sends SIGTERM to the processes that still run, and SIGKILL to those that do not end. */
+  /**
+   * Sends SIGTERM to the processes that are still running, and then SIGKILL to the processes that
+   * do not end in time.
+   */
   private void stop(ProcessTree tree, CompletableFuture<Boolean> lost) {
-    // The root is first, so that a script does not continue with its next command.
+    // The root process gets the signal first, so that a script does not continue with its next
+    // command.
     tree.running().forEach(ProcessHandle::destroy);
     var never = new CompletableFuture<Boolean>();
     if (awaitEnd(tree, lost, graceAfterSignal)
@@ -185,7 +197,9 @@ final class LockedProgram implements AutoCloseable {
     }
   }
 
-  /** Returns whether all processes have ended, before the event and within the timeout. */
+  /**
+   * Waits for all processes to end. Returns false if the event occurs or the timeout passes first.
+   */
   private static boolean awaitEnd(ProcessTree tree, CompletableFuture<?> event, Duration timeout) {
     long startNanos = System.nanoTime();
     while (!tree.running().isEmpty()) {
@@ -225,7 +239,7 @@ final class LockedProgram implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException _) {
-      // The process is ending, and the hook has just been let go.
+      // The process is exiting, and the hook has just been allowed to finish.
     }
   }
 }

@@ -4,7 +4,7 @@ import io.varve.client.VarveClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option of the commands that write. */
+/** The option {@code --message} of the commands that write. */
 final class MessageOption {
   @Option(
       names = {"-m", "--message"},
@@ -16,7 +16,7 @@ final class MessageOption {
     return message != null;
   }
 
-  /** Returns the client of {@code context}, whose commits record the message. */
+  /** Returns a client that records the message with its commits. */
   VarveClient client(CommandContext context) {
     return context.client().withMessage(message);
   }

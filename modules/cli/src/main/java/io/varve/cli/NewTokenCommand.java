@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The command that generates a token. It prints the token once, for its owner, and the settings for
- * the server, which do not reveal the token. Starts no server and opens no store.
+ * The command that generates a token. The command prints the token once, for the token's owner. It
+ * also prints the settings for the server, which contain only a hash of the token. The command
+ * starts no server and opens no store.
  */
 final class NewTokenCommand {
   static final String COMMAND = "new-token";
@@ -38,7 +39,7 @@ final class NewTokenCommand {
           + "Roles are reader, writer, operator, admin and metrics; reader if none is named.\n"
           + "Prefixes limit a reader or a writer; write prefixes limit a writer within them.";
 
-  /** Lets secret scanners recognize a leaked token. */
+  /** The prefix of every token, which lets secret scanners recognize a leaked token. */
   private static final String PREFIX = "varve_";
 
   private static final int BYTES = 32;
@@ -102,7 +103,7 @@ final class NewTokenCommand {
         : null;
   }
 
-  /** Whether the prefixes limit what these roles allow. */
+  /** Returns whether the given prefixes are valid limits for these roles. */
   private static boolean fit(List<String> roles, Map<String, List<String>> limits) {
     List<String> readable = limits.getOrDefault("prefixes", List.of(""));
     List<String> writable = limits.getOrDefault("write-prefixes", List.of());
@@ -190,7 +191,8 @@ final class NewTokenCommand {
   }
 
   /**
-   * Whether the name can be part of an environment variable, which keeps neither case nor dashes.
+   * Returns whether the name can be part of an environment variable, which preserves neither case
+   * nor dashes.
    */
   private boolean isValidInVariables() {
     return name.matches("[a-z0-9]+");

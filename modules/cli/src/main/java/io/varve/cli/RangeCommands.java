@@ -77,8 +77,8 @@ final class RangeCommands {
   }
 
   /**
-   * Reads the entries of a range at one revision. The newest ones come as one stream, those of the
-   * past page by page.
+   * Reads the entries of a range at one revision. The newest state is streamed in one response,
+   * whereas a past state is read page by page.
    */
   static Stream<VarveEntry> entries(VarveClient client, AsOfOptions asOf, Scan scan) {
     return asOf.isNow() ? client.scanAll(scan) : asOf.of(client).scan(scan);

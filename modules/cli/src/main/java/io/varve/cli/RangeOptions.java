@@ -10,8 +10,8 @@ final class RangeOptions {
   @Mixin private KeyBoundsOptions bounds = new KeyBoundsOptions();
 
   /**
-   * Returns the keys; all keys if none are named. May ask the server, as {@link KeyOrPrefix#key}
-   * does.
+   * Returns the range that the options name, or all keys if they name no range. This method may
+   * send a request, as {@link KeyOrPrefix#key} does.
    */
   Scan scan(CommandContext context) {
     VarveKey key = named.key(context);

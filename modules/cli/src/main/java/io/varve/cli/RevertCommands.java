@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands that compare a range with its past, and bring the past back. */
+/** The commands that compare a range with an earlier state, and revert the range to that state. */
 final class RevertCommands {
   private RevertCommands() {}
 
@@ -94,8 +94,8 @@ final class RevertCommands {
   }
 
   /**
-   * Asks for consent. What is written after the question makes the revert fail, because nobody has
-   * seen it.
+   * Asks the user to confirm a revert. If the range is written after the prompt, the revert fails,
+   * because the user has not seen that write.
    */
   private static void confirm(CommandContext context, RevertOptions options, RevertResult plan) {
     if (plan.keys() > 1 && (options.isInParts || !plan.tooLarge())) {
@@ -135,7 +135,10 @@ final class RevertCommands {
     }
   }
 
-  /** Returns null if the commit log was trimmed, and the commit had neither author nor message. */
+  /**
+   * Returns the time, author and message of a commit. Returns null if the commit log was trimmed
+   * and the commit had neither an author nor a message.
+   */
   private static @Nullable CommitInfo describe(VarveClient client, long revision) {
     try {
       return client.commit(revision);

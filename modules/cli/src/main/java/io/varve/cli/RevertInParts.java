@@ -18,14 +18,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one revert that may be larger than a transaction: it reverts the keys of the diff in order,
- * each part as a range of its own. The parts cover the whole range, and so do their guards.
+ * Runs a revert that may be too large for one transaction. The differing keys are divided into
+ * consecutive ranges, called parts, and each part is reverted in its own commit. Together the parts
+ * cover the whole range, so {@code --if-unchanged-since} checks every key when its part is
+ * reverted.
  */
 final class RevertInParts {
-  /** Half of what a transaction takes by default. A part that is refused is split. */
+  /**
+   * The number of keys in a part, which is half of the default limit for a transaction. A part that
+   * the server refuses as too large is split.
+   */
   private static final int PART_KEYS = 5_000;
 
-  /** Short, since a command that is killed cannot release its hold. */
+  /**
+   * The time to live of the hold. It is short, because a command that is killed cannot release its
+   * hold.
+   */
   private static final Duration HOLD_TTL = Duration.ofMinutes(10);
 
   private final VarveClient client;
@@ -34,7 +42,7 @@ final class RevertInParts {
 
   private final boolean isGuarded;
 
-  // The lock of this object guards these three: a shutdown hook may end the revert.
+  // The lock of this object guards these three fields, because a shutdown hook may end the revert.
   private @Nullable String holdId;
   private long renewedNanos;
   private boolean hasEnded;
@@ -42,7 +50,10 @@ final class RevertInParts {
   /** The sum of the parts so far. */
   private volatile RevertResult done = new RevertResult(0, 0, 0, 0, 0, 0, 0, false, List.of());
 
-  /** Creates a revert whose requests go through {@code send}, which may guard them. */
+  /**
+   * Creates a revert that makes its requests through {@code send}. If {@code isGuarded} is true,
+   * that function adds the condition {@code --if-unchanged-since}.
+   */
   RevertInParts(
       VarveClient client,
       ShellEnvironment shell,
@@ -54,7 +65,7 @@ final class RevertInParts {
     this.isGuarded = isGuarded;
   }
 
-  /** Returns the sum of all parts, with the revision of the last one. */
+  /** Runs the revert, and returns the totals of all parts, with the revision of the last part. */
   RevertResult run(Revert revert) {
     RevertResult plan = send.apply(revert.asDryRun());
     StorePoint target = StorePoint.of(plan.revertedTo());
@@ -89,7 +100,10 @@ final class RevertInParts {
     }
   }
 
-  /** Releases the hold, and says how to finish a revert that may be half done. Acts only once. */
+  /**
+   * Releases the hold and, if the revert may be half done, prints how to finish the revert. Only
+   * the first call has an effect.
+   */
   private synchronized void end(boolean isHalfDone) {
     if (hasEnded) {
       return;
@@ -131,7 +145,10 @@ final class RevertInParts {
     }
   }
 
-  /** Reverts a range, and splits it between its differing {@code keys} if it is too large. */
+  /**
+   * Reverts a range. If the range is too large for one transaction, it is split in the middle of
+   * its differing {@code keys}.
+   */
   private void revert(@Nullable VarveKey start, @Nullable VarveKey end, List<VarveKey> keys) {
     renewHold();
     Scan range = start == null && end == null ? null : Scan.range(start, end);

@@ -32,7 +32,7 @@ record ShellEnvironment(
     boolean isInteractive,
     Map<String, String> environment) {
 
-  /** Creates the environment of a script, in which nobody can be asked. */
+  /** Creates a non-interactive environment, in which the command cannot prompt the user. */
   ShellEnvironment(
       InputStream in,
       OutputStream out,
@@ -58,7 +58,10 @@ record ShellEnvironment(
         System.getenv());
   }
 
-  /** The JDK can tell only whether input and output are both a terminal. */
+  /**
+   * Returns whether a file descriptor is a terminal. The JDK's own check is only the fallback,
+   * because it cannot test a single descriptor.
+   */
   @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it is null again without a terminal.
   private static boolean isTerminal(int descriptor) {
     try {

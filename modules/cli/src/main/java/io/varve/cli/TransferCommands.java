@@ -98,7 +98,10 @@ final class TransferCommands {
     }
   }
 
-  /** Writes a file under another name first, so that a failed export leaves the old one. */
+  /**
+   * Writes the export to a temporary file and then renames that file, so that a failed export
+   * leaves an existing file intact.
+   */
   private static long replace(
       Path file, Iterator<VarveEntry> entries, EntryFormat format, ShellEnvironment shell)
       throws IOException {
@@ -200,7 +203,7 @@ final class TransferCommands {
     String target = storeId + ' ' + format + ' ' + skipped.limits();
     var position = new ImportResumeFile(regular, target + ' ' + noEndMark);
     long before = position.resume(context.client());
-    if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
+    if (regular != null && before == 0) { // validate the whole file before any write
       try (InputStream in = open(regular, context.shell())) {
         preview(
             context,
@@ -228,8 +231,8 @@ final class TransferCommands {
   }
 
   /**
-   * Reads all entries, which throws for one that is invalid. On a terminal, shows the first keys
-   * and asks.
+   * Reads all entries, and throws if an entry is invalid. On a terminal, this method also shows the
+   * first keys and asks for confirmation.
    */
   private static void preview(
       CommandContext context, ConfirmOption confirmation, Stream<VarveOperation.Put> entries) {
@@ -256,7 +259,7 @@ final class TransferCommands {
 
   private static EtcdApiImport.Result copyDump(
       CommandContext context, @Nullable Path file, SkippedEntries skipped) throws IOException {
-    if (file != null && Files.isRegularFile(file)) { // it is refused as a whole
+    if (file != null && Files.isRegularFile(file)) { // validate the whole dump before any write
       try (InputStream in = open(file, context.shell())) {
         new CountingEntryIterator(EntryFormat.ETCD.read(in, skipped.empty(), false).stream())
             .skip(Long.MAX_VALUE);
@@ -308,7 +311,10 @@ final class TransferCommands {
     return wasWritten || result.otherKeys() > 0 ? ExitCode.CONFLICT : ExitCode.OK;
   }
 
-  /** A restore between two requests of an import has taken back the earlier ones. */
+  /**
+   * Fails if the store was restored during the import, because a restore discards the entries that
+   * were already imported.
+   */
   private static void requireSameStore(CommandContext context, String storeId) {
     if (!context.admin().storeId().equals(storeId)) {
       throw new CommandException(
@@ -328,9 +334,12 @@ final class TransferCommands {
     return skipped.leftOut() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  /** Opens a file, a pipe or, for null, standard input; gzip is recognized by its first bytes. */
+  /**
+   * Opens a file or a pipe, or standard input if {@code file} is null. Input in gzip format is
+   * recognized by its first bytes, and is decompressed.
+   */
   private static InputStream open(@Nullable Path file, ShellEnvironment shell) throws IOException {
-    // The streams of Files seek, which a pipe cannot.
+    // FileInputStream is used, because the streams from Files seek, which fails on a pipe.
     var in =
         new BufferedInputStream(file == null ? shell.in() : new FileInputStream(file.toFile()));
     in.mark(Short.BYTES);
@@ -339,7 +348,10 @@ final class TransferCommands {
     return isCompressed ? new GZIPInputStream(in, BUFFER_BYTES) : in;
   }
 
-  /** Writes the entries that are data, each through the API that may write its key. */
+  /**
+   * Writes all entries except the keys of locks and claims. Keys of the etcd API are written
+   * through that API, and all other keys through a bulk load.
+   */
   private static long load(
       CommandContext context,
       MessageOption message,
@@ -354,7 +366,10 @@ final class TransferCommands {
     }
   }
 
-  /** Loads the rest of a source, in batches: at the end of each, the server reports what it has. */
+  /**
+   * Loads the remaining entries of a source in batches. After each batch, the server reports how
+   * many entries it has committed.
+   */
   private static long loadInBulk(
       CommandContext context,
       MessageOption message,

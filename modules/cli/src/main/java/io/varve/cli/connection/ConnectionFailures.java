@@ -26,7 +26,7 @@ public final class ConnectionFailures {
     String url =
         connection.urls().stream()
             .map(URI::toString)
-            .map(each -> each.replaceFirst("//[^/]*@", "//")) // may have a password
+            .map(each -> each.replaceFirst("//[^/]*@", "//")) // the URL may contain a password
             .collect(Collectors.joining(", "));
     String message = String.valueOf(failure.getMessage());
     if (failure.code().equals(Problem.TLS_FAILED)) {

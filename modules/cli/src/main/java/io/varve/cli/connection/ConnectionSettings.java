@@ -39,11 +39,12 @@ public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFile
   }
 
   /**
-   * Completes the options with the environment, and then with a profile.
+   * Builds the settings from the command-line options, then from the environment, and then from a
+   * profile.
    *
-   * <p>Credentials go only where they were meant for: those of a profile are sent to the server of
-   * this profile alone. So a named profile replaces the environment, and the default profile is
-   * ignored as soon as another address is given.
+   * <p>The credentials of a profile are sent only to the server of that profile. For this reason, a
+   * named profile makes the command ignore the environment variables, and the default profile is
+   * ignored if a URL is given in any other way.
    */
   public static ConnectionSettings of(
       @Nullable String url,
@@ -97,7 +98,10 @@ public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFile
     return "https".equalsIgnoreCase(urls.getFirst().getScheme());
   }
 
-  /** Returns the settings of a profile, or of the default one, without its name before them. */
+  /**
+   * Returns the settings of the named profile, or of the default profile if {@code name} is null.
+   * The profile name is removed from the start of each key.
+   */
   private static Map<String, String> profile(
       @Nullable String name, Map<String, String> environment) {
     String prefix = (name == null ? DEFAULT_PROFILE : name) + '.';
@@ -167,7 +171,7 @@ public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFile
     }
   }
 
-  /** Leaves out the token. */
+  /** Returns a description that omits the token. */
   @Override
   public String toString() {
     return "Connection" + urls;

@@ -42,7 +42,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   private static final int DER_SEQUENCE = 0x30;
   private static final int DER_LONG_LENGTH = 0x80;
 
-  /** Returns these files, with those of {@code defaults} for what is missing. */
+  /** Returns a copy of these files in which each missing file is taken from {@code defaults}. */
   TlsFiles or(TlsFiles defaults) {
     Path trusted = authorities == null ? defaults.authorities : authorities;
     return certificate == null
@@ -93,7 +93,10 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     return factory.getKeyManagers();
   }
 
-  /** The store exists only in memory, where PKCS12 would spend its time deriving keys. */
+  /**
+   * Returns an empty key store. The type is JKS, because the store exists only in memory and PKCS12
+   * would waste time on deriving keys.
+   */
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
@@ -131,7 +134,8 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
           block.group(1).equals("PRIVATE KEY") ? content(block) : pkcs8(content(block), publicKey);
       return KeyFactory.getInstance(publicKey.getAlgorithm())
           .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-    } catch (GeneralSecurityException | IllegalArgumentException _) { // they may quote the key
+    } catch (GeneralSecurityException
+        | IllegalArgumentException _) { // their messages may quote the key
       throw usage(
           "%s has no valid %s key, which the certificate needs. Check --cert and --key."
               .formatted(file, publicKey.getAlgorithm()));
@@ -139,8 +143,9 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   }
 
   /**
-   * Wraps a key of PKCS#1 or SEC 1, as cert-manager and cfssl write them, in PKCS#8: a sequence of
-   * the version 0, the algorithm, and the key. The public key begins with the same algorithm.
+   * Converts a key from PKCS#1 or SEC 1, which cert-manager and cfssl write, to PKCS#8. PKCS#8 is a
+   * sequence of the version 0, the algorithm identifier, and the key. The algorithm identifier is
+   * copied from the start of the public key.
    */
   private static byte[] pkcs8(byte[] key, PublicKey publicKey) {
     byte[] info = publicKey.getEncoded();

@@ -1,4 +1,4 @@
-/** Where a command connects to, with which credentials, and what to try if that fails. */
+/** Determines the server and the credentials for a command, and explains failed connections. */
 @NullMarked
 package io.varve.cli.connection;
 

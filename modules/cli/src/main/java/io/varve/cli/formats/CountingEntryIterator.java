@@ -21,7 +21,7 @@ public final class CountingEntryIterator implements Iterator<VarveOperation.Put>
     this.entries = entries.iterator();
   }
 
-  /** Reads on until {@code wanted} entries were read in all. */
+  /** Skips entries until {@code wanted} entries have been read in total. */
   public void skip(long wanted) {
     while (count < wanted && hasNext()) {
       next();

@@ -16,7 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Entries as CSV: a header, a row for each entry, and the end mark, a row without a key. */
+/**
+ * Reads and writes entries as CSV. A file has a header, a row for each entry, and finally the end
+ * mark, which is a row without a key.
+ */
 final class CsvEntries implements EntrySource {
   private static final String KEY = "key";
   private static final String VALUE = "value";
@@ -59,7 +62,10 @@ final class CsvEntries implements EntrySource {
             entry.value().expiresAt().map(Instant::toString).orElse("")));
   }
 
-  /** An empty cell stands for no content type, so an empty content type is encoded. */
+  /**
+   * Returns the cell for a content type. An empty content type is encoded as base64, because an
+   * empty cell means that the value has no content type.
+   */
   private static String typeCell(String type) {
     byte[] bytes = type.getBytes(UTF_8);
     return type.isEmpty() ? KeyEscaping.base64(bytes) : KeyEscaping.write(bytes);

@@ -4,8 +4,9 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 
 /**
- * Checks the end mark of one export while it is read: the mark must be there, come last, and have
- * the number of the entries before it. Each check throws a {@link CommandException}.
+ * Checks the end mark of an export while the export is read. The mark must be present, must come
+ * last, and must state the number of entries before it. A failed check throws a {@link
+ * CommandException}.
  */
 final class EndMarkValidator {
   private static final String REMEDY =
@@ -16,7 +17,10 @@ final class EndMarkValidator {
   private long entries;
   private boolean isSeen;
 
-  /** Creates the check; with {@code isChecked} false, marks are ignored and none is required. */
+  /**
+   * Creates the validator. If {@code isChecked} is false, an end mark is neither required nor
+   * checked.
+   */
   EndMarkValidator(boolean isChecked) {
     this.isChecked = isChecked;
   }

@@ -38,7 +38,7 @@ public enum EntryFormat {
     return this == CSV ? CsvEntries.row(entry) : JsonEntries.line(entry);
   }
 
-  /** The last line of a file, which shows that it is complete. */
+  /** Returns the last line of a file, which shows that the file is complete. */
   public String endMark(long entries) {
     return this == CSV ? CsvEntries.endMark(entries) : JsonEntries.endMark(entries);
   }

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of an input in one format. It refuses what is unknown, missing or incomplete. */
+/**
+ * Reads the entries of an input in one format. A source throws if the input has unknown fields,
+ * lacks required fields, or is incomplete.
+ */
 public interface EntrySource {
   /** Returns the next entry, or null at the end of a complete input. */
   VarveOperation.@Nullable Put next() throws IOException;
@@ -28,7 +31,10 @@ public interface EntrySource {
     }
   }
 
-  /** Returns the put of an exported entry; null stands for an attribute that it does not have. */
+  /**
+   * Returns the put operation for an exported entry. The content type and the expiry are null if
+   * the entry does not have them.
+   */
   static VarveOperation.Put put(
       byte[] key, byte[] value, @Nullable String contentType, @Nullable String expiresAt) {
     VarveValue typed =

@@ -16,27 +16,34 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Copies an etcd into the keys of Varve's etcd API, with versions, revisions and leases. Each
- * request can be repeated, and so can a whole import. Not thread-safe.
+ * Copies the data of an etcd into Varve's etcd API, with versions, revisions and leases. Each
+ * request is safe to repeat, and the whole import is safe to repeat too. Not thread-safe.
  */
 public final class EtcdApiImport implements AutoCloseable {
   /**
-   * What an import did.
+   * The result of an import.
    *
-   * @param revision of the store after the import; above that of the source
-   * @param otherKeys the number of keys that the etcd API has besides the imported ones
+   * @param revision the revision of the store after the import, which is higher than the revision
+   *     of the source
+   * @param otherKeys the number of keys that the etcd API has in addition to the imported keys
    */
   public record Result(
       long entries, long leases, EtcdSource.End source, long revision, long otherKeys) {}
 
   private static final String IMPORT = "/v3/varve/import";
 
-  /** The server accepts 512 KB whatever its settings. A larger entry is sent alone. */
+  /**
+   * The maximum size of a batch. The server accepts requests of 512 KB regardless of its settings.
+   * A larger entry is sent alone.
+   */
   private static final int BATCH_CHARS = 400_000;
 
   private static final int BATCH_ENTRIES = 1000;
 
-  /** The TTL of all leases until the last key is stored, so that none loses a part of its keys. */
+  /**
+   * The TTL that all leases have until the last key is stored, so that no lease expires while only
+   * some of its keys are imported.
+   */
   private static final Duration PROVISIONAL_TTL = Duration.ofDays(1);
 
   private final GatewayNodes nodes;
@@ -66,7 +73,8 @@ public final class EtcdApiImport implements AutoCloseable {
         part.forEach(lease -> addLease(request, lease.getKey(), lease.getValue()));
         var _ = nodes.post(IMPORT, request);
       }
-      // This raises the revision for an empty source too, and for one whose leases have expired.
+      // This request raises the revision even if the source is empty, or if the source's leases
+      // have expired.
       JsonNode last = nodes.post(IMPORT, CommandOutput.object().put("revision", end.revision()));
       long revision = last.path("header").path("revision").asLong();
       return new Result(entries, leases.size(), end, revision, otherKeys);

@@ -27,16 +27,25 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
       List.of("key", "value", "lease", "version", "create_revision", "mod_revision");
   private static final String REMEDY = " Use the output of: etcdctl get --prefix '' -w json";
 
-  /** A dump has no TTLs. This is the longest that Kubernetes uses by default, for its events. */
+  /**
+   * The TTL that leases get, because a dump contains no TTLs. One hour is the longest TTL that
+   * Kubernetes uses by default, for its events.
+   */
   private static final Duration ASSUMED_TTL = Duration.ofHours(1);
 
   private final JsonParser parser;
   private final SkippedEntries skipped;
 
-  /** The fields of the dump besides its entries. They may come before or after them. */
+  /**
+   * The fields of the dump other than its entries. These fields may come before or after the
+   * entries.
+   */
   private final ObjectNode summary = CommandOutput.object();
 
-  /** Entries are held back until one has a value, so that a dump of keys alone writes nothing. */
+  /**
+   * The entries that were read but not yet returned. Entries are held back until an entry with a
+   * value is found, so that a keys-only dump writes nothing.
+   */
   private final Queue<JsonNode> read = new ArrayDeque<>();
 
   private boolean isInEntries;

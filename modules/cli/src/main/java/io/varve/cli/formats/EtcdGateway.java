@@ -29,10 +29,13 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
   /** The end of a range that has no upper bound. */
   private static final byte[] NO_END = {0};
 
-  /** The size in characters up to which pages grow: values may be large, and keys many. */
+  /**
+   * The size in characters up to which pages grow. The page size adapts, because an etcd may have
+   * large values or very many keys.
+   */
   private static final int PAGE_CHARS = 1 << 20;
 
-  /** A larger page is dropped, and read again in small ones. */
+  /** A page above this size is discarded, and its keys are read again in smaller pages. */
   private static final int MAX_PAGE_BYTES = 32 << 20;
 
   private static final int FIRST_PAGE_KEYS = 16;
@@ -48,7 +51,10 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
 
   private boolean isLoggedIn;
 
-  /** Takes the certificates and the user from the variables that {@code etcdctl} reads. */
+  /**
+   * Creates a gateway that takes its certificates and its user from the same environment variables
+   * as {@code etcdctl}.
+   */
   public EtcdGateway(URI url, Map<String, String> environment, SkippedEntries skipped) {
     this(url, environment, skipped, GatewayClient.TIMEOUT);
   }
@@ -66,7 +72,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
     return name.isEmpty() ? null : Path.of(name);
   }
 
-  /** A pass over all keys at the revision of its first page. */
+  /** Reads all keys page by page, at the revision that etcd had when it returned the first page. */
   private final class Scan {
     private final boolean isKeysOnly;
     private Iterator<JsonNode> page = Collections.emptyIterator();
@@ -170,7 +176,10 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
     return ttls;
   }
 
-  /** Leases go on expiring in an etcd without clients, so a higher revision alone is no write. */
+  /**
+   * Checks whether the source was written during the import. A higher revision alone does not prove
+   * a write, because leases continue to expire in an etcd without clients.
+   */
   @Override
   public End end() {
     Scan now = new Scan(true);
@@ -197,13 +206,13 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
     return new VarveOperation.Put(put.key(), value);
   }
 
-  /** Returns a time of a lease; 1 if the lease has ended. */
+  /** Returns a duration field of a lease in seconds, or 1 if the lease has expired. */
   private long seconds(String lease, String field) {
     ObjectNode request = CommandOutput.object().put("ID", lease);
     return Math.max(1, post("/v3/lease/timetolive", request, Long.MAX_VALUE).path(field).asLong(0));
   }
 
-  /** A long import outlasts etcd's token, so it logs in again. */
+  /** Sends a request, and logs in again if etcd's token has expired during a long import. */
   private JsonNode post(String path, JsonNode body, long maxBytes) {
     logIn();
     try {

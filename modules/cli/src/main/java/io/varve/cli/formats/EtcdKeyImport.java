@@ -16,15 +16,22 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Takes the entries of the etcd API out of an import, and writes them as puts of that API. As a
- * revert does, it leaves alone the API's own rows, and the keys that are on a lease in the file or
- * in the store. A resumed import repeats these puts. Not thread-safe.
+ * Diverts the entries that belong to the etcd API from an import, and writes these entries as puts
+ * of that API. Like a revert, this class skips the API's internal rows, and the keys that are
+ * attached to a lease in the file or in the store. A resumed import repeats these puts. Not
+ * thread-safe.
  */
 public final class EtcdKeyImport implements AutoCloseable {
-  /** With the nested transactions, half of the operations that the server allows by default. */
+  /**
+   * The number of keys in a batch. Counting the nested transactions, a batch has half of the
+   * operations that the server allows by default.
+   */
   private static final int BATCH_KEYS = 63;
 
-  /** The server accepts 1.5 MB by default. A larger entry is sent alone. */
+  /**
+   * The maximum size of a batch. The server accepts requests of 1.5 MB by default. A larger entry
+   * is sent alone.
+   */
   private static final int BATCH_BYTES = 256 << 10;
 
   private static final Pattern OWN_ROW =
@@ -32,7 +39,10 @@ public final class EtcdKeyImport implements AutoCloseable {
   private static final Pattern LEASED_TYPE = Pattern.compile("application/x-etcd;.*;l=.*");
   private static final String LEASED = "Left alone because the key is on a lease of the etcd API";
 
-  /** One character for each byte, as in the keys of {@link #batch}; null if the API is off. */
+  /**
+   * The key prefix of the etcd API, with one character for each byte, as in the keys of {@link
+   * #batch}. Null if the API is disabled.
+   */
   private final @Nullable String prefix;
 
   private final ConnectionSettings connection;
@@ -50,7 +60,10 @@ public final class EtcdKeyImport implements AutoCloseable {
     this.skipped = skipped;
   }
 
-  /** Takes an entry of the etcd API, and may write it. Returns true for any other entry. */
+  /**
+   * Returns true if the caller should import the entry itself. Returns false if the entry belongs
+   * to the etcd API, in which case this object writes or skips the entry.
+   */
   public boolean passesOn(VarveOperation.Put entry) {
     String row = prefix == null ? "" : text(entry.key().bytes());
     if (prefix == null || !row.startsWith(prefix)) {
@@ -77,7 +90,7 @@ public final class EtcdKeyImport implements AutoCloseable {
     batchBytes += bytes;
   }
 
-  /** Writes the entries that are left, and returns the number of all that were written. */
+  /** Writes the remaining entries, and returns the total number of entries written. */
   public long finish() {
     flush();
     return entries;

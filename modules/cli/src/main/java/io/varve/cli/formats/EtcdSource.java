@@ -11,8 +11,9 @@ public interface EtcdSource {
   /**
    * The state of the source after its last key was read.
    *
-   * @param revision its newest revision
-   * @param wasWritten whether it has changed meanwhile, other than by the expiry of leases
+   * @param revision the newest revision of the source
+   * @param wasWritten whether the source has changed during the import, other than by the expiry of
+   *     leases
    */
   record End(long revision, boolean wasWritten) {}
 
@@ -27,7 +28,10 @@ public interface EtcdSource {
   /** Returns the revision of the keys. Call it after the first {@link #nextEntry}. */
   long revision();
 
-  /** Returns the TTLs in seconds of all leases, by their ids; among them those in {@code used}. */
+  /**
+   * Returns the TTL in seconds of every lease, by lease id. The result includes all leases in
+   * {@code used}.
+   */
   Map<String, Long> leases(Set<String> used);
 
   End end();

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Calls the etcd API of Varve's nodes with requests that can be repeated. Not thread-safe. */
 final class GatewayNodes implements AutoCloseable {
-  /** Enough for a change of leader or a write stall. */
+  /** The number of attempts, which is enough to outlast a change of leader or a write stall. */
   private static final int ATTEMPTS = 15;
 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -28,7 +28,10 @@ final class GatewayNodes implements AutoCloseable {
     }
   }
 
-  /** Sends a request; while the server is unavailable, again, to each of its URLs in turn. */
+  /**
+   * Sends a request. While the server is unavailable, the request is retried on each of the
+   * server's URLs in turn.
+   */
   JsonNode post(String path, JsonNode body) {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -16,12 +16,12 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position that the import of a file has reached, stored beside the file until the import is
- * complete.
+ * Records how far the import of a file has progressed. The position is stored next to the imported
+ * file until the import is complete.
  */
 public final class ImportResumeFile {
   /*
-   * An import resumes only if that leaves nothing out. It needs the same store and the same file,
+   * An import resumes only if no entry can be missed. Resuming needs the same store and file,
    * and the last commit of the earlier part must still exist. A server that syncs at intervals may
    * lose that commit in a power failure, and a restore may undo it. If in doubt, the import starts
    * over, which only writes the same entries again.
@@ -38,9 +38,9 @@ public final class ImportResumeFile {
   /**
    * Creates the position of an import.
    *
-   * @param imported the file to import; null for a stream. A stream has no position, and neither
-   *     has a file in a read-only directory.
-   * @param target the store and the format
+   * @param imported the file to import, or null for a stream. No position is stored for a stream,
+   *     or for a file in a read-only directory
+   * @param target identifies the store and the format
    */
   public ImportResumeFile(@Nullable Path imported, String target) throws IOException {
     boolean canBeStored = imported != null && Files.isWritable(imported.resolveSibling("."));

@@ -12,8 +12,8 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Entries as the lines of a stream of {@code GET /v1/entries}, with its end mark. An array of
- * entries is read too; its closing bracket is its end mark.
+ * Reads and writes entries in the line format of {@code GET /v1/entries}, including the end mark. A
+ * JSON array of entries can be read too, in which case the closing bracket serves as the end mark.
  */
 final class JsonEntries implements EntrySource {
   private static final List<String> FIELDS =

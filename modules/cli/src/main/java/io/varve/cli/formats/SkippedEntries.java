@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the entries of another store that an import leaves out or changes. */
 public final class SkippedEntries {
-  /** Entries with one problem: their number, and the key of the first. */
+  /** The number of entries that have the same problem, and the key of the first such entry. */
   private record Finding(long entries, String first) {}
 
   /** The keys of locks and claims, as the server recognizes them. */
@@ -54,8 +54,8 @@ public final class SkippedEntries {
   }
 
   /**
-   * Whether an entry is data. The key of a lock or a claim is counted instead, because it would
-   * take a lock from its holder.
+   * Returns false for a key that belongs to a lock or a job claim, and counts that key as skipped.
+   * Importing such a key would take a lock away from its holder.
    */
   public boolean isData(VarveOperation.Put entry) {
     byte[] key = entry.key().bytes();
@@ -66,12 +66,12 @@ public final class SkippedEntries {
     return isData;
   }
 
-  /** Returns a count without entries, for the same limits. */
+  /** Returns a new, empty counter with the same limits. */
   public SkippedEntries empty() {
     return new SkippedEntries(maxKeyBytes, maxValueBytes);
   }
 
-  /** What decides which entries are left out. */
+  /** Returns the size limits that decide which entries are skipped, as text. */
   public String limits() {
     return maxKeyBytes + "/" + maxValueBytes;
   }

@@ -13,11 +13,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the JSON of an import value by value, as strictly as the server does: a field that is
- * unknown, repeated, missing or of another type is an exception.
+ * Reads the JSON of an import value by value, as strictly as the server does. A field that is
+ * unknown, repeated, missing or of the wrong type causes an exception.
  */
 final class StrictJsonReader {
-  /** Accepts strings of any length, since the server decides how large a value may be. */
+  /**
+   * The mapper for imports. It accepts strings of any length, because the server decides how large
+   * a value may be.
+   */
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -45,7 +48,7 @@ final class StrictJsonReader {
     return value;
   }
 
-  /** Returns the token that is not taken yet; null at the end of the input. */
+  /** Returns the next token without consuming it, or null at the end of the input. */
   static @Nullable JsonToken peek(JsonParser parser) {
     return parser.hasCurrentToken() ? parser.currentToken() : parser.nextToken();
   }
@@ -96,7 +99,10 @@ final class StrictJsonReader {
     return object.hasNonNull(name) ? text(object, name) : null;
   }
 
-  /** Whether a number, which may exceed a long or be a string, is there and not 0. */
+  /**
+   * Returns whether a numeric field is present and is not 0. The field may be a string, or may
+   * exceed the range of a long.
+   */
   static boolean isSet(JsonNode object, String name) {
     return object.hasNonNull(name) && !object.get(name).asString().equals("0");
   }

@@ -45,7 +45,7 @@ public final class TimeArgument {
     }
   }
 
-  /** Has a group for the amount of each unit. */
+  /** Matches a duration. The pattern has one capturing group for the amount of each unit. */
   private static final Pattern DURATION =
       Pattern.compile(
           Stream.of(Unit.values())

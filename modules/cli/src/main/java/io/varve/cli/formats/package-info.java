@@ -1,4 +1,7 @@
-/** The formats of times, and of import and export: NDJSON, CSV, and those of etcd and Consul. */
+/**
+ * Parses time arguments, and reads and writes the formats of import and export: NDJSON, CSV, and
+ * the dump formats of etcd and Consul.
+ */
 @NullMarked
 package io.varve.cli.formats;
 

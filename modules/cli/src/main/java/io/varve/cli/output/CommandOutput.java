@@ -48,7 +48,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
         .toList();
   }
 
-  /** An element of a list, which on a terminal is a row with these members. */
+  /**
+   * Creates the output for an element of a list. On a terminal, the element is a table row with the
+   * given columns.
+   */
   public static CommandOutput element(JsonNode json, List<String> columns) {
     return new CommandOutput(
         json,
@@ -68,12 +71,12 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return value.isString() ? shown(value) : value.toString();
   }
 
-  /** An object whose text has a line for each member. */
+  /** Creates the output for a JSON object, whose text has one line for each field. */
   public static CommandOutput of(JsonNode json) {
     return new CommandOutput(json, members(json, "").collect(Collectors.joining("\n")));
   }
 
-  /** An element of a list, whose text is one line. */
+  /** Creates the output for an element of a list, whose text is a single line. */
   public static CommandOutput element(JsonNode json) {
     return new CommandOutput(json, members(json, "").collect(Collectors.joining("  ")));
   }
@@ -109,7 +112,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
         () -> KeyEscaping.writeLine(entry.key().bytes()) + '\t' + oneLine(entry.value()));
   }
 
-  /** Shows a value on one line for people, for whom the white space of JSON does not matter. */
+  /** Formats a value on one line for people. White space in JSON is removed. */
   static String oneLine(VarveValue value) {
     Document document = Document.of(value);
     String compact = document == null ? null : document.compact();
@@ -120,7 +123,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return withValue(keyed(entry.key()), entry.value()).put(REVISION, entry.revision());
   }
 
-  /** A version; on a terminal, a document is shown by what has changed since {@code previous}. */
+  /**
+   * Creates the output for a version. On a terminal, a JSON or multi-line value is shown as its
+   * changes since {@code previous}.
+   */
   public static CommandOutput version(VarveVersion version, @Nullable VarveValue previous) {
     ObjectNode json = object().put(REVISION, version.revision());
     withValue(json, version.written())
@@ -157,7 +163,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
         + column(version.message());
   }
 
-  /** The commit that wrote {@code version} and versions of all these keys. */
+  /**
+   * Creates the output for a commit, which is described by {@code version} and wrote all the given
+   * keys.
+   */
   public static CommandOutput logged(VarveVersion version, List<VarveKey> keys) {
     ObjectNode json =
         object().put(REVISION, version.revision()).put("time", version.time().toString());
@@ -172,7 +181,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return new CommandOutput(json, row(version, what));
   }
 
-  /** An entry with a version of the commit that wrote it; null if that is no longer known. */
+  /**
+   * Creates the output for an entry and the commit that wrote the entry. {@code version} describes
+   * that commit, and is null if the commit is no longer known.
+   */
   public static CommandOutput blamed(VarveEntry entry, @Nullable VarveVersion version) {
     ObjectNode json = keyed(entry.key()).put(REVISION, entry.revision());
     String key = KeyEscaping.writeLine(entry.key().bytes());
@@ -197,7 +209,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return text == null ? "-" : KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A key in two states. If its bytes are the same, the text shows content type and expiry. */
+  /**
+   * Creates the output for a key that differs between two states. If both values have the same
+   * bytes, the text also shows their content types and expiry times.
+   */
   public static CommandOutput difference(KeyDifference difference) {
     VarveEntry before = difference.before();
     VarveEntry after = difference.after();
@@ -221,7 +236,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return new CommandOutput(json, text, () -> hasSameBytes ? text : byStructure(difference, text));
   }
 
-  /** Shows a document by its members or lines, and any other value as {@code plain} does. */
+  /**
+   * Shows a JSON value field by field, and a multi-line text line by line. For any other value, the
+   * result is {@code plain}.
+   */
   private static String byStructure(KeyDifference difference, String plain) {
     VarveEntry oldEntry = difference.before();
     VarveEntry newEntry = difference.after();
@@ -243,7 +261,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return sides.toString();
   }
 
-  /** An object of Kubernetes is shown by what the other side does not have. */
+  /**
+   * Formats one side of a difference. A Kubernetes object is shown by the strings that the other
+   * side does not contain.
+   */
   private static String side(VarveEntry entry, @Nullable VarveEntry other) {
     KubernetesObject own = KubernetesObject.of(entry.value().bytes());
     KubernetesObject theirs = other == null ? null : KubernetesObject.of(other.value().bytes());
@@ -260,7 +281,8 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
   }
 
   /**
-   * A commit with its {@link #difference}s; {@code commit} is null if only its revision is known.
+   * Creates the output for a commit and its {@link #difference}s. {@code commit} is null if only
+   * the revision is known.
    */
   public static CommandOutput shown(
       long revision, @Nullable CommitInfo commit, List<CommandOutput> differences) {

@@ -15,15 +15,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A value that people read best in several lines: a JSON object or array, or a text with line ends.
+ * A value that is best shown on several lines: a JSON object or array, or a multi-line text.
  *
- * @param json null if the value is not JSON
+ * @param json the parsed value, or null if the value is not JSON
  */
 record Document(List<String> lines, @Nullable JsonNode json) {
   /** Two lists are aligned only if the product of their lengths is at most this. */
   private static final long MAX_COMPARISONS = 4_000_000;
 
-  /** Is loaded only for a value that looks like JSON, since a command should start quickly. */
+  /**
+   * Holds the JSON mapper. This class is loaded only for a value that looks like JSON, because a
+   * command should start quickly.
+   */
   private static final class Parser {
     static final JsonMapper MAPPER =
         JsonMapper.builder()
@@ -32,7 +35,10 @@ record Document(List<String> lines, @Nullable JsonNode json) {
             .build();
   }
 
-  /** Returns null if the value is missing, binary, or a single line that is not JSON. */
+  /**
+   * Parses a value. Returns null if the value is missing, is binary, or is a single line that is
+   * not JSON.
+   */
   static @Nullable Document of(@Nullable VarveValue value) {
     String text = value == null ? "" : KeyEscaping.write(value.bytes());
     if (text.chars().anyMatch(c -> Character.isISOControl(c) && "\n\r\t".indexOf(c) < 0)) {
@@ -61,7 +67,10 @@ record Document(List<String> lines, @Nullable JsonNode json) {
     return json == null ? null : json.toString();
   }
 
-  /** Returns the whole value, indented, each line after a line feed and {@code sign}. */
+  /**
+   * Returns the whole value as indented lines. Each line is preceded by a line feed and begins with
+   * {@code sign}.
+   */
   String whole(char sign) {
     List<String> all = new ArrayList<>();
     if (json == null) {

@@ -37,7 +37,8 @@ public enum ExitCode {
       case CommandException own -> own.exitCode();
       case VarveException e when e.code().equals(Problem.NO_TOKEN) -> USAGE;
       case VarveException e -> ofStatus(e.status());
-      // No response of a server is an IOException here: these are about files and the output.
+      // An IOException here concerns a file or the output, because a failed call is a
+      // VarveException.
       case IllegalArgumentException _, IOException _, JacksonException _ -> USAGE;
       default -> UNAVAILABLE;
     };

@@ -12,8 +12,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Converts any bytes to text and back without loss. Bytes that are valid UTF-8 become that text,
- * and others {@code base64:...}. Text that itself begins with {@code base64:} is encoded too.
+ * Converts arbitrary bytes to text and back without loss. Valid UTF-8 becomes the corresponding
+ * text, and all other bytes become {@code base64:...}. Text that itself begins with {@code base64:}
+ * is encoded too.
  */
 public final class KeyEscaping {
   private static final String BASE64 = "base64:";
@@ -28,8 +29,8 @@ public final class KeyEscaping {
   }
 
   /**
-   * Writes bytes as text without control or format characters, so that it stays on one line.
-   * Otherwise the same as {@link #write}.
+   * Converts bytes to text like {@link #write}, but also uses base64 if the text contains control
+   * or format characters. The result therefore always fits on one line.
    */
   public static String writeLine(byte[] bytes) {
     String text = write(bytes);
@@ -37,8 +38,8 @@ public final class KeyEscaping {
   }
 
   /**
-   * Escapes, as JSON does, the characters that a terminal may obey or hide, except tabs and line
-   * feeds. Compact JSON keeps its meaning.
+   * Applies JSON escapes to the characters that a terminal might interpret or hide, except for tabs
+   * and line feeds. Compact JSON has the same meaning after this escaping.
    */
   public static String forTerminal(String text) {
     StringBuilder shown = new StringBuilder(text.length());
@@ -89,7 +90,10 @@ public final class KeyEscaping {
             .put(JSON_BASE64, Base64.getEncoder().encodeToString(bytes));
   }
 
-  /** Whether a large string would more than double in JSON, where a zero byte takes six. */
+  /**
+   * Returns whether a large value would more than double in size as a JSON string, in which a zero
+   * byte takes six characters.
+   */
   private static boolean isMostlyEscapes(byte[] bytes) {
     return bytes.length > ALWAYS_TEXT_BYTES
         && IntStream.range(0, bytes.length).filter(i -> hasLongEscape(bytes[i])).count()
@@ -100,7 +104,10 @@ public final class KeyEscaping {
     return one >= 0 && one < ' ' && one != '\n' && one != '\r' && one != '\t';
   }
 
-  /** Decodes base64 as other stores write it: they omit what is empty. */
+  /**
+   * Decodes a base64 field from the dump of another store. A missing field is read as empty,
+   * because these stores omit empty fields.
+   */
   public static byte[] ofBase64(JsonNode text) {
     return Base64.getDecoder().decode(text.asString(""));
   }

@@ -34,7 +34,7 @@ record KubernetesObject(String title, List<String> texts) {
     }
   }
 
-  /** Returns null unless the value has that form. */
+  /** Parses a value. Returns null if the value is not a Kubernetes object in Protocol Buffers. */
   static @Nullable KubernetesObject of(byte[] value) {
     if (value.length < MAGIC.length
         || !Arrays.equals(value, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
@@ -80,7 +80,10 @@ record KubernetesObject(String title, List<String> texts) {
     return KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Without a schema, a string is told from a message by its characters. */
+  /**
+   * Returns the strings in a field. Because there is no schema, a field counts as a string if it
+   * contains only text characters, and otherwise as a nested message.
+   */
   private static Stream<String> textsOf(Field field, int depth) {
     if (TEXT.matcher(field.text()).matches()) {
       return Stream.of(field.text());
@@ -106,7 +109,10 @@ record KubernetesObject(String title, List<String> texts) {
         .orElse("");
   }
 
-  /** Returns no fields if the bytes are no message. Kubernetes has only integers and lengths. */
+  /**
+   * Parses the fields of a message. Returns an empty list if the bytes are not a message.
+   * Kubernetes uses only the varint and length-delimited wire types.
+   */
   private static List<Field> fieldsOf(ByteBuffer message) {
     ByteBuffer rest = message.duplicate();
     List<Field> fields = new ArrayList<>();
@@ -123,7 +129,7 @@ record KubernetesObject(String title, List<String> texts) {
     return fields;
   }
 
-  /** Returns -1 if the bytes end first. */
+  /** Reads a varint. Returns -1 if the bytes end before the varint does. */
   private static long readVarint(ByteBuffer rest) {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE && rest.hasRemaining(); shift += 7) {

@@ -28,7 +28,7 @@ public final class Printer {
     }
   }
 
-  /** So many rows of a table are aligned together; the next ones are printed later. */
+  /** The number of table rows that are aligned and printed together. */
   private static final int ALIGNED_ROWS = 1_000;
 
   private final OutputStream out;
@@ -64,7 +64,8 @@ public final class Printer {
   }
 
   /**
-   * Prints results as they come, as an array in JSON, and closes the stream.
+   * Prints results as they arrive, and closes the stream. In the JSON format, the results form an
+   * array.
    *
    * @return the number of results
    */
@@ -90,8 +91,9 @@ public final class Printer {
   }
 
   /**
-   * Prints results as {@link #all} does, but for people as a table. The first line of each result
-   * has its cells, separated by tabs. An empty table has no header.
+   * Prints results like {@link #all}, except that the pretty format shows them as a table. The
+   * first line of each result contains the cells of its row, separated by tabs. If there are no
+   * results, the header is not printed.
    */
   public long table(List<String> header, Stream<CommandOutput> results) {
     if (!isPretty()) {

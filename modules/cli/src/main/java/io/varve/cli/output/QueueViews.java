@@ -11,7 +11,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The rows of locks, queues and jobs. A pipe gets times, where a terminal gets ages. */
+/**
+ * Formats the table rows for locks, queues and jobs. Output to a pipe shows timestamps, whereas
+ * output to a terminal shows ages.
+ */
 public final class QueueViews {
   public static final List<String> LOCK_HEADER =
       List.of("LOCK", "HOLDER", "TOKEN", "HELD", "WAITERS");
@@ -74,7 +77,7 @@ public final class QueueViews {
         json, start + time(status.oldest()), () -> start + age(status.oldest(), now));
   }
 
-  /** A pipe gets the error as the last column, and a terminal as a second line. */
+  /** Formats a job. The error is the last column in a pipe, and a second line on a terminal. */
   public static CommandOutput job(JobInfo job) {
     String state = job.state().name().toLowerCase(Locale.ROOT);
     ObjectNode json =

@@ -6,7 +6,10 @@ import java.util.StringJoiner;
 
 /** Rows of text in aligned columns. */
 final class Table {
-  /** A longer cell shifts the rest of its own row, and does not widen its column. */
+  /**
+   * The maximum width of a column. A longer cell shifts the rest of its own row instead of widening
+   * the column.
+   */
   private static final int MAX_WIDTH = 60;
 
   private record Row(List<String> cells, String linesBelow) {}
@@ -38,7 +41,10 @@ final class Table {
     return this;
   }
 
-  /** Returns the rows so far and removes them. Later rows have columns at least as wide. */
+  /**
+   * Returns the rows added so far as text, and removes them. The columns of later rows are at least
+   * as wide as the current columns.
+   */
   String drain() {
     String text = toString();
     rows.clear();

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A process and all that it has started. On Linux, that includes processes whose parent has ended:
- * they are recognized by a variable that they inherit. A process group would also find them, but
- * would take the terminal from the program. Used by one thread.
+ * A process and all processes that it has started. On Linux, the tree includes processes whose
+ * parent has ended, which are recognized by an inherited environment variable. A process group
+ * would also find these processes, but would detach the program from the terminal. Not thread-safe.
  */
 public final class ProcessTree {
   private final String marker = "STARTED_BY_VARVE_" + UUID.randomUUID().toString().replace("-", "");
@@ -44,7 +44,10 @@ public final class ProcessTree {
     return read(process, "environ").contains(marker + "=");
   }
 
-  /** In a container without an init process, an orphan that has ended is never reaped. */
+  /**
+   * Returns whether a process is a zombie. In a container without an init process, an orphan that
+   * has ended is never reaped.
+   */
   private static boolean isZombie(ProcessHandle process) {
     return read(process, "status").contains("\nState:\tZ");
   }
