@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a backup has of one store, as the names of its objects tell. Immutable. */
+/**
+ * The content of a backup for one store, as derived from the names of the backup's objects.
+ * Immutable.
+ */
 public final class BackupCatalog {
   /**
    * The directory with an empty object for each part of the log that was trimmed before its upload.
@@ -23,7 +26,10 @@ public final class BackupCatalog {
   /** The directory with an empty object for each range of revisions that the store has lost. */
   static final String LOSSES = "lost";
 
-  /** The directory with an empty object for each period whose commits a wrong clock has dated. */
+  /**
+   * The directory with an empty object for each period whose commits were timestamped by a wrong
+   * clock.
+   */
   static final String CLOCK_ERRORS = "clock-errors";
 
   private final StoreId storeId;
@@ -31,7 +37,7 @@ public final class BackupCatalog {
   private final List<LogObject> log;
   private final List<Chain> chains;
 
-  /** Moments that can all be restored; the bounds are included. */
+  /** A period in which every moment can be restored. Both bounds are included. */
   public record Range(long fromRevision, Instant fromTime, long toRevision, Instant toTime) {
     @Override
     public String toString() {
@@ -47,7 +53,10 @@ public final class BackupCatalog {
       return previous <= checkpoint.revision() && checkpoint.revision() <= last;
     }
 
-    /** The time of the newest records counts: an earlier object may have that of a wrong clock. */
+    /**
+     * Returns the time up to which the chain is complete with one more object. The time of the
+     * newest records counts, because an earlier object may carry the time of a wrong clock.
+     */
     private long upToMsWith(LogObject object) {
       if (object.last() == last) {
         return Math.max(upToMs, object.upToMs());
@@ -64,7 +73,7 @@ public final class BackupCatalog {
     }
   }
 
-  /** Both lists are sorted by name. */
+  /** Creates a catalog. Both lists must be sorted by name. */
   BackupCatalog(StoreId storeId, List<BackupCheckpoint> checkpoints, List<LogObject> log) {
     this.storeId = storeId;
     this.checkpoints = List.copyOf(checkpoints);
@@ -103,7 +112,10 @@ public final class BackupCatalog {
     return new BackupCatalog(storeId, all, isEnough ? log : LogObject.list(objects, storeId, 0));
   }
 
-  /** Reads the checkpoints and the end of the log again; all of the log if that end is gone. */
+  /**
+   * Reads the checkpoints and the end of the log again. If the known end of the log no longer
+   * exists, reads the whole log listing.
+   */
   BackupCatalog refresh(ObjectStore objects) {
     LogObject tail = tail();
     if (tail == null) {
@@ -182,7 +194,10 @@ public final class BackupCatalog {
     return chains.stream().filter(chain -> chain.continues(checkpoint)).findFirst().orElse(null);
   }
 
-  /** What can be restored, the oldest first; empty until the first checkpoint is complete. */
+  /**
+   * Returns the periods that can be restored, oldest first. The list is empty until the first
+   * checkpoint is complete.
+   */
   public List<Range> ranges() {
     List<Range> ranges = new ArrayList<>();
     for (BackupCheckpoint first : checkpoints) {

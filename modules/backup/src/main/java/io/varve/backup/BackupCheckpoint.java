@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * A checkpoint in a backup, as the name of its manifest describes it.
  *
- * @param createdAt a time at or after that of its last record
+ * @param createdAt a time at or after the time of its last record
  * @param bytes the size of its files
  * @param manifestHash the first 16 digits of the SHA-256 of the manifest
  */
@@ -56,7 +56,8 @@ public record BackupCheckpoint(long revision, Instant createdAt, long bytes, Str
   }
 
   /**
-   * Returns the index of the oldest of {@code all} that a restore to {@code since} or later needs.
+   * Returns the index of the oldest checkpoint in {@code all} that a restore to {@code since} or
+   * later needs.
    */
   static int firstNeeded(List<BackupCheckpoint> all, Instant since) {
     int first = 0;

@@ -2,7 +2,7 @@ package io.varve.backup;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the backup has done since the start of the process. Thread-safe. */
+/** Counts the work of the backup since the start of the process. Thread-safe. */
 public final class BackupCounters {
   final LongAdder uploadedBytes = new LongAdder();
   final LongAdder failures = new LongAdder();

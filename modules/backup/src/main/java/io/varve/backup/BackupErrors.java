@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Creates the errors of continuous backups. None of them names a credential. */
+/** Creates the errors of continuous backups. No message contains a credential. */
 final class BackupErrors {
   private static final int MAX_LISTED = 20;
 
@@ -20,13 +20,16 @@ final class BackupErrors {
         ErrorCode.BACKUP_UNAVAILABLE, "Cannot use the backup at %s. %s".formatted(url, reason));
   }
 
-  /** The object at {@code path} is not what was written; {@code how} continues the sentence. */
+  /**
+   * The object at {@code path} differs from the object that was written; {@code how} continues the
+   * sentence.
+   */
   static StoreException damaged(String path, String how) {
     return StoreErrors.of(
         ErrorCode.BACKUP_DAMAGED, "Object %s of the backup %s.".formatted(path, how));
   }
 
-  /** Returns the message of {@code BACKUP_DAMAGED}, and throws every other error. */
+  /** Returns the message of a {@code BACKUP_DAMAGED} error. Rethrows any other error. */
   static String damageOf(StoreException e) {
     if (e.code() != ErrorCode.BACKUP_DAMAGED) {
       throw e;
@@ -43,7 +46,9 @@ final class BackupErrors {
             + (problems.size() > MAX_LISTED
                 ? " There are %s more.".formatted(problems.size() - MAX_LISTED)
                 : "")
-            + " A running server uploads the objects again if its store still has their data." + " Otherwise put back intact copies, or restore to another moment; see" + " \"Errors\" in docs/operate/backup.md.");
+            + " A running server uploads the objects again if its store still has their data."
+            + " Otherwise put back intact copies, or restore to another moment; see"
+            + " \"Errors\" in docs/operate/backup.md.");
   }
 
   static StoreException forked(long revision, long agreed) {
@@ -105,7 +110,8 @@ final class BackupErrors {
 
   static StoreException lost(RestoreTarget target, long last) {
     return notFound(
-        ("The store lost its state of %s in a crash. The last revision before the loss" + " is %s; restore to that revision.")
+        ("The store lost its state of %s in a crash. The last revision before the loss"
+                + " is %s; restore to that revision.")
             .formatted(target, last));
   }
 

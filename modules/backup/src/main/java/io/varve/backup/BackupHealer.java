@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads objects of a store's backup back, and uploads the missing and damaged ones again as far as
- * the store still has their data. Used by one thread.
+ * Reads the objects of a store's backup back, and uploads missing and damaged objects again if the
+ * store still has their data. Used by one thread.
  *
- * <p>A pass reads only the objects that were written since the pass before it, by anyone. The first
- * pass, and one in each week, read all that could be healed, because a disk can change a file
- * without changing its time.
+ * <p>A pass reads only the objects that any node has written since the previous pass. The first
+ * pass, and one pass per week, read all objects that could be healed, because a disk can change a
+ * file without changing its modification time.
  */
 final class BackupHealer {
   private static final Logger log = LoggerFactory.getLogger(BackupHealer.class);
@@ -33,10 +33,15 @@ final class BackupHealer {
   private final StoreId storeId;
   private final LogUploader uploader;
 
-  /** The hashes of the files that the next checkpoint replaces, if it has them. */
+  /**
+   * The hashes of the files that the next checkpoint replaces, if that checkpoint contains the
+   * files.
+   */
   private final Set<String> damagedFiles = new HashSet<>();
 
-  /** The newest checkpoint at the time when it was found not to restore the newest state. */
+  /**
+   * The checkpoint that was the newest when a pass found that it cannot restore the newest state.
+   */
   private @Nullable BackupCheckpoint unusable;
 
   /** Objects that were written before this time, by the clock of the storage, have been read. */
@@ -54,12 +59,15 @@ final class BackupHealer {
     return damagedFiles;
   }
 
-  /** Whether a restore from {@code checkpoint} meets damage that only another checkpoint cures. */
+  /**
+   * Whether a restore from {@code checkpoint} would encounter damage that only a new checkpoint can
+   * remedy.
+   */
   boolean isUnusable(BackupCheckpoint checkpoint) {
     return checkpoint.equals(unusable);
   }
 
-  /** Runs a pass over what a restore to {@code keptSince} or later needs. */
+  /** Runs a pass over the objects that a restore to {@code keptSince} or later needs. */
   void heal(LogExport source, Instant now, Instant keptSince) {
     BackupCatalog catalog = uploader.catalog();
     List<BackupCheckpoint> all = catalog.checkpoints();
@@ -138,7 +146,8 @@ final class BackupHealer {
   }
 
   /**
-   * Replaces the missing and damaged manifests in {@code directory} with those in {@code other}.
+   * Replaces the missing and damaged manifests in {@code directory} with their copies in {@code
+   * other}.
    */
   private void healManifests(List<BackupCheckpoint> kept, String directory, String other) {
     Map<String, ObjectStore.Metadata> listed = objects.list(storeId + "/" + directory, "");
@@ -166,8 +175,8 @@ final class BackupHealer {
   }
 
   /**
-   * Returns whether a checkpoint is intact. The store has no file that only an older checkpoint
-   * has.
+   * Returns whether a checkpoint is intact. Only the newest checkpoint is checked, because the
+   * store no longer has the files that only an older checkpoint contains.
    */
   private boolean checkFiles(BackupCheckpoint newest) {
     List<BackupManifest.File> files;

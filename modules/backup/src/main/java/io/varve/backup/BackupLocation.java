@@ -17,16 +17,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where continuous backups are: a bucket and a path, or a directory, with a subdirectory for each
- * store. It may name one of these stores. Reading needs no running store. Immutable; each call
- * opens its own connections.
+ * The location of continuous backups: a bucket and a path, or a directory. The location has a
+ * subdirectory for each store, and may name one of these stores. Reading a backup needs no running
+ * store. Immutable; each call opens its own connections.
  */
 public final class BackupLocation {
   private static final Pattern S3_URL =
       Pattern.compile("s3://([a-z0-9][a-z0-9._-]*)(?:/([^?#@\\s]*))?");
   private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
 
-  /** Without a store id, and without a slash at its end. */
+  /** The URL, without a store id and without a trailing slash. */
   private final String url;
 
   private final @Nullable StoreId storeId;
@@ -34,12 +34,12 @@ public final class BackupLocation {
 
   /** Opens a connection to the storage. */
   interface Connector {
-    /** A patient connection repeats its requests through a short outage. */
+    /** Opens a connection. A patient connection retries its requests throughout a short outage. */
     ObjectStore connect(boolean isPatient);
   }
 
   /**
-   * What a backup has, and what is wrong with it as far as the names of its objects show.
+   * The content of a backup, and the faults that the names of its objects reveal.
    *
    * @param stores the store with the lowest revisions first
    * @param problems a sentence for each fault
@@ -58,13 +58,13 @@ public final class BackupLocation {
   }
 
   /**
-   * Parses a location, and sends no request. Throws {@link IllegalArgumentException} with a remedy,
-   * which quotes no argument: a wrong one may contain a secret.
+   * Parses a location, and sends no request. Throws {@link IllegalArgumentException} with a remedy.
+   * The message quotes no argument, because a wrong argument may contain a secret.
    *
    * @param url {@code s3://bucket/path} or {@code file:/directory}, and optionally a slash and a
    *     store id
    * @param endpoint the URL of an S3 server, or null for AWS
-   * @param region the region of the bucket, or null for that of the environment
+   * @param region the region of the bucket, or null for the region of the environment
    */
   public static BackupLocation of(String url, @Nullable String endpoint, @Nullable String region) {
     String whole = url.strip().replaceFirst("/+$", "");
@@ -123,8 +123,8 @@ public final class BackupLocation {
   }
 
   /**
-   * Lists what the backup has of each store, or of the named one; the store with the lowest
-   * revisions first. Throws {@code BACKUP_UNAVAILABLE}.
+   * Lists the content of the backup for each store, or for the named store. The store with the
+   * lowest revisions comes first. Throws {@code BACKUP_UNAVAILABLE}.
    */
   public List<BackupCatalog> list() {
     try (ObjectStore objects = connect()) {
@@ -159,7 +159,10 @@ public final class BackupLocation {
         .toList();
   }
 
-  /** Returns the named store, or the only one. Throws {@code BACKUP_NOT_FOUND}. */
+  /**
+   * Returns the store that this location names, or else the only store in the backup. Throws {@code
+   * BACKUP_NOT_FOUND}.
+   */
   BackupCatalog select(List<BackupCatalog> all) {
     List<BackupCatalog> found =
         all.stream()
@@ -172,10 +175,10 @@ public final class BackupLocation {
   }
 
   /**
-   * Downloads every object that a restore of a store here could need, and compares it with its
-   * checksum. Returns what was verified. Throws {@code BACKUP_DAMAGED} with all faults, also for a
-   * store that cannot be restored, {@code BACKUP_NOT_FOUND} if there is no backup, and {@code
-   * BACKUP_UNAVAILABLE}.
+   * Downloads every object that a restore from this location could need, and compares each object
+   * with its checksum. Returns a description of the verified content. Throws {@code BACKUP_DAMAGED}
+   * with all faults, also for a store that cannot be restored, {@code BACKUP_NOT_FOUND} if there is
+   * no backup, and {@code BACKUP_UNAVAILABLE}.
    *
    * @param progress is told the bytes of each part that was read
    */
@@ -196,12 +199,18 @@ public final class BackupLocation {
     return stores;
   }
 
-  /** Returns the source of a restore of the named store, or of the only one. Reads nothing yet. */
+  /**
+   * Returns the source of a restore of the named store, or of the only store in the backup. Reads
+   * nothing yet.
+   */
   public RestoreSource at(RestoreTarget target, CheckpointEngine engine, InstantSource clock) {
     return at(target, 0, engine, clock);
   }
 
-  /** Returns a source whose copy leaves {@code keepFreeBytes} of the disk to a running store. */
+  /**
+   * Returns a restore source that leaves {@code keepFreeBytes} of the disk free for a running
+   * store.
+   */
   public RestoreSource at(
       RestoreTarget target, long keepFreeBytes, CheckpointEngine engine, InstantSource clock) {
     return new BackupRestore(this, target, keepFreeBytes, engine, clock);

@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param ceiling the highest revision that the store had reserved
  * @param formatVersion the version of the on-disk format
- * @param hasCopy whether it was also written to {@link BackupCheckpoint#COPIES}, which version
- *     0.3.0 did not do
+ * @param hasCopy whether the manifest was also written to {@link BackupCheckpoint#COPIES}, which
+ *     version 0.3.0 did not do
  */
 record BackupManifest(
     String storeId,
@@ -33,7 +33,7 @@ record BackupManifest(
   /** The directory of the files, which are named by their hashes. */
   static final String FILES = "files";
 
-  /** Enough for a million files. */
+  /** The maximum size of a manifest, which suffices for a million files. */
   private static final int MAX_BYTES = 128 << 20;
 
   private static final JsonMapper JSON =
@@ -59,7 +59,7 @@ record BackupManifest(
 
     /**
      * Downloads the file, and passes its parts to a sink, which is requested anew for each attempt.
-     * Throws {@code BACKUP_DAMAGED} if it is not what was uploaded.
+     * Throws {@code BACKUP_DAMAGED} if the file differs from the uploaded file.
      */
     void read(ObjectStore objects, StoreId storeId, Supplier<Consumer<ByteBuffer>> sinks) {
       String found =
@@ -81,8 +81,8 @@ record BackupManifest(
   }
 
   /**
-   * Downloads a manifest. Throws {@code BACKUP_DAMAGED} unless it is the one that its name
-   * describes.
+   * Downloads a manifest. Throws {@code BACKUP_DAMAGED} unless the content matches the name of the
+   * manifest.
    */
   static BackupManifest read(
       ObjectStore objects, StoreId storeId, BackupCheckpoint checkpoint, String directory) {
@@ -106,7 +106,8 @@ record BackupManifest(
   }
 
   /**
-   * Downloads either copy of a complete checkpoint's manifest. Throws the damage of the first copy.
+   * Downloads either copy of a complete checkpoint's manifest. If both copies are damaged, throws
+   * the error of the first copy.
    */
   static BackupManifest readEither(
       ObjectStore objects, StoreId storeId, BackupCheckpoint checkpoint) {
@@ -123,7 +124,10 @@ record BackupManifest(
     }
   }
 
-  /** Returns the content of a file that is empty, or that names RocksDB's only MANIFEST. */
+  /**
+   * Rebuilds the content of a file that can be derived without a download: an empty file, or the
+   * file that names RocksDB's only MANIFEST.
+   */
   Optional<String> derive(File file) {
     if (file.bytes() == 0) {
       return Optional.of("");

@@ -44,7 +44,7 @@ record BackupRestore(
 
   private static final int DOWNLOADS = 4;
 
-  /** How far the clock that has dated a commit may rightly be ahead of the clock here. */
+  /** How far the clock that timestamped a commit may legitimately be ahead of the local clock. */
   private static final long MAX_CLOCK_SKEW_MS = 10_000;
 
   /** A checkpoint whose files are in the copy. */
@@ -137,8 +137,8 @@ record BackupRestore(
   }
 
   /**
-   * Downloads the newest intact checkpoint before the target. Adds the damage of later ones to
-   * {@code damage}.
+   * Downloads the newest intact checkpoint before the target. Adds the damage of later checkpoints
+   * to {@code damage}.
    */
   private Base downloadCheckpoint(
       ObjectStore objects,
@@ -207,8 +207,8 @@ record BackupRestore(
   }
 
   /**
-   * All checkpoints share RocksDB's small files, so their damage must not end the restore. They
-   * hold no data.
+   * Downloads one of RocksDB's small files, or rebuilds the file if it is damaged. These files hold
+   * no data, and because all checkpoints share them, their damage must not end the restore.
    */
   private static Path downloadOrRebuild(
       ObjectStore objects,
@@ -293,7 +293,10 @@ record BackupRestore(
   private final class SpaceCheck implements Consumer<LogRecord> {
     private static final long STEP_BYTES = 16 << 20;
 
-    /** The steps that a flush and a compaction may write before the next check. */
+    /**
+     * The number of steps' worth of bytes that a flush and a compaction may write before the next
+     * check.
+     */
     private static final int STEPS_AHEAD = 4;
 
     private final Path database;
@@ -313,7 +316,10 @@ record BackupRestore(
     }
   }
 
-  /** Refuses a named target if damage has ended the replay before it, or may have. */
+  /**
+   * Refuses an explicit target if damage has ended, or may have ended, the replay before the
+   * target.
+   */
   private void requireReached(
       BackupCatalog catalog, LogReader.Result replayed, List<String> damage) {
     long revision = replayed.revision();
@@ -330,7 +336,10 @@ record BackupRestore(
     }
   }
 
-  /** Refuses a time at which commits may have been made that a wrong clock has dated otherwise. */
+  /**
+   * Refuses a target time if commits may have been made at that time but were timestamped
+   * differently by a wrong clock.
+   */
   private void requireRightClock(LogReader.Result replayed, List<ClockError> clockErrors) {
     LogRecord next = replayed.next();
     if (target instanceof RestoreTarget.AtTime at
@@ -340,7 +349,7 @@ record BackupRestore(
     }
   }
 
-  /** Refuses a target whose state is not that of {@code revision}, or may not be. */
+  /** Refuses a target if the state at the target is not certainly the state at {@code revision}. */
   private void requireExact(long revision, List<LostRevisionTable.Loss> losses) {
     for (LostRevisionTable.Loss loss : losses) {
       boolean isLost =

@@ -11,12 +11,12 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Deletes what a restore within {@code keepAge} does not need. Manifests go before the objects that
- * they name, so a run may stop anywhere. The newest checkpoint always stays. If a manifest cannot
- * be read, nothing is deleted, because it may name any file.
+ * Deletes the objects that no restore within {@code keepAge} needs. Manifests are deleted before
+ * the objects that they name, so a run may stop at any point. The newest checkpoint is always kept.
+ * If a manifest cannot be read, nothing is deleted, because that manifest may name any file.
  */
 record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
-  /** An upload that began this long ago was given up. */
+  /** An upload that began this long ago is considered abandoned. */
   private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
   /** Applies the retention at {@code now}, for as long as {@code mayDelete} returns true. */

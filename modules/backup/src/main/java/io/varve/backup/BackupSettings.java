@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * The settings of a {@link ContinuousBackup}.
  *
- * @param location where the backup is; it names no store
+ * @param location where the backup is; the location must not name a store
  * @param interval the time between two checkpoints
  * @param keepAge how far back a restore must reach
  * @param uploadDirectory holds a checkpoint during its upload; on the disk of the store

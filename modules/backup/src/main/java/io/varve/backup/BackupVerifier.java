@@ -28,8 +28,8 @@ final class BackupVerifier {
   }
 
   /**
-   * Returns a sentence for each fault. A fault must show twice, because a running server deletes
-   * old objects, and some storage lists an object while it is uploaded.
+   * Returns a sentence for each fault. A fault is reported only if it is found twice, because a
+   * running server deletes old objects, and some storage lists an object while it is uploaded.
    */
   List<String> verify(BackupCatalog catalog) {
     check(catalog);
@@ -95,7 +95,8 @@ final class BackupVerifier {
   }
 
   /**
-   * Replays the log, which shows two histories. Returns the revision that the replay has reached.
+   * Replays the log, which reveals whether the backup contains two conflicting histories. Returns
+   * the revision that the replay has reached.
    */
   private long checkLog(BackupCatalog catalog, BackupCheckpoint from) {
     try {

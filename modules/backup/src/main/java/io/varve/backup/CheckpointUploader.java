@@ -33,9 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates a checkpoint and uploads those of its files that the backup lacks. The checkpoint is
- * deleted after each attempt, so none waits for a bucket; the next attempt finds the files that
- * have arrived. Used by one thread, except for {@link #drop} and {@link #isStalled}.
+ * Creates a checkpoint, and uploads the files of the checkpoint that the backup lacks. The local
+ * checkpoint is deleted after each attempt, so that no checkpoint occupies the disk while the
+ * bucket is unavailable. The next attempt finds the files that were already uploaded. Used by one
+ * thread, except for {@link #drop} and {@link #isStalled}.
  */
 final class CheckpointUploader {
   private static final Logger log = LoggerFactory.getLogger(CheckpointUploader.class);
@@ -46,7 +47,7 @@ final class CheckpointUploader {
   private final BackupCounters counters;
   private final InstantSource clock;
 
-  /** The hashes of the SST files of the last attempt, so that only new ones are read. */
+  /** The hashes of the SST files of the last attempt, so that only new files are read. */
   private Map<FileIdentity, String> hashes = Map.of();
 
   private volatile boolean isDropped;
@@ -57,10 +58,13 @@ final class CheckpointUploader {
   /** When the running upload last made progress; null if there is none. */
   private volatile @Nullable Instant progressAt;
 
-  /** A name alone would not do: a restore or a copy from another node uses it again. */
+  /**
+   * Identifies a file. The name alone is not sufficient, because a restore or a copy from another
+   * node can reuse a name.
+   */
   private record FileIdentity(String name, @Nullable Object key, long bytes, FileTime modified) {}
 
-  /** Is called between the last file and the manifest. */
+  /** A callback that runs after the last file is uploaded and before the manifest is written. */
   interface Completion {
     /** Returns whether the manifest may be written. */
     boolean prepare() throws InterruptedException;
@@ -83,7 +87,8 @@ final class CheckpointUploader {
    * Returns the checkpoint, or null if it was not completed. Its manifest stays in {@link
    * BackupCheckpoint#UPLOADING} too.
    *
-   * @param damaged the hashes of files that are to be replaced; loses those that were
+   * @param damaged the hashes of files that are to be replaced; the hashes of the replaced files
+   *     are removed from this set
    */
   @Nullable BackupCheckpoint upload(MvccStore store, Set<String> damaged, Completion completion)
       throws InterruptedException {
@@ -206,7 +211,10 @@ final class CheckpointUploader {
     return missing.values().stream().mapToLong(BackupManifest.File::bytes).sum();
   }
 
-  /** Reads every block of some files: a corrupt checkpoint must not displace the intact ones. */
+  /**
+   * Reads every block of some files, because a corrupt checkpoint must not displace the intact
+   * checkpoints.
+   */
   private void verify(Path database, Set<String> names) {
     if (names.isEmpty()) {
       return;
@@ -238,7 +246,9 @@ final class CheckpointUploader {
     return last != null && Duration.between(last, clock.instant()).compareTo(limit) > 0;
   }
 
-  /** Yields to writers, and notes progress. Throws {@code DISK_FULL} if it was dropped. */
+  /**
+   * Yields to writers, and notes progress. Throws {@code DISK_FULL} if the checkpoint was dropped.
+   */
   private void advance() {
     if (!isDropped) {
       var _ = Objects.requireNonNull(pacer).pauseIfDue();

@@ -20,15 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Backs up the store in use: its log in small steps, and a checkpoint from time to time. Its owner
- * calls {@link #uploadLog} and {@link #uploadCheckpointIfDue} on a thread each, so that a long
- * checkpoint never delays the log. Neither throws for a failure: it is logged and counted, and the
- * next call tries again. Thread-safe.
+ * Backs up the store in use: its log in small steps, and a checkpoint from time to time. The owner
+ * of this object calls {@link #uploadLog} and {@link #uploadCheckpointIfDue} on separate threads,
+ * so that a long checkpoint never delays the log. Neither method throws if an upload fails. The
+ * failure is logged and counted, and the next call tries again. Thread-safe.
  */
 public final class ContinuousBackup implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ContinuousBackup.class);
 
-  /** Each failed checkpoint costs a flush, so the pause before the next one doubles up to this. */
+  /**
+   * The longest pause between attempts at a checkpoint. The pause doubles after each failure,
+   * because each failed checkpoint costs a flush.
+   */
   private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);
@@ -53,7 +56,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private volatile @Nullable StoreBackup current;
 
-  /** Since when writes are refused for space, or null. */
+  /** The time since which writes are refused for lack of space, or null. */
   private volatile @Nullable Instant fullSince;
 
   private volatile boolean isClosed;
@@ -63,7 +66,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private Instant failedAt = Instant.EPOCH;
 
-  /** The backup of one store id. A restore begins another. */
+  /** The backup of one store id. A restore starts a new backup, under a new store id. */
   private final class StoreBackup {
     final StoreId storeId;
     final LogUploader uploader;
@@ -74,7 +77,10 @@ public final class ContinuousBackup implements AutoCloseable {
 
     final Instant begunAt = clock.instant();
 
-    /** Whether the last round of the log has reached the bucket, as the leader. */
+    /**
+     * Whether this node, as the leader, has reached the bucket in its last round of uploading the
+     * log.
+     */
     volatile boolean isWriting;
 
     /** When a round last reached the bucket, or else {@link #begunAt}. */
@@ -141,9 +147,9 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Uploads a checkpoint and applies the retention, if the newest one is too old, is damaged, or is
-   * not continued by the log. After each full listing of the log, it first heals the backup. Costs
-   * nothing otherwise. Called by one thread at a time.
+   * Uploads a checkpoint and applies the retention, if the newest checkpoint is too old, is
+   * damaged, or is not continued by the log. After each full listing of the log, this method first
+   * heals the backup. If nothing is due, the call does no work. Called by one thread at a time.
    */
   public void uploadCheckpointIfDue() {
     StoreBackup backup = current;
@@ -176,7 +182,10 @@ public final class ContinuousBackup implements AutoCloseable {
             && isIntervalOver(backup.checkpointedAt, now));
   }
 
-  /** A time in the future comes from a clock that was wrong, and must not postpone checkpoints. */
+  /**
+   * Whether the interval since the last checkpoint has passed. A checkpoint time in the future
+   * comes from a wrong clock, and must not postpone checkpoints.
+   */
   private boolean isIntervalOver(Instant since, Instant now) {
     return Duration.between(since, now).abs().compareTo(settings.interval()) >= 0;
   }
@@ -307,12 +316,14 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Makes the backup give way to the store, unless it is about to free the space itself: a full
-   * disk is no reason to lose commits. Called often, by one thread at a time.
+   * Tells the backup the state of the disk, so that the backup gives up disk space that the store
+   * needs. The backup keeps the space if its uploads are about to free that space anyway, because a
+   * full disk is no reason to lose commits. Called often, by one thread at a time.
    *
-   * @param isShort whether space is short: the log is then kept only while its uploads work
-   * @param isFull whether writes are refused for space: the checkpoint being uploaded is dropped,
-   *     and another is created only if the present cannot be restored without it
+   * @param isShort whether space is short; the log is then kept only while its uploads succeed
+   * @param isFull whether writes are refused for lack of space; the checkpoint that is being
+   *     uploaded is then dropped, and a new checkpoint is created only if the current state cannot
+   *     be restored without it
    */
   public void setDiskState(boolean isShort, boolean isFull) {
     Instant now = clock.instant();
@@ -337,9 +348,9 @@ public final class ContinuousBackup implements AutoCloseable {
 
   /**
    * Uploads the log, and returns whether the backup can then restore every commit that was
-   * acknowledged before this call; of a failed store, every durable one. It cannot while the
-   * checkpoint that it needs is being uploaded. Throws {@code BACKUP_UNAVAILABLE} if it cannot
-   * because uploads fail.
+   * acknowledged before this call. For a failed store, every durable commit counts instead. Returns
+   * false while a checkpoint that the restore needs is still being uploaded. Throws {@code
+   * BACKUP_UNAVAILABLE} if the backup is incomplete because uploads fail.
    */
   public boolean catchUp() {
     MvccStore store = stores.get();
@@ -356,8 +367,8 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Downloads what a restore of the open store's newest state needs, and returns whether it is
-   * intact. Throws {@code BACKUP_UNAVAILABLE}.
+   * Downloads the objects that a restore of the open store's newest state needs, and returns
+   * whether these objects are intact. Throws {@code BACKUP_UNAVAILABLE}.
    */
   public boolean isIntact() {
     BackupCatalog catalog = BackupCatalog.readSince(objects, stores.get().storeId(), keptSince());
@@ -381,8 +392,8 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * The age of the newest moment that is known to be restorable; without one, the time that this
-   * store has been in use.
+   * The age of the newest moment that is known to be restorable. If there is no such moment, the
+   * result is how long this store has been in use.
    */
   public Duration age() {
     StoreBackup backup = current;
@@ -397,7 +408,10 @@ public final class ContinuousBackup implements AutoCloseable {
     return ageOf(Collections.max(List.of(ranges.getLast().toTime(), checked)), backup);
   }
 
-  /** The age of the newest complete checkpoint; without one, as for {@link #age}. */
+  /**
+   * The age of the newest complete checkpoint. If there is no checkpoint, the result is how long
+   * this store has been in use, as for {@link #age}.
+   */
   public Duration checkpointAge() {
     StoreBackup backup = current;
     List<BackupCheckpoint> complete =

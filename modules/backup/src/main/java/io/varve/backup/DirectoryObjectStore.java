@@ -26,7 +26,7 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
   /** The directory in which files are written before they get their names. */
   private static final String UNFINISHED = ".tmp";
 
-  /** An unfinished file that is this much older than a new one was left by a crash. */
+  /** An unfinished file that is this much older than a new file was left by a crash. */
   private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
   @Override

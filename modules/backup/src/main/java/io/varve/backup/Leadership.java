@@ -5,13 +5,16 @@ import io.varve.mvcc.MvccStore;
 
 /** Decides whether this node may write to the backup. */
 public interface Leadership {
-  /** A single store writes while it is open, and also what is durable of a failed one. */
+  /**
+   * The leadership of a standalone store, which writes to the backup while the store is open. After
+   * a failure of the store, the durable records are still written.
+   */
   Leadership STANDALONE =
       store -> store.state() == StoreState.OPEN || store.state() == StoreState.READ_ONLY;
 
   /**
-   * Returns true only if {@code store} has every record that was committed before this call, and
-   * orders the next ones. In a cluster, a majority must confirm that.
+   * Returns true only if {@code store} has every record that was committed before this call, and is
+   * the store that orders the next records. In a cluster, a majority must confirm that.
    */
   boolean confirm(MvccStore store) throws InterruptedException;
 }

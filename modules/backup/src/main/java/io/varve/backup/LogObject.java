@@ -13,14 +13,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A part of the log in a backup. One without records is a heartbeat: it says only that time has
- * passed. Its content, with big-endian integers:
+ * A part of the log in a backup. An object without records is a heartbeat, which says only that
+ * time has passed. The content of an object, with big-endian integers:
  *
  * <pre>
  * | format version, 4 bytes | records of RecordListCodec | SHA-256 of its path and these bytes, 32 |
  * </pre>
  *
- * @param previous the revision of the record before its first one
+ * @param previous the revision of the record before the first record of the object
  * @param last the revision of its last record, or else {@code previous}
  * @param upToMs no record up to this time is in a later object; ms since 1970
  */
@@ -29,7 +29,7 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
 
   private static final int HASH_BYTES = 32;
 
-  /** More than the largest record. */
+  /** The maximum size of an object, which is larger than the largest record. */
   private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
 
   private static final Comparator<LogObject> BY_NAME =
@@ -69,8 +69,9 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
   }
 
   /**
-   * Downloads the records. Throws {@code BACKUP_DAMAGED} unless they are those that were written
-   * under this path, each after the one that it names, and {@code UNKNOWN_FORMAT}.
+   * Downloads the records. Throws {@code BACKUP_DAMAGED} unless they are the records that were
+   * written under this path, and each record follows the record that it names as its predecessor.
+   * Also throws {@code UNKNOWN_FORMAT}.
    */
   List<LogRecord> read(ObjectStore objects, StoreId storeId) {
     byte[] content = objects.read(path(storeId), stream -> stream.readNBytes(MAX_BYTES));

@@ -13,19 +13,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the records of a backup in order, each once. Objects may overlap, because a deposed leader
- * or a repeated upload stores some records again; where they do, they must agree.
+ * or a repeated upload stores some records again. Overlapping objects must contain the same
+ * records.
  */
 record LogReader(ObjectStore objects, BackupCatalog catalog) {
   /** Objects that are downloaded ahead, each of some megabytes. */
   private static final int DOWNLOADS = 2;
 
-  /** An object with its records; with none if it has {@code damage}. */
+  /** An object with its records. The list of records is empty if the object has {@code damage}. */
   private record Downloaded(LogObject object, List<LogRecord> records, @Nullable String damage) {}
 
   /**
-   * How far a replay has come.
+   * The progress of a replay.
    *
-   * @param revision that of the last record, or else that of the checkpoint
+   * @param revision the revision of the last record, or else the revision of the checkpoint
    * @param next the first record beyond the target; null if the log ends or is damaged before it
    * @param damage a sentence for each object that could not be read
    * @param intact the objects that were read

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends the durable records of one store to its backup. It keeps no position of its own: each
- * round asks the backup where it ends, so a restart, a new leader and a lost response are the same
- * case. Thread-safe; one round runs at a time.
+ * Appends the durable records of one store to its backup. The uploader keeps no position of its
+ * own. Because each round asks the backup where it ends, a restart, a new leader and a lost
+ * response are all handled in the same way. Thread-safe; one round runs at a time.
  */
 final class LogUploader {
   private static final Logger log = LoggerFactory.getLogger(LogUploader.class);
@@ -38,13 +38,14 @@ final class LogUploader {
   static final int OBJECT_BYTES = 4 << 20;
 
   /**
-   * How often all of the log is listed, so that a checkpoint follows the loss of an older object.
+   * The number of rounds between two listings of the whole log. A full listing detects the loss of
+   * an older object, so that a new checkpoint is uploaded.
    */
   static final int ROUNDS_PER_FULL_LISTING = 60;
 
   /**
-   * While heartbeats cannot be deleted, the next one waits for one part in this many of the idle
-   * time.
+   * While heartbeats cannot be deleted, the next heartbeat waits for the idle time divided by this
+   * number.
    */
   private static final int IDLE_TIME_PARTS = 8;
 
@@ -65,7 +66,7 @@ final class LogUploader {
   @GuardedBy("this")
   private final Set<Record> recorded = new HashSet<>();
 
-  /** The time up to which the last round has left no commit out, in ms since 1970. */
+  /** The time up to which the last round has uploaded every commit, in ms since 1970. */
   private volatile long completeUpToMs;
 
   @GuardedBy("this")
@@ -89,12 +90,12 @@ final class LogUploader {
     this.catalog = new BackupCatalog(storeId, List.of(), List.of());
   }
 
-  /** What the backup had in the last round. */
+  /** The content of the backup as of the last round. */
   BackupCatalog catalog() {
     return catalog;
   }
 
-  /** Returns the time up to which the last round has left no commit out. */
+  /** Returns the time up to which the last round has uploaded every commit. */
   Instant completeUpTo() {
     return Instant.ofEpochMilli(completeUpToMs);
   }
@@ -150,7 +151,10 @@ final class LogUploader {
     return true;
   }
 
-  /** A server that has lost its disk starts as a new store, and looks healthy. */
+  /**
+   * Warns if the backup contains other stores, because a server that has lost its disk starts as a
+   * new store and looks healthy.
+   */
   @GuardedBy("this")
   private void warnOfOtherStores() {
     List<StoreId> others =
@@ -158,7 +162,9 @@ final class LogUploader {
     if (!others.isEmpty() && !hasWarned) {
       hasWarned = true;
       log.warn(
-          "Store {} begins its backup beside {}, and was not restored from those backups." + " If this store should have their data, restore a backup: see" + " docs/operate/backup.md",
+          "Store {} begins its backup beside {}, and was not restored from those backups."
+              + " If this store should have their data, restore a backup: see"
+              + " docs/operate/backup.md",
           storeId,
           others);
     }
@@ -231,7 +237,10 @@ final class LogUploader {
     return uploadRecords(source, chain.last(), newest, upToMs);
   }
 
-  /** Heartbeats that cannot be deleted follow at growing distances, so that few pile up. */
+  /**
+   * Whether a heartbeat is due. If heartbeats cannot be deleted, their intervals grow, so that few
+   * heartbeats accumulate.
+   */
   private boolean isHeartbeatDue(BackupCatalog.Chain chain, long upToMs) {
     long idleSinceMs =
         catalog.log().stream()
@@ -296,7 +305,8 @@ final class LogUploader {
       LogRecord next = cursor.next();
       if (next == null) {
         throw StoreErrors.unavailable(
-            "The log ends at revision %s, but should reach revision %s.".formatted(previous, newest));
+            "The log ends at revision %s, but should reach revision %s."
+                .formatted(previous, newest));
       } else if (next.previous() != previous) {
         throw new ForeignContentException(
             storeId, "it has revision " + previous + ", which this store skipped");
@@ -308,7 +318,10 @@ final class LogUploader {
     return records;
   }
 
-  /** Records what a crash took back, before a later object claims that nothing happened then. */
+  /**
+   * Records the revisions that a crash has lost, before a later object would imply that nothing was
+   * committed in that period.
+   */
   @GuardedBy("this")
   private void recordLosses(LogExport source, BackupCatalog.Chain chain) {
     long oldest =
@@ -334,7 +347,9 @@ final class LogUploader {
     }
   }
 
-  /** Records the periods whose commits have wrong times, before any of those commits. */
+  /**
+   * Records the periods whose commits have wrong times, before any of those commits is uploaded.
+   */
   @GuardedBy("this")
   private void recordClockErrors(LogExport source) {
     for (ClockError error : source.clockErrors()) {
@@ -346,8 +361,8 @@ final class LogUploader {
   }
 
   /**
-   * Starts the log of a new backup, or continues after a gap. It is of use once a checkpoint
-   * follows.
+   * Starts the log of a new backup, or continues after a gap. The new chain can be restored only
+   * once a checkpoint follows.
    */
   @GuardedBy("this")
   private void beginChain(LogExport source, long newest, long upToMs) {
@@ -355,7 +370,10 @@ final class LogUploader {
       mark(BackupCatalog.GAPS, catalog.lastRevision(), newest);
       counters.gaps.increment();
       log.warn(
-          "The backup has a gap after revision {} and before {}: the log was trimmed" + " before its upload, because it had reached its size limit or the disk was full." + " A new checkpoint will be uploaded. To bridge longer outages, raise" + " varve.backup.max-log-bytes, and provide that space",
+          "The backup has a gap after revision {} and before {}: the log was trimmed"
+              + " before its upload, because it had reached its size limit or the disk was full."
+              + " A new checkpoint will be uploaded. To bridge longer outages, raise"
+              + " varve.backup.max-log-bytes, and provide that space",
           catalog.lastRevision(),
           newest);
     }
@@ -376,7 +394,10 @@ final class LogUploader {
     use(catalog.with(object));
   }
 
-  /** Otherwise a quiet store would add an object with each round. Stops at the first refusal. */
+  /**
+   * Deletes superseded heartbeats, because a quiet store would otherwise add an object with each
+   * round. Stops at the first delete that is refused.
+   */
   @GuardedBy("this")
   private void deleteSuperseded(List<LogObject> heartbeats) {
     for (LogObject heartbeat : heartbeats.reversed()) {

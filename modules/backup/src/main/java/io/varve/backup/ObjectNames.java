@@ -19,7 +19,10 @@ final class ObjectNames {
         .collect(Collectors.joining("-"));
   }
 
-  /** Returns the numbers of those names that have exactly {@code count}; others are not ours. */
+  /**
+   * Returns the numbers of each name that consists of exactly {@code count} numbers. Other names do
+   * not belong to the backup, and are ignored.
+   */
   static Stream<long[]> parse(Collection<String> names, int count) {
     return names.stream()
         .filter(name -> NUMBERS.matcher(name).matches())

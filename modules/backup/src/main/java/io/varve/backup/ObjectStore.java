@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Objects that are written once, under paths with slashes. Some servers show an object whose upload
- * is incomplete, so a reader must check what it gets. Thread-safe. Every call may throw {@code
- * BACKUP_UNAVAILABLE}.
+ * Stores objects that are written once, under paths with slashes. Some servers show an object whose
+ * upload is incomplete, so a reader must check the content that it receives. Thread-safe. Every
+ * call may throw {@code BACKUP_UNAVAILABLE}.
  */
 interface ObjectStore extends AutoCloseable {
   /** The names of the directories at the top, sorted. */
@@ -25,12 +25,12 @@ interface ObjectStore extends AutoCloseable {
    */
   void create(String path, Content content);
 
-  /** Stores an object durably, in place of a damaged one. */
+  /** Stores an object durably, in place of a damaged object. */
   void replace(String path, Content content);
 
   /**
    * Passes an object to {@code reader}, again from its start if the transfer fails. Throws {@code
-   * BACKUP_DAMAGED} if there is none.
+   * BACKUP_DAMAGED} if the object does not exist.
    */
   <T> T read(String path, Reader<T> reader);
 
@@ -54,7 +54,7 @@ interface ObjectStore extends AutoCloseable {
     T read(InputStream content) throws IOException;
   }
 
-  /** What is to be stored; {@code sha256} has 64 hexadecimal digits. */
+  /** The content of an object to store; {@code sha256} has 64 hexadecimal digits. */
   record Content(Source source, long bytes, String sha256) {
     static final Content EMPTY = of(new byte[0]);
 

@@ -48,14 +48,16 @@ final class S3ObjectStore implements ObjectStore {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A socket has no timeout for writes, so an upload that is slower than this is given up. */
+  /** A socket has no timeout for writes, so an upload that is slower than this is aborted. */
   private static final long MIN_BYTES_PER_SECOND = 128 << 10;
 
   private static final int BAD_REQUEST = 400;
   private static final int PRECONDITION_FAILED = 412;
   private static final int NOT_IMPLEMENTED = 501;
 
-  /** The codes with which servers refuse a header that they do not know, beside status 501. */
+  /**
+   * The codes with which servers refuse a header that they do not know, in addition to status 501.
+   */
   private static final Set<String> UNSUPPORTED =
       Set.of("InvalidArgument", "InvalidRequest", "NotImplemented", "UnsupportedHeader");
 
@@ -84,7 +86,7 @@ final class S3ObjectStore implements ObjectStore {
   private final String url;
   private final String bucket;
 
-  /** Empty, or with a slash at its end. */
+  /** The prefix of all object keys, which is empty or ends with a slash. */
   private final String prefix;
 
   private final S3Client s3;
@@ -96,7 +98,7 @@ final class S3ObjectStore implements ObjectStore {
    * Creates a client, and sends no request.
    *
    * @param endpoint the server, or null for AWS
-   * @param region null for that of the environment, or else us-east-1
+   * @param region null for the region of the environment, or else us-east-1
    * @param isPatient whether a request outlasts a short outage of the server
    */
   S3ObjectStore(
@@ -140,7 +142,8 @@ final class S3ObjectStore implements ObjectStore {
   }
 
   /**
-   * The default chain would also ask the instance metadata service, which takes seconds to fail.
+   * Returns the region of the environment. The SDK's default chain is not used, because it would
+   * also ask the instance metadata service, which takes seconds to fail.
    */
   private static Region defaultRegion() {
     return new AwsRegionProviderChain(
@@ -198,7 +201,8 @@ final class S3ObjectStore implements ObjectStore {
   }
 
   /**
-   * Leaves out optional headers until the server accepts the upload. Returns those that are left.
+   * Leaves out optional headers until the server accepts the upload. Returns the headers that the
+   * server has accepted.
    */
   private PutHeaders putWithFallback(String path, Content content, boolean onlyIfAbsent) {
     for (PutHeaders headers : EnumSet.range(accepted, PutHeaders.NONE)) {
@@ -248,8 +252,8 @@ final class S3ObjectStore implements ObjectStore {
   }
 
   /**
-   * The streams of one upload. The SDK opens one for each attempt and signature, and closes only
-   * some.
+   * The streams of one upload. The SDK opens a stream for each attempt and for each signature, and
+   * closes only some of the streams.
    */
   private static final class Streams implements AutoCloseable {
     private final Source source;
@@ -308,7 +312,10 @@ final class S3ObjectStore implements ObjectStore {
     var _ = call(() -> s3.deleteObject(request -> request.bucket(bucket).key(prefix + path)));
   }
 
-  /** The errors have no cause, because a server's message may repeat the headers of the request. */
+  /**
+   * Runs a request and translates its errors. The translated errors have no cause, because a
+   * server's message may repeat the headers of the request.
+   */
   private <T> T call(Supplier<T> request) {
     try {
       return request.get();

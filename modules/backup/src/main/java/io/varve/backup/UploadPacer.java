@@ -6,17 +6,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Makes an upload yield to writers: while the store is busy, it pauses for as long as it has
- * worked. Used by one thread, except for {@link #cancel}.
+ * Makes an upload yield to writers: while the store is busy, the upload pauses for as long as it
+ * has worked. Used by one thread, except for {@link #cancel}.
  */
 final class UploadPacer {
-  /** Below this rate, commits leave the processors to the backup. */
+  /**
+   * The commit rate below which the store does not count as busy, so that the upload does not
+   * pause.
+   */
   private static final long BUSY_COMMITS_PER_SECOND = 200;
 
-  /** Work is judged in periods that are long enough to count commits in. */
+  /**
+   * The minimum period over which the commit rate is measured, so that there are enough commits to
+   * count.
+   */
   private static final Duration MIN_PERIOD = Duration.ofMillis(250);
 
-  /** A file that took longer has waited for the network, which costs the writers nothing. */
+  /**
+   * The longest pause. If a file took longer than this to upload, the upload has mostly waited for
+   * the network, which costs the writers nothing.
+   */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
   private final LongSupplier revisions;
@@ -25,7 +34,9 @@ final class UploadPacer {
   private long startNanos;
   private long startRevision;
 
-  /** Creates a pacer whose first period begins now. {@code revisions} returns the newest one. */
+  /**
+   * Creates a pacer whose first period begins now. {@code revisions} returns the newest revision.
+   */
   UploadPacer(LongSupplier revisions, LongSupplier nanoTime) {
     this.revisions = revisions;
     this.nanoTime = nanoTime;
@@ -37,7 +48,10 @@ final class UploadPacer {
     startRevision = revisions.getAsLong();
   }
 
-  /** Pauses if that is due, and returns for how long it was due. An interrupt ends the pause. */
+  /**
+   * Pauses if a pause is due, and returns the planned length of the pause. An interrupt ends the
+   * pause.
+   */
   Duration pauseIfDue() {
     Duration worked = Duration.ofNanos(nanoTime.getAsLong() - startNanos);
     if (worked.compareTo(MIN_PERIOD) < 0) {
@@ -57,7 +71,7 @@ final class UploadPacer {
     return pause;
   }
 
-  /** Ends the current pause, and makes later ones return at once. */
+  /** Ends the current pause, and makes later pauses return at once. */
   void cancel() {
     cancelled.countDown();
   }

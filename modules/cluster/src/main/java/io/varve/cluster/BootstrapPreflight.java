@@ -25,8 +25,9 @@ public final class BootstrapPreflight {
 
   /**
    * Returns whether this node, which has no store, will bootstrap a new cluster. The first member
-   * waits until one of the others responds that it is in the cluster, or all respond that they are
-   * in none. Changes nothing. Throws {@code STORE_UNAVAILABLE} if the process is told to stop.
+   * waits until another node responds that it is in the cluster, or until all other nodes respond
+   * that they are in no cluster. Changes nothing. Throws {@code STORE_UNAVAILABLE} if the process
+   * is told to stop.
    */
   public static boolean awaitNewCluster(ClusterSettings settings, InstantSource clock) {
     if (!settings.listed().getFirst().id().equals(settings.nodeId())) {
@@ -80,9 +81,10 @@ public final class BootstrapPreflight {
   }
 
   /**
-   * Returns why the store should go on alone, with the remedy, or null if it should restart as a
-   * node. That it must also if another node serves a cluster: clients would see two stores. Waits
-   * up to 3 s for each node, and changes nothing on any of them.
+   * Returns why the store should stay standalone, with the remedy, or null if the store should
+   * restart as a node. The store must also restart as a node if another node already serves a
+   * cluster, because clients would otherwise see two stores. Waits up to 3 s for each node, and
+   * changes nothing on any node.
    */
   static @Nullable String obstacle(ClusterSettings settings, InstantSource clock) {
     PeerClient peerClient = new PeerClient(settings, clock);
@@ -125,7 +127,9 @@ public final class BootstrapPreflight {
   }
 
   private static String otherData(Member node) {
-    return ("Node %s has the data of another cluster. If that data is not needed, start the" + " node with an empty data directory; on Kubernetes, delete its claim and its" + " pod")
+    return ("Node %s has the data of another cluster. If that data is not needed, start the"
+            + " node with an empty data directory; on Kubernetes, delete its claim and its"
+            + " pod")
         .formatted(node.describe());
   }
 }

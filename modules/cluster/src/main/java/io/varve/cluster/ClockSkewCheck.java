@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the {@link StoreClock} of this node with those of the other members. It decides whether
- * the node may lead, and follows a step of the system clock that a majority confirms. Thread-safe.
+ * Compares the {@link StoreClock} of this node with the clocks of the other members. The check
+ * decides whether the node may lead, and follows a step of the system clock that a majority
+ * confirms. Thread-safe.
  */
 final class ClockSkewCheck {
   /*
@@ -30,18 +31,27 @@ final class ClockSkewCheck {
    */
   private static final Logger log = LoggerFactory.getLogger(ClockSkewCheck.class);
 
-  /** Smaller offsets are left to the slew of the clock. */
+  /**
+   * The smallest offset that is corrected by a step. Smaller offsets are corrected by slewing the
+   * clock.
+   */
   private static final long MIN_STEP_MS = 1_000;
 
-  /** A node confirms a step if the step removes all but this fraction of their difference. */
+  /**
+   * A node confirms a step if the step removes all but this fraction of the difference between its
+   * clock and this node's clock.
+   */
   private static final long STEP_PER_REMAINDER = 4;
 
-  /** How long a handshake may count as the latest one of a member. */
+  /** How long a handshake may count as the latest handshake of a member. */
   private static final long MAX_HANDSHAKE_AGE_MS = 3_000;
 
   /** Asks another node for the time. */
   interface PeerClocks {
-    /** Returns its {@link Handshake#aheadMs}. Throws if it does not respond within seconds. */
+    /**
+     * Returns the {@link Handshake#aheadMs} of the other node. Throws if that node does not respond
+     * within seconds.
+     */
     long aheadMs(Member node) throws IOException;
   }
 
@@ -73,7 +83,8 @@ final class ClockSkewCheck {
 
   /**
    * Compares the clocks like {@link #update}, and returns whether this node may lead. If {@code
-   * knownAheadMs} has too few nodes for a majority, as after a start, it first asks the members.
+   * knownAheadMs} has too few nodes for a majority, as after a start, this method first asks the
+   * members.
    */
   boolean mayLead(List<Member> members, List<Long> knownAheadMs) {
     update(members.size(), knownAheadMs.size() < members.size() / 2 ? ask(members) : knownAheadMs);
@@ -81,8 +92,8 @@ final class ClockSkewCheck {
   }
 
   /**
-   * Steps the clock if a majority confirms that, and updates {@link #isSkewed}. Does nothing if too
-   * few nodes have responded for a majority.
+   * Steps the clock if a majority confirms the step, and updates {@link #isSkewed}. Does nothing if
+   * too few nodes have responded for a majority.
    *
    * @param aheadMs the recent {@link Handshake#aheadMs} of each other member that responds
    */
@@ -108,13 +119,18 @@ final class ClockSkewCheck {
     isSkewed = !isConfirmed;
     if (isSkewed && !wasWrong) {
       log.warn(
-          "The clock of this node is more than 10 s away from the clocks of other nodes," + " which are ahead by {} ms. Node {} cannot be the leader until a majority agrees" + " with its clock. Synchronize the system clocks with NTP",
+          "The clock of this node is more than 10 s away from the clocks of other nodes,"
+              + " which are ahead by {} ms. Node {} cannot be the leader until a majority agrees"
+              + " with its clock. Synchronize the system clocks with NTP",
           aheadMs,
           nodeId);
     }
   }
 
-  /** Asks all at once, and waits only for a majority: a member that is down causes no delay. */
+  /**
+   * Asks all members at once, and waits only for a majority, so that a member that is down causes
+   * no delay.
+   */
   private List<Long> ask(List<Member> members) {
     List<Member> others = members.stream().filter(each -> !each.id().equals(nodeId)).toList();
     BlockingQueue<Optional<Long>> responses = new LinkedBlockingQueue<>();
@@ -143,7 +159,9 @@ final class ClockSkewCheck {
     }
   }
 
-  /** Whether a majority agrees with the system clock, and no majority with the store's clock. */
+  /**
+   * Whether a majority agrees with the system clock, and no majority agrees with the store's clock.
+   */
   private static boolean confirmsStep(List<Long> aheadMs, int needed, long offsetMs) {
     long forSystem = aheadMs.stream().filter(ms -> confirms(ms, offsetMs)).count();
     long forStore = aheadMs.stream().filter(ms -> agrees(ms) && !confirms(ms, offsetMs)).count();

@@ -51,15 +51,16 @@ final class ClusterBootstrap {
   private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
 
   /**
-   * The file that marks the store here as the origin of the cluster, until the cluster has formed.
+   * The file that marks the local store as the origin of the cluster, until the cluster has formed.
    */
   private static final String FORMING_FILE = "FORMING";
 
-  /** The file with {@link #inCluster}. */
+  /** The file that stores {@link #inCluster}. */
   private static final String AWAITED_FILE = "AWAITED";
 
   /**
-   * A node that waits for long contacts the others less often: each attempt opens a new connection.
+   * The longest pause between attempts. A node that has waited for a long time contacts the other
+   * nodes less often, because each attempt opens a new connection.
    */
   private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -91,7 +92,10 @@ final class ClusterBootstrap {
     this.formingFile = settings.directory().resolve(FORMING_FILE);
   }
 
-  /** Whether this node has bootstrapped the cluster, and has not yet seen it formed. */
+  /**
+   * Whether this node has bootstrapped the cluster, and has not yet seen the cluster complete its
+   * formation.
+   */
   static boolean isUnfinished(ClusterSettings settings) {
     return Files.exists(settings.directory().resolve(FORMING_FILE));
   }
@@ -107,8 +111,9 @@ final class ClusterBootstrap {
   }
 
   /**
-   * An empty node must not replace a cluster with an empty store, even if the others are taken off
-   * its list and it is restarted. A node with a store of its own may go on with that.
+   * Records on disk that other nodes have a cluster. An empty node must never replace that cluster
+   * with an empty store, even if the other nodes are removed from its list and the node is
+   * restarted. A node that has its own store may continue with that store.
    */
   private void rememberCluster() {
     if (store.position().hasStandaloneData()) {
@@ -133,7 +138,7 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Bootstraps the cluster if this node is the first member, and all others respond and are
+   * Bootstraps the cluster if this node is the first member, and all other nodes respond and are
    * compatible.
    */
   private void tryBootstrap() {
@@ -160,7 +165,9 @@ final class ClusterBootstrap {
               .formatted(settings.nodeId()));
     } else if (!inCluster.isEmpty()) {
       logOnce(
-          ("Node %s does not bootstrap a cluster, because node %s already belongs to one." + " If this node has lost its disk, the leader must add it again. If this node has" + " the right store, empty the data directories of the other nodes")
+          ("Node %s does not bootstrap a cluster, because node %s already belongs to one. If this"
+               + " node has lost its disk, the leader must add it again. If this node has the right"
+               + " store, empty the data directories of the other nodes")
               .formatted(settings.nodeId(), inCluster.getFirst()));
     } else {
       bootstrap();
@@ -202,8 +209,8 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Whether the cluster was bootstrapped here and its first entry, which has this node as a member,
-   * did not reach the disk: the cluster has no members, and can never commit anything.
+   * Whether the cluster was bootstrapped on this node but its first entry, which makes this node a
+   * member, did not reach the disk. Such a cluster has no members, and can never commit anything.
    */
   private boolean isFirstEntryLost() {
     return Files.exists(formingFile) && node.hasEmptyConfiguration();
@@ -220,7 +227,10 @@ final class ClusterBootstrap {
     }
   }
 
-  /** Returns why this node has no members yet, without a period; empty before its first attempt. */
+  /**
+   * Returns why this node has no members yet, as a sentence without a final period; empty before
+   * the first attempt.
+   */
   String joinObstacle() {
     return lastLogged;
   }
@@ -236,8 +246,8 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Adds the next listed node to a cluster that forms, or ends the forming if none is missing. Raft
-   * must have elected this node.
+   * Adds the next listed node to a cluster that is forming, or completes the formation if no node
+   * is missing. Raft must have elected this node.
    */
   synchronized void continueBootstrap() {
     RaftServer.Division division = node.division();
@@ -271,9 +281,10 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Makes a node a member once it has a copy of the store; this node must lead. A member that waits
-   * to join again has lost its disk, and is removed first: it must not vote before it has the
-   * entries that it had acknowledged. Thread-safe.
+   * Adds a node as a member once the node has a copy of the store. This node must be the leader. If
+   * an existing member is waiting to join again, it has lost its disk. Such a member is removed
+   * first, because it must not vote before it again has the entries that it had acknowledged.
+   * Thread-safe.
    */
   synchronized void add(Member member) {
     Handshake handshake;
@@ -311,8 +322,8 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Waits until a member knows the current members. The others can commit its addition without it,
-   * and until it has that entry it refuses to vote.
+   * Waits until a new member knows the current members. The other members can commit the addition
+   * without the new member, which refuses to vote until it has received that entry.
    */
   private void awaitVoter(RaftPeer member) {
     long startNanos = System.nanoTime();

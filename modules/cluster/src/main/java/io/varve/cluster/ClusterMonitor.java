@@ -36,7 +36,7 @@ final class ClusterMonitor {
   private final ReplicatedStore store;
   private final MemberLifecycle lifecycle;
 
-  /** The assumed age of the state here at first, when its age is unknown. */
+  /** The age that is assumed for the local state at startup, when the real age is unknown. */
   private static final long LONG_AGO_NANOS = Duration.ofDays(1).toNanos();
 
   /**
@@ -50,10 +50,13 @@ final class ClusterMonitor {
   /** The newest state that this node has, and its age. */
   private volatile CommitPoint reached = new CommitPoint(-1, System.nanoTime() - LONG_AGO_NANOS);
 
-  /** The state that it must reach next. Used by one thread. */
+  /** The state that this node must reach next. Used by one thread. */
   private CommitPoint next = reached;
 
-  /** Whether a priority was seen in the configuration, and no commit of one without it since. */
+  /**
+   * Whether a configuration with an election priority was seen, and no configuration without a
+   * priority has been committed since. The priority marks a cluster that is still forming.
+   */
   private volatile boolean wasForming;
 
   /** The members of the last configuration that was seen committed; null if none was. */
@@ -99,8 +102,8 @@ final class ClusterMonitor {
   }
 
   /**
-   * Returns the last commit index that the leader has reported. The log here does not know of
-   * entries that it could not append.
+   * Returns the last commit index that the leader has reported. The local log cannot provide this
+   * index, because it does not know of entries that it failed to append.
    */
   private CommitPoint leaderCommit(RaftServer.Division division) {
     long index =
@@ -118,7 +121,7 @@ final class ClusterMonitor {
   }
 
   /**
-   * Returns how long each node in contact with this one has been silent, in milliseconds, by id.
+   * Returns how long each node in contact with this node has been silent, in milliseconds, by id.
    */
   private static Map<String, Long> silentMsById(RoleInfoProto role) {
     Map<String, Long> silentMs = new HashMap<>();
@@ -133,7 +136,7 @@ final class ClusterMonitor {
   }
 
   /**
-   * Whether this node is in a new cluster that could not lose a node yet; see {@link
+   * Whether this node is in a new cluster that cannot yet survive the loss of a node; see {@link
    * ClusterBootstrap}.
    */
   boolean isForming() {
@@ -158,8 +161,9 @@ final class ClusterMonitor {
   }
 
   /**
-   * A cluster that forms shows a member only once that is committed: until then, the cluster does
-   * not survive the loss of a node although it lists three.
+   * Returns the members to show. While a cluster is forming, a member is shown only once its
+   * addition is committed. Until then, the cluster would not survive the loss of a node, although
+   * it would list three members.
    */
   private Collection<RaftPeer> shownMembers() {
     Collection<RaftPeer> committed = committedMembers;
@@ -174,20 +178,26 @@ final class ClusterMonitor {
     boundHttpPort = port;
   }
 
-  /** The HTTP port that this node tells the others; 0 if it is not known yet. */
+  /** The HTTP port that this node reports to the other nodes; 0 if it is not known yet. */
   int httpPort() {
     Member self = settings.self();
     return self.isHttpStated() || boundHttpPort == 0 ? self.httpPort() : boundHttpPort;
   }
 
-  /** Returns a member with the HTTP port that it reports, unless its address was stated. */
+  /**
+   * Returns a member with the HTTP port that it reports, unless an operator has specified its HTTP
+   * address.
+   */
   private Member memberOf(RaftPeer peer) {
     PeerConnection other = peers.get(peer.getId());
     int reported = isSelf(peer.getId()) ? httpPort() : other == null ? 0 : other.httpPort();
     return Member.of(peer).reporting(reported, settings.listed());
   }
 
-  /** The node that takes the writes; null if none is known. A cluster that forms has none. */
+  /**
+   * The node that accepts writes, or null if no such node is known. A cluster that is still forming
+   * has no such node.
+   */
   @Nullable Member leader() {
     RaftServer.Division division = node.division();
     RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
@@ -206,7 +216,7 @@ final class ClusterMonitor {
     return Member.idOf(id).equals(settings.nodeId());
   }
 
-  /** How old the newest state here may be. */
+  /** How far the local state may be behind the leader, in milliseconds. */
   private long lagMs() {
     return store.isLeading() ? 0 : (System.nanoTime() - reached.nanos) / NANOS_PER_MS;
   }

@@ -52,7 +52,8 @@ public final class ClusterNode implements AutoCloseable {
   private static final long TICK_INTERVAL_MS = 200;
 
   /**
-   * The pause between attempts to rejoin: a node whose disk is full fails again at the next entry.
+   * The pause between attempts to rejoin. The pause is needed because a node whose disk is full
+   * fails again at the next entry.
    */
   private static final long REJOIN_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -73,16 +74,22 @@ public final class ClusterNode implements AutoCloseable {
 
   private final MemberLifecycle lifecycle = new MemberLifecycle();
 
-  /** Null until it is started. */
+  /** Null until this node is started. */
   private volatile @Nullable Running running;
 
-  /** Lets the store lead in the term in which this node was elected while its cluster formed. */
+  /**
+   * The deferred task that lets the store lead, for the term in which this node was elected while
+   * its cluster was still forming.
+   */
   private final AtomicReference<@Nullable Runnable> deferredLead = new AtomicReference<>();
 
   /** When this node last joined its cluster again. Used by one thread. */
   private long rejoinedNanos = System.nanoTime() - REJOIN_INTERVAL_NANOS;
 
-  /** The last problem of the cluster, which is logged once. Used by one thread. */
+  /**
+   * The last problem of the cluster, kept so that each problem is logged only once. Used by one
+   * thread.
+   */
   private String lastProblem = "";
 
   /** The components that exist once the Raft server is started. Each is thread-safe. */
@@ -102,8 +109,9 @@ public final class ClusterNode implements AutoCloseable {
       RaftLogEraser eraser) {}
 
   /**
-   * A member that is not started; {@code store} is the replication with which the store is opened.
-   * {@code isDiskFull} tells whether the store refuses all writes for lack of disk space.
+   * Creates a member that is not started yet. {@code store} is the replication with which the store
+   * is opened. {@code isDiskFull} tells whether the store refuses all writes for lack of disk
+   * space.
    */
   public ClusterNode(
       ClusterSettings settings,
@@ -119,9 +127,9 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Joins the cluster with a store that is open, or bootstraps one. Called once. Throws {@code
-   * STORE_UNAVAILABLE} if another process runs as this node, or its disk does not fit the cluster,
-   * and {@code STORAGE_IO} if the disk fails.
+   * Joins the cluster with a store that is open, or bootstraps a new cluster. Called once. Throws
+   * {@code STORE_UNAVAILABLE} if another process runs as this node, or if the data on disk does not
+   * match the cluster, and {@code STORAGE_IO} if the disk fails.
    */
   public void start(StoreManager sessions) {
     PeerClient peerClient = new PeerClient(settings, clock);
@@ -218,7 +226,10 @@ public final class ClusterNode implements AutoCloseable {
     lifecycle.enter(MemberState.FAILED);
   }
 
-  /** A failed node stays so until its Raft server is restarted, which a repair needs too. */
+  /**
+   * Updates the state of the node when a quarantine starts or ends. A failed node stays failed
+   * until its Raft server is restarted, and a repair needs that restart too.
+   */
   private void onQuarantineChange() {
     if (store.quarantine().isActive()) {
       if (state() != MemberState.FAILED) {
@@ -241,7 +252,10 @@ public final class ClusterNode implements AutoCloseable {
     return now;
   }
 
-  /** Does what the state of the node calls for. May wait for the disk and for other nodes. */
+  /**
+   * Does the periodic work for the current state of the node. May wait for the disk and for other
+   * nodes.
+   */
   private void tick() {
     Running now = running();
     try {
@@ -276,7 +290,7 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  /** Names what {@link #tick} does in a state, for the log. */
+  /** Returns a description of the work that {@link #tick} does in a state, for the log. */
   private static String taskOf(MemberState state) {
     return switch (state) {
       case DUPLICATE -> "stop its Raft server";
@@ -289,7 +303,10 @@ public final class ClusterNode implements AutoCloseable {
     };
   }
 
-  /** Leaves the cluster until the next start: two processes with one id could vote twice. */
+  /**
+   * Leaves the cluster until the next start, because two processes with the same id could vote
+   * twice.
+   */
   private void leave(LocalRaftServer node) {
     if (!node.isStopped()) {
       log.error(
@@ -318,7 +335,10 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  /** Completes a cluster that forms, and only then lets the store take writes. */
+  /**
+   * Completes the formation of the cluster if necessary, and only then lets the store accept
+   * writes.
+   */
   private void tickAsElected(Running now) {
     boolean wasForming = now.clusterMonitor.isForming();
     if (wasForming) {
@@ -344,7 +364,10 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  /** A node in repair still takes part in elections, and may win one. */
+  /**
+   * Transfers leadership away if this node was elected during a repair. A node under repair still
+   * takes part in elections, and may win an election.
+   */
   private void transferIfElected(Running now) {
     RaftServer.Division division = now.node.division();
     if (division != null && division.getInfo().isLeaderReady() && store.quarantine().isClosed()) {
@@ -423,20 +446,27 @@ public final class ClusterNode implements AutoCloseable {
     return running != null && store.isLeading();
   }
 
-  /** The node that leads; null if none is known, the cluster forms, or this one is not ready. */
+  /**
+   * The leader of the cluster. The result is null if no leader is known, if the cluster is still
+   * forming, or if this node is not ready.
+   */
   public @Nullable Member leader() {
     Running now = running;
     return now == null ? null : now.clusterMonitor.leader();
   }
 
-  /** The state of this node. Its role is up to a tenth of a second old. */
+  /**
+   * The state of this node. The Raft role in the result may be up to a tenth of a second out of
+   * date.
+   */
   public MemberState state() {
     return lifecycle.state();
   }
 
   /**
-   * Whether clients should use this node: it is a member in service, knows a leader, and keeps up.
-   * A node that is being added knows the leader already while it still gets its copy of the store.
+   * Whether clients should use this node, which requires that the node is a member in service,
+   * knows a leader, and keeps up with the leader. Knowing the leader is not enough, because a node
+   * that is being added knows the leader while it is still receiving its copy of the store.
    */
   public boolean isReady() {
     Running now = running;
@@ -455,12 +485,18 @@ public final class ClusterNode implements AutoCloseable {
     return division != null && division.getInfo().isLeader() && isForming();
   }
 
-  /** A cluster of one forms too, but awaits no other node. */
+  /**
+   * Whether the cluster is still forming and waits for other nodes. The result is false for a
+   * cluster of one node, which also forms but waits for no other node.
+   */
   private boolean isForming() {
     return settings.listed().size() > 1 && running().clusterMonitor.isForming();
   }
 
-  /** Returns what this node waits for before it is in a complete cluster, or null if it is. */
+  /**
+   * Returns what this node is waiting for before it belongs to a complete cluster, or null if the
+   * node already belongs to a complete cluster.
+   */
   public @Nullable String awaited() {
     Running now = running;
     if (now != null && isForming()) {
@@ -476,7 +512,8 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Returns what would keep the cluster from serving after the loss of a node; empty if nothing.
+   * Returns the problems that would keep the cluster from serving after the loss of a node; empty
+   * if there are no such problems.
    */
   public List<String> failoverProblems() {
     Running now = running;
@@ -488,8 +525,8 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Tells the other nodes that the HTTP API of this node listens on {@code port}, and checks theirs
-   * with {@code probe} from now on. Called once, after {@link #start}.
+   * Tells the other nodes that the HTTP API of this node listens on {@code port}, and checks their
+   * HTTP APIs with {@code probe} from now on. Called once, after {@link #start}.
    */
   public void onHttpStarted(int port, HttpProbe probe) {
     running().clusterMonitor.setBoundHttpPort(port);
@@ -529,8 +566,9 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Compares the stores of all members; those that differ from the majority start their repair.
-   * Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster yet.
+   * Compares the stores of all members. A member whose store differs from the majority starts its
+   * repair. Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster
+   * yet.
    */
   public DigestComparison compareStores() {
     return running().consistency.compare();
@@ -551,11 +589,12 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Waits until a read of the store here is linearizable: it sees every write that any node had
-   * acknowledged or shown before this call. Works on the leader and on followers.
+   * Waits until a read of the local store is linearizable, which means that the read sees every
+   * write that any node had acknowledged or shown before this call. Works on the leader and on
+   * followers.
    *
-   * @return false if that cannot be made sure within a second, as on a node that is cut off, is far
-   *     behind or out of service
+   * @return false if that cannot be ensured within a second, as on a node that is cut off, is far
+   *     behind, or is out of service
    */
   public boolean awaitCurrent() throws InterruptedException {
     Running now = running();
@@ -589,15 +628,18 @@ public final class ClusterNode implements AutoCloseable {
     return running().peers.forward(id, request);
   }
 
-  /** Responds to what other members {@link #forward}. {@code handler} may block, but not throw. */
+  /**
+   * Registers the handler for requests that other members {@link #forward}. {@code handler} may
+   * block, but must not throw.
+   */
   public void serveForwarded(UnaryOperator<byte[]> handler) {
     running().node.serve(ForwardedCall.service(handler));
   }
 
   /**
-   * Makes a node a member, or readmits one that has lost its disk. Waits until the node has a copy
-   * of the store. Throws {@code STORE_UNAVAILABLE} if this node does not lead, or the other one
-   * cannot be reached.
+   * Makes a node a member, or readmits a node that has lost its disk. Waits until the node has a
+   * copy of the store. Throws {@code STORE_UNAVAILABLE} if this node does not lead, or the other
+   * node cannot be reached.
    */
   public void add(Member member) {
     settings.requireSameNetwork(member);
@@ -605,23 +647,24 @@ public final class ClusterNode implements AutoCloseable {
     running().bootstrap.add(member);
   }
 
-  /** Removes a node from the cluster. Throws {@code NOT_FOUND}, and as {@link #add} does. */
+  /** Removes a node from the cluster. Throws {@code NOT_FOUND}, and the errors of {@link #add}. */
   public void remove(String id) {
     requireLeader();
     if (!running()
         .transfer
         .hasResponsiveMajorityWithout(id)) { // it could neither be made nor taken back
       throw StoreErrors.unavailable(
-          ("Cannot remove node %s: most of the remaining members do not respond, so the" + " cluster could commit no writes. Start those members first.")
+          ("Cannot remove node %s: most of the remaining members do not respond, so the"
+                  + " cluster could commit no writes. Start those members first.")
               .formatted(id));
     }
     running().bootstrap.remove(List.of(id));
   }
 
   /**
-   * Transfers leadership to the node {@code to}, or to one of the cluster's choice if it is null.
-   * Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node cannot lead at the moment,
-   * or as {@link #add} does.
+   * Transfers leadership to the node {@code to}, or to a node of the cluster's choice if {@code to}
+   * is null. Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node cannot lead at
+   * the moment. Also throws the errors of {@link #add}.
    */
   public void transferLeadershipTo(@Nullable String to) {
     requireLeader();
@@ -633,16 +676,17 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Announces that this node stops, and waits at most {@code timeout} until the others have a
-   * majority without it. Does not wait for a cluster that has no leader, or whose nodes all stop.
+   * Announces that this node stops, and waits at most {@code timeout} until the other nodes have a
+   * majority without this node. Does not wait for a cluster that has no leader, or whose nodes all
+   * stop.
    */
   public void awaitQuorumOfOthers(Duration timeout) throws InterruptedException {
     running().guard.await(timeout);
   }
 
   /**
-   * Transfers leadership, if this node has it, before it is stopped. Requests that still arrive
-   * here are sent to the new leader.
+   * Transfers leadership to another node before this node is stopped, if this node is the leader.
+   * Requests that still arrive at this node are forwarded to the new leader.
    */
   public void transferLeadership() {
     if (!isLeader() || running().node.members().size() == 1) {
@@ -667,8 +711,8 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Stops taking part in the cluster, after another node has taken over leadership if this one has
-   * it. The store is closed afterwards.
+   * Stops taking part in the cluster. If this node is the leader, another node first takes over
+   * leadership. The store is closed afterward.
    */
   @Override
   public void close() {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks ahead of a failover what the nodes will need after it. Thread-safe. */
+/** Checks in advance whether the nodes have what they will need after a failover. Thread-safe. */
 final class FailoverCheck implements AutoCloseable {
   /*
    * A cluster in service uses only the links to its leader. After a failover it needs:
@@ -63,7 +63,10 @@ final class FailoverCheck implements AutoCloseable {
             () -> checkLinks(probe), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Returns the handshake of this node with what the others need for their checks. */
+  /**
+   * Returns the handshake of this node, extended with the information that the other nodes need for
+   * their checks.
+   */
   Handshake addTo(Handshake own) {
     return own.withLinks(monitor.httpPort(), linkProblems);
   }
@@ -110,13 +113,14 @@ final class FailoverCheck implements AutoCloseable {
     }
   }
 
-  /** Returns what would keep the cluster from serving after the loss of a node. */
+  /** Returns the problems that would keep the cluster from serving after the loss of a node. */
   List<String> problems() {
     return problems(monitor.status(), peers.handshakes(), linkProblems);
   }
 
   /**
-   * Returns the problems of a cluster. A cluster of one has no failover, and so no problems.
+   * Returns the problems of a cluster. A cluster of one node has no failover, and therefore no
+   * problems.
    *
    * @param others the handshakes of the members that respond to this node
    * @param ownLinks the broken links from this node
@@ -157,7 +161,7 @@ final class FailoverCheck implements AutoCloseable {
     }
   }
 
-  /** Returns why a member could not take over, or null if it could. */
+  /** Returns why a member could not take over, or null if the member could take over. */
   private static @Nullable String unfitness(MemberStatus member, @Nullable Handshake handshake) {
     MemberState state = member.state();
     if (!member.isReachable()) {

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a store out of its cluster before it is opened alone. Used once, by one thread. */
+/**
+ * Takes a store out of its cluster before it is opened as a standalone store. Used once, by one
+ * thread.
+ */
 public final class ForceStandalone {
   /*
    * A follower applies an entry only once it knows that most members have it. So the end of its log
@@ -56,8 +59,8 @@ public final class ForceStandalone {
    *
    * @param directory the directory of the log, see {@link ClusterSettings#directory}
    * @param isForced whether the store may leave a cluster that has other members
-   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not, and {@code
-   *     STORAGE_IO} if the log cannot be read
+   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if the store may not leave the
+   *     cluster, and {@code STORAGE_IO} if the log cannot be read
    */
   public ForceStandalone(Path directory, boolean isForced) {
     this.directory = directory;
@@ -87,7 +90,8 @@ public final class ForceStandalone {
   }
 
   /**
-   * Whether other nodes may have newer writes, or this node has lost its disk and they have all.
+   * Whether this store depends on other nodes, because they may have newer writes, or because this
+   * node has lost its disk and only they have the data.
    */
   public boolean needsOtherNodes() {
     return members.getPeersCount() == 0
@@ -123,12 +127,12 @@ public final class ForceStandalone {
   }
 
   /**
-   * Applies what the Raft log has and the store lacks, and deletes that log. A store that was
-   * restored from a checkpoint is in no cluster, and stays as it is.
+   * Applies the entries of the Raft log that the store lacks, and deletes the Raft log. A store
+   * that was restored from a checkpoint is in no cluster, and stays as it is.
    *
    * @param opening opens the store as a member of a cluster
    * @param acceptsDataLoss whether a store that awaits a repair may leave
-   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not
+   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if the store may not leave
    */
   public void run(Function<? super LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
     LogReplication localOnly = own -> own;
@@ -152,7 +156,10 @@ public final class ForceStandalone {
     DurableFiles.deleteTree(directory);
   }
 
-  /** A store that differs may have the longest log, and would then seed the next cluster. */
+  /**
+   * Refuses a store that awaits a repair. Such a store may have the longest log, and would then
+   * become the source of the next cluster.
+   */
   private void requireTrusted(boolean acceptsDataLoss) throws IOException {
     String reason = Quarantine.recordedReason(directory);
     if (reason == null) {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a leader waits too long for the same entry. It counts checks and not time, so a
- * pause of the whole process does not count. Used by one thread.
+ * Notices that a leader waits too long for the same entry. The detector counts checks instead of
+ * measuring time, so a pause of the whole process does not count. Used by one thread.
  */
 final class LeaderStallDetector {
   /** The slowest rate at which a working disk and network take an entry. */
@@ -19,7 +19,7 @@ final class LeaderStallDetector {
    * The oldest work that a leader has not finished.
    *
    * @param term the term of the leader
-   * @param position tells this work from the next: a revision, or an index of the log
+   * @param position distinguishes this work from the next work: a revision, or an index of the log
    * @param bytes its size, or an upper bound
    */
   record Pending(long term, long position, long bytes) {}
@@ -29,8 +29,8 @@ final class LeaderStallDetector {
   }
 
   /**
-   * Returns whether {@code now} has been pending for {@code limit}, plus the time that its size
-   * takes. To be called once in each check period, with null if nothing is pending.
+   * Returns whether {@code now} has been pending for {@code limit}, plus the time that transferring
+   * its bytes may take. To be called once in each check period, with null if nothing is pending.
    */
   boolean isStalled(@Nullable Pending now, Duration limit) {
     waited = now != null && now.equals(pending) ? waited.plus(checkPeriod) : Duration.ZERO;

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 final class LeaderTransfer {
   private static final Logger log = LoggerFactory.getLogger(LeaderTransfer.class);
 
-  /** The most entries that the next leader may lack: writes wait until it has them. */
+  /**
+   * The maximum number of entries that the next leader may lack. The number is limited because
+   * writes wait until the new leader has these entries.
+   */
   private static final long MAX_MISSING_ENTRIES = 1_000;
 
   private final ClusterSettings settings;
@@ -89,10 +92,10 @@ final class LeaderTransfer {
   }
 
   /**
-   * Ends the leadership of a stalled leader, and returns at once. A transfer would wait until the
-   * successor has the entries that are stuck here. So the follower with the longest log is told to
-   * start an election instead, before this node can win one with its longer log. Does nothing if
-   * the others could not elect a leader without this node.
+   * Ends the leadership of a stalled leader, and returns at once. A normal transfer would wait
+   * until the successor has the entries that are stuck on this node. Instead, this method tells the
+   * follower with the longest log to start an election, before this node can win an election with
+   * its longer log. Does nothing if the other nodes could not elect a leader without this node.
    */
   void stepDown() {
     long term = node.term();
@@ -116,7 +119,7 @@ final class LeaderTransfer {
             });
   }
 
-  /** Whether the others could elect a leader without this node. */
+  /** Whether the other nodes could elect a leader without this node. */
   boolean canStepDown() {
     return candidate().isPresent();
   }
@@ -146,7 +149,10 @@ final class LeaderTransfer {
     }
   }
 
-  /** Whether most of the members other than {@code id} respond to this leader, itself included. */
+  /**
+   * Whether most of the members other than {@code id} respond to this leader, counting the leader
+   * itself.
+   */
   boolean hasResponsiveMajorityWithout(String id) {
     List<MemberStatus> rest =
         clusterMonitor.status().members().stream()

@@ -24,18 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the members of the cluster to those of the {@link DesiredMembersFile}, one at a time,
- * while this node leads.
+ * Changes the members of the cluster to the members in the {@link DesiredMembersFile}, one at a
+ * time, while this node leads.
  *
- * <p>The nodes see a new list at different times, and a list may be a mistake. So the list alone
- * changes nothing: a node is added only if it responds, and removed only if it stops or is gone.
+ * <p>The nodes see a new list at different times, and a list may be a mistake. The list alone
+ * therefore changes nothing: a listed node is added only if it responds, and an unlisted node is
+ * removed only if it is stopping or gone.
  */
 final class MemberReconciler implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MemberReconciler.class);
 
   private static final long PERIOD_MS = 500;
 
-  /** Longer than an election takes. */
+  /**
+   * How long the cluster must be without a leader before that counts as a problem. This time is
+   * longer than an election takes.
+   */
   private static final Duration LEADERLESS_TIME = Duration.ofSeconds(10);
 
   private final ClusterSettings settings;
@@ -46,7 +50,9 @@ final class MemberReconciler implements AutoCloseable {
   private final ClusterBootstrap bootstrap;
   private final ThrottledWarning warning = new ThrottledWarning(log);
 
-  /** Adding a member waits for its copy of the store, so this has a thread of its own. */
+  /**
+   * A dedicated thread, because adding a member waits until the member has its copy of the store.
+   */
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-cluster-reconciler").daemon().factory());
@@ -66,7 +72,7 @@ final class MemberReconciler implements AutoCloseable {
     this.bootstrap = bootstrap;
   }
 
-  /** Does nothing if the settings name no file. */
+  /** Starts the reconciliation. Does nothing if the settings name no members file. */
   void start() {
     DesiredMembersFile file = settings.membersFile();
     if (file != null) {
@@ -105,7 +111,7 @@ final class MemberReconciler implements AutoCloseable {
     }
   }
 
-  /** The ids of the members that are not listed, and stop or are gone. */
+  /** The ids of the members that are not listed, and that are stopping or gone. */
   private List<String> leaving(List<Member> listed) {
     return node.members().stream()
         .filter(member -> !stays(member))
@@ -120,8 +126,9 @@ final class MemberReconciler implements AutoCloseable {
   }
 
   /**
-   * No step may leave a configuration whose majority needs a node that stops: that node may be gone
-   * for good a moment later. So from three members to one, two go in the same step.
+   * Removes the unlisted members. No step may leave a configuration whose majority depends on a
+   * stopping node, because that node may be permanently gone a moment later. To go from three
+   * members to one member, two members are therefore removed in the same step.
    */
   private void removeUnlisted(List<Member> listed) {
     List<String> leaving = leaving(listed);
@@ -139,7 +146,8 @@ final class MemberReconciler implements AutoCloseable {
     List<String> leaving = leaving(listed);
     if (!leaving.isEmpty()) {
       throw StoreErrors.unavailable(
-          ("The nodes %s stopped before they were removed, and the cluster has no leader." + " List these nodes again, and start them with their data.")
+          ("The nodes %s stopped before they were removed, and the cluster has no leader."
+                  + " List these nodes again, and start them with their data.")
               .formatted(leaving));
     }
   }
@@ -153,7 +161,10 @@ final class MemberReconciler implements AutoCloseable {
     }
   }
 
-  /** False for a member that responds with another disk, or is gone and listed elsewhere. */
+  /**
+   * Whether a listed node is the same node as the member with its id. Returns false if the node
+   * responds with another disk, or if the member is gone and the node is listed at another address.
+   */
   private boolean isSameNode(RaftPeer member, Member listed) {
     if (!Member.idOf(member.getId()).equals(listed.id())) {
       return false;

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the state of this node up to date, and ends its leadership if its entries do not commit.
- * Its thread waits for neither the disk nor the network, since these are what may hang.
+ * The thread of the monitor never waits for the disk or the network, because the monitor must
+ * detect when they hang.
  */
 final class MemberStateMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MemberStateMonitor.class);
@@ -34,7 +35,8 @@ final class MemberStateMonitor implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(100);
 
   /**
-   * A leader may wait for an entry for this many election timeouts, and at least as many seconds.
+   * A leader may wait for an entry for this many election timeouts, and for at least this many
+   * seconds.
    */
   private static final int STALL_TIMEOUTS = 3;
 
@@ -54,7 +56,9 @@ final class MemberStateMonitor implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-cluster-monitor").daemon().factory());
 
-  /** Where the store was when this node last stalled. Used by the one thread. */
+  /**
+   * The position of the store when this node last stalled. Used only by the thread of the monitor.
+   */
   private AppliedIndex stalledAt = AppliedIndex.START;
 
   MemberStateMonitor(
@@ -116,8 +120,8 @@ final class MemberStateMonitor implements AutoCloseable {
   }
 
   /**
-   * Ends a deadlock: a snapshot waits for a commit, which may wait for the follower that needs the
-   * snapshot. The next leader sends it before it takes writes.
+   * Ends a deadlock in which a snapshot waits for a commit, and the commit waits for the follower
+   * that needs the snapshot. The next leader sends the snapshot before it accepts writes.
    */
   private void checkSnapshot(@Nullable Pending awaited) {
     if (snapshotDetector.isStalled(awaited, limit())) {
@@ -131,18 +135,27 @@ final class MemberStateMonitor implements AutoCloseable {
     }
   }
 
-  /** Whether the disk here has the next entry to be committed, and a majority does not. */
+  /**
+   * Whether the next entry to be committed is on the local disk, but not yet on a majority of the
+   * nodes.
+   */
   private static boolean waitsForFollowers(RaftLog entries) {
     return entries.getFlushIndex() > entries.getLastCommittedIndex();
   }
 
-  /** How long an entry may take. It has half of that if this node is suspect already. */
+  /**
+   * How long an entry may take to commit. The caller halves this limit if this node has stalled
+   * before or cannot reach a majority.
+   */
   private Duration limit() {
     long timeoutMs = Math.max(1000, settings.electionTimeout().toMillis());
     return Duration.ofMillis(timeoutMs * STALL_TIMEOUTS);
   }
 
-  /** What this node waits for as the leader; null if there is nothing, or it does not lead. */
+  /**
+   * The work that this node is waiting for as the leader, or null if there is no such work or this
+   * node is not the leader.
+   */
   private @Nullable Pending pending(RaftServer.Division division, boolean wasStalled) {
     DivisionInfo info = division.getInfo();
     if (!info.isLeader()) {

@@ -25,10 +25,16 @@ final class MembershipAndClockCheck implements AutoCloseable {
 
   private static final long INTERVAL_MS = 500;
 
-  /** The check for another process with this id needs a connection of its own. */
+  /**
+   * The interval of the check for another process with this id, which needs a separate connection.
+   */
   private static final long DUPLICATE_INTERVAL_MS = 5_000;
 
-  /** A node that has just been added may hold handshakes from before that. */
+  /**
+   * The number of consecutive checks after which this node counts as removed. One check is not
+   * enough, because a node that has just been added may still hold handshakes from before its
+   * addition.
+   */
   private static final int CHECKS_UNTIL_REMOVED = 4;
 
   private final ClusterSettings settings;
@@ -74,12 +80,15 @@ final class MembershipAndClockCheck implements AutoCloseable {
             TimeUnit.MILLISECONDS);
   }
 
-  /** Whether another process runs as this node, and the others reach that one. */
+  /** Whether another process runs as this node, and the other nodes reach that process. */
   boolean isDuplicate() {
     return isDuplicate;
   }
 
-  /** Whether the clock differs from most others, so that this node must not decide what expires. */
+  /**
+   * Whether the clock differs from the clocks of most other nodes, so that this node must not
+   * decide what expires.
+   */
   boolean isClockSkewed() {
     return clocks.isSkewed();
   }
@@ -117,8 +126,9 @@ final class MembershipAndClockCheck implements AutoCloseable {
   }
 
   /**
-   * Ratis shuts a node down that starts an election and is no member. That would also hit a former
-   * member while it is being added again, and its copy of the store would never arrive.
+   * Pauses elections while this node is removed from the cluster, because Ratis shuts down a
+   * non-member that starts an election. That shutdown would also hit a former member while it is
+   * being added again, so its copy of the store would never arrive.
    */
   private void pauseOrResumeElections(List<Handshake> handshakes) {
     // A node that has just been added may become the leader while its handshakes are still older.
@@ -136,14 +146,19 @@ final class MembershipAndClockCheck implements AutoCloseable {
     isDuplicate = isDuplicate || isIdTaken(peerClient, settings, node.handshake().process());
   }
 
-  /** A node without peers may be refused for a system clock that has been corrected since. */
+  /**
+   * Compares the clocks before this node joins. Otherwise a node without peers could be refused
+   * because of a system clock that has been corrected since.
+   */
   private void compareClocksBeforeJoining() {
     if (node.members().isEmpty()) {
       var _ = clocks.mayLead(settings.listed(), List.of());
     }
   }
 
-  /** Whether a process other than {@code own} responds as this node, at the address of this one. */
+  /**
+   * Whether a process other than {@code own} responds as this node, at the address of this node.
+   */
   static boolean isIdTaken(PeerClient peerClient, ClusterSettings settings, String own) {
     try {
       Handshake there = peerClient.handshake(settings.self());

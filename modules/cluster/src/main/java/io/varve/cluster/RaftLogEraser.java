@@ -33,15 +33,17 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * Removes the entries before an erasure from the Raft log of this node, and exchanges the progress
  * of erasures with the other members. Thread-safe; one thread at a time calls {@link #purge}.
  *
- * <p>Ratis deletes only whole segments that are closed, and closes one when it is full or a new
- * term begins. So the leader follows an erasure with a segment's worth of empty entries (ADR 40).
+ * <p>Ratis deletes only whole segments that are closed, and closes a segment only when it is full
+ * or a new term begins. After an erasure, the leader therefore appends enough empty entries to fill
+ * a segment (ADR 40).
  */
 public final class RaftLogEraser {
   private static final int PADDING_BYTES = 1 << 20;
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * How long the leader keeps its log for a follower that responds, which then needs no snapshot.
+   * How long the leader keeps its log for a follower that responds, so that the follower needs no
+   * snapshot.
    */
   private static final Duration FOLLOWER_TIMEOUT = Duration.ofSeconds(10);
 
@@ -52,7 +54,10 @@ public final class RaftLogEraser {
 
   private volatile long erasedTo;
 
-  /** The newest erasure after which this node has written padding, or need not. */
+  /**
+   * The newest erasure after which this node has written padding, or for which this node needs no
+   * padding.
+   */
   private long paddedTo;
 
   private long paddedNanos = System.nanoTime();
@@ -77,7 +82,7 @@ public final class RaftLogEraser {
     }
   }
 
-  /** Sets what this node tells the members that ask. */
+  /** Sets the progress that this node reports to the members that ask. */
   public void report(long revision) {
     erasedTo = revision;
   }
@@ -87,8 +92,8 @@ public final class RaftLogEraser {
   }
 
   /**
-   * Asks the other members how far they have erased. For one that is silent, its last response
-   * counts.
+   * Asks the other members how far they have erased. For a member that does not respond, its last
+   * response is used.
    */
   public Map<String, Long> reportsOfOthers() {
     List<RaftPeerId> others =
@@ -110,8 +115,8 @@ public final class RaftLogEraser {
 
   /**
    * Takes the next step to delete the entries up to the erasure {@code revision}. Returns whether
-   * they are gone, together with all copies of the store that are in transit. Throws {@code
-   * STORAGE_IO} and {@code STORE_UNAVAILABLE}.
+   * the entries are deleted, together with all copies of the store that are in transit. Throws
+   * {@code STORAGE_IO} and {@code STORE_UNAVAILABLE}.
    */
   public boolean purge(long revision) {
     RaftServer.Division division = node.division();
@@ -152,7 +157,7 @@ public final class RaftLogEraser {
   }
 
   /**
-   * Reads the first index from the name, which is {@code log_FIRST-LAST} or {@code
+   * Reads the first index from the name of a segment, which is {@code log_FIRST-LAST} or {@code
    * log_inprogress_FIRST}.
    */
   private static long startOf(LogSegmentPath segment) {

@@ -38,7 +38,10 @@ final class ShutdownQuorumGuard {
   private static final long MIN_PAUSE_MS = 200;
   private static final long MAX_PAUSE_MS = 700;
 
-  /** A cluster is given up after so many election timeouts: more than an election takes. */
+  /**
+   * The number of election timeouts without a leader after which this node stops waiting for the
+   * cluster. This time is longer than an election takes.
+   */
   private static final int GIVE_UP_TIMEOUTS = 6;
 
   private final ClusterSettings settings;
@@ -67,9 +70,9 @@ final class ShutdownQuorumGuard {
   }
 
   /**
-   * Returns once the others have a majority, this node has no cluster to keep alive, or {@code
-   * timeout} has passed. The node works as usual meanwhile. A later call returns at once: the node
-   * has started to stop by then, so the others must not count on it again.
+   * Returns once the other nodes have a majority, this node has no cluster to keep alive, or {@code
+   * timeout} has passed. The node works as usual meanwhile. A later call returns at once, because
+   * the node has started to stop by then, and the other nodes must not count on this node again.
    */
   void await(Duration timeout) throws InterruptedException {
     if (lifecycle.shutdownPhase() != ShutdownPhase.RUNNING) {
@@ -132,7 +135,10 @@ final class ShutdownQuorumGuard {
     return System.nanoTime() - sinceNanos >= time.toNanos();
   }
 
-  /** Asks anew: the handshake of a probe may be older than the phase of this node. */
+  /**
+   * Requests new handshakes, because the handshake of a probe may be older than the shutdown phase
+   * of this node.
+   */
   private Map<RaftPeerId, Handshake> handshakeAll(List<Member> nodes) {
     Map<RaftPeerId, Handshake> handshakes = new HashMap<>();
     for (Member member : nodes) {
@@ -146,7 +152,7 @@ final class ShutdownQuorumGuard {
     return handshakes;
   }
 
-  /** Whether this node has no vote, is the only member, or the others have a majority. */
+  /** Whether this node has no vote, is the only member, or the other nodes have a majority. */
   private boolean isDispensable(Map<RaftPeerId, Handshake> handshakes) {
     RaftServer.Division division = node.division();
     if (division == null) {
@@ -190,13 +196,19 @@ final class ShutdownQuorumGuard {
     return handshake.shutdownPhase() == ShutdownPhase.RUNNING;
   }
 
-  /** The listed nodes that are no members. One of them may be getting its copy of the store. */
+  /**
+   * The listed nodes that are not members. One of these nodes may be receiving its copy of the
+   * store.
+   */
   private List<Member> joining() {
     List<String> members = ids(node.members()).stream().map(Member::idOf).toList();
     return settings.listed().stream().filter(each -> !members.contains(each.id())).toList();
   }
 
-  /** A node that stays should lead: this one may be killed, and may have an old list of members. */
+  /**
+   * Transfers leadership to a node that is not stopping, because this node may be killed, and may
+   * have an outdated list of members.
+   */
   private void transferLeadership(Collection<Handshake> members) {
     try {
       if (lifecycle.state() == MemberState.LEADER) {

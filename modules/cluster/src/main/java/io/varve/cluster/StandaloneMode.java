@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides how long a store with a {@link DesiredMembersFile} runs standalone. A store that has run
- * standalone goes on so, also across restarts, until the file lists more nodes and these are
- * waiting for it. Loads no class of Ratis while there is no Raft log and only one node is listed.
+ * standalone stays standalone, even across restarts, until the file lists more nodes and those
+ * nodes are waiting for this store. This class loads no class of Ratis while there is no Raft log
+ * and only one node is listed.
  */
 public final class StandaloneMode {
   private static final Logger log = LoggerFactory.getLogger(StandaloneMode.class);
@@ -33,8 +34,8 @@ public final class StandaloneMode {
   /**
    * Creates the mode of a store that has started standalone.
    *
-   * @param settings returns the settings that the store would have as a node; if it cannot be one,
-   *     throws an exception whose message has the reason and the remedy
+   * @param settings returns the settings that the store would have as a node; if the store cannot
+   *     be a node, throws an exception whose message has the reason and the remedy
    */
   public StandaloneMode(
       Path dataDirectory,
@@ -48,8 +49,9 @@ public final class StandaloneMode {
   }
 
   /**
-   * Returns whether the process starts standalone. It starts as a node of a cluster if its Raft log
-   * has other members, or if the file lists others and the store has not run standalone.
+   * Returns whether the process starts standalone. The process starts as a node of a cluster if its
+   * Raft log has other members, or if the file lists other nodes and the store has not run
+   * standalone.
    *
    * @param listedNodes the number of nodes in the members file
    * @param leavesCluster whether the operator has told the store to leave its cluster
@@ -65,7 +67,7 @@ public final class StandaloneMode {
 
   /**
    * Waits until the store should restart as the first node of a cluster, and ends the mode. Returns
-   * false if it cannot be ended, which is logged.
+   * false if the mode cannot be ended, which is logged.
    */
   public boolean awaitEnd() throws InterruptedException {
     writeMarker();

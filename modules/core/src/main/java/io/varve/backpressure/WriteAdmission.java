@@ -16,46 +16,56 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Decides which writes are admitted. Every commit asks it first; the write monitor sets the policy.
- * Thread-safe.
+ * Decides which writes are admitted. Every commit consults this class first, and the write monitor
+ * sets the policy. Thread-safe.
  *
- * <p>It acts before the engine is affected: once that has run out of space or stops its writers, it
- * is too late for an orderly refusal.
+ * <p>Writes are refused before the storage engine is affected, because an orderly refusal is no
+ * longer possible once the engine has run out of space or has stopped its writers.
  */
 public final class WriteAdmission {
-  /** The longest wait for a policy. If no more come, writers proceed slowly. */
+  /**
+   * The longest time that a writer waits for the next policy. If the monitor sets no more policies,
+   * writers proceed slowly.
+   */
   private static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** The most bytes of a commit of locks and claims that may use the reserve. */
+  /**
+   * The maximum size in bytes of a commit that writes locks or claims of jobs and may use the
+   * reserve.
+   */
   private static final long MAX_RESERVE_COMMIT_BYTES = 64 << 10;
 
   /**
-   * What a commit costs the reserve beside its keys and values: its log record and stored response.
+   * The bytes that a commit takes from the reserve in addition to its keys and values, for its log
+   * record and its stored response.
    */
   private static final long COMMIT_OVERHEAD_BYTES = 512;
 
   private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
 
-  /** The ranges that are owned by configuration. They outlast the reopening of the store. */
+  /**
+   * The key ranges that the configuration reserves for an owner. The reservations survive a
+   * reopening of the store.
+   */
   private volatile List<OwnedRange> reserved = List.of();
 
   /** The kinds of writes that are admitted. */
   public enum Admitted {
-    /** All of them. */
+    /** All writes are admitted. */
     ALL,
     /**
-     * Commits that only delete, since they free space; and from a reserve, those of locks and
-     * queues.
+     * Commits that only delete are admitted, because they free space. Commits of locks and queues
+     * are admitted too, as far as a reserve of bytes allows.
      */
     DELETES,
-    /** None. */
+    /** No write is admitted. */
     NONE
   }
 
   /**
-   * A decision that holds until the next one.
+   * A decision on which writes are admitted, which holds until the next policy is set.
    *
-   * @param refusal the error for all other writes
+   * @param refusal the error for the writes that are not admitted
    * @param delayNanos how long each admitted write is delayed
    */
   public record Policy(Admitted admitted, Supplier<StoreException> refusal, long delayNanos) {
@@ -72,7 +82,7 @@ public final class WriteAdmission {
           delayNanos);
     }
 
-    /** Whether at least puts are refused because the disk is full. */
+    /** Whether puts, and possibly all writes, are refused because the disk is full. */
     public boolean isShortOfSpace() {
       return admitted != Admitted.ALL && refusal.get().code() == ErrorCode.DISK_FULL;
     }
@@ -132,8 +142,9 @@ public final class WriteAdmission {
    * Sets the policy from now on, with a bound on the bytes admitted.
    *
    * @param capacityBytes how many bytes may be admitted before the next policy; further writes wait
-   *     for it, so that a fast writer cannot fill the disk between two checks. While only deletes
-   *     are admitted, this is the reserve for locks and queues, beyond which they are refused
+   *     for the next policy, so that a fast writer cannot fill the disk between two checks. While
+   *     only deletes are admitted, the capacity is the reserve for locks and queues, whose writes
+   *     are refused once the reserve is used up
    */
   public void setPolicy(Policy next, long capacityBytes) {
     Period before = period;
@@ -188,7 +199,10 @@ public final class WriteAdmission {
     };
   }
 
-  /** Whether a commit finishes a job, or is small and puts only keys of locks and claims. */
+  /**
+   * Whether a commit may use the reserve: the commit either finishes a queued job, or is small and
+   * puts only the keys of locks and claims.
+   */
   private static boolean mayUseReserve(WriteSet writes) {
     return writes.writes().stream()
             .anyMatch(write -> write.value() == null && CoordinationKeys.isJob(write.key()))

@@ -6,7 +6,7 @@ import io.varve.backpressure.WriteRules.Verdict;
 /**
  * The findings of the write monitor.
  *
- * @param verdict which writes are admitted, and why not all of them
+ * @param verdict which writes are admitted, and why the other writes are refused
  * @param reading the readings on which the verdict is based
  * @param reserveBytes the space of the disk that must stay free
  * @param maxStoreBytes the size that the store may reach; 0 for no limit

@@ -6,14 +6,15 @@ import io.varve.model.history.RetentionPolicy;
 import java.time.Duration;
 
 /**
- * Decides which writes are admitted, by the free disk space and the state of the engine. Pure.
+ * Decides which writes are admitted, by the free disk space and the state of the engine. Has no
+ * state and no side effects.
  *
- * @param reserveBytes the bytes that must stay free on the disk, at most an eighth of it
+ * @param reserveBytes the bytes that must stay free on the disk, at most an eighth of the disk
  * @param maxStoreBytes the size that the store may reach; 0 for no limit
  * @param level0Slow files at level 0 from which writers are delayed
- * @param level0Stop files at level 0 from which they are refused
+ * @param level0Stop files at level 0 from which writers are refused
  * @param compactionSlowBytes the bytes waiting for compaction from which writers are delayed
- * @param compactionStopBytes the bytes waiting for compaction from which they are refused
+ * @param compactionStopBytes the bytes waiting for compaction from which writers are refused
  */
 public record WriteRules(
     long reserveBytes,
@@ -51,16 +52,21 @@ public record WriteRules(
   private static final int RESERVES_TIGHT = 2;
   private static final int RESERVES_RELIEVED = 3;
 
-  /** By default, history may take one part in this many of the disk and of the limit. */
+  /**
+   * By default, history may take the size of the disk, and the size limit of the store, divided by
+   * this number.
+   */
   private static final int SHARE_OF_HISTORY = 4;
 
-  /** The reserve is at most one part in this many of the disk. */
+  /** The reserve is at most the size of the disk divided by this number. */
   private static final int MAX_SHARE_OF_DISK = 8;
 
-  /** A compaction of level 0 may take one part in this many of the reserve. */
+  /** A compaction of level 0 may use the size of the reserve divided by this number. */
   private static final int SHARE_OF_LEVEL_0 = 4;
 
-  /** Copies of a write that the disk holds for a time, see {@link #capacityBytes}. */
+  /**
+   * The number of copies of a write that the disk holds temporarily; see {@link #capacityBytes}.
+   */
   private static final int COPIES = 3;
 
   private static final long LONGEST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
@@ -76,9 +82,9 @@ public record WriteRules(
     NONE,
     /** The disk is nearly full. */
     DISK,
-    /** The store is as large as it may be. */
+    /** The store has reached its size limit. */
     QUOTA,
-    /** The engine is behind. */
+    /** The compactions of the storage engine do not keep up with the writes. */
     STALL;
 
     /** Whether writes are refused for lack of space. */
@@ -92,6 +98,7 @@ public record WriteRules(
    *
    * @param pendingBytes the bytes that were admitted and are still to be written
    * @param level0CompactionBytes the bytes that a compaction of level 0 writes before it frees any
+   *     space
    * @param compactionBytes the bytes waiting for compaction
    */
   public record Reading(
@@ -119,7 +126,7 @@ public record WriteRules(
    * A decision on writes.
    *
    * @param alarm why writes are delayed or refused
-   * @param policy what writers are told
+   * @param policy the policy that applies to writers
    */
   public record Verdict(Alarm alarm, WriteAdmission.Policy policy) {
     public static final Verdict OK = new Verdict(Alarm.NONE, WriteAdmission.Policy.OPEN);
@@ -132,7 +139,8 @@ public record WriteRules(
 
   /**
    * Returns how many bytes of writes the disk has space for before the next check, whatever the
-   * verdict. Each write is stored in the commit log, in SST files, and once more by a compaction.
+   * verdict is. Each write is stored three times: in the commit log, in an SST file, and once more
+   * by a compaction.
    */
   public long capacityBytes(Reading reading) {
     long compaction = reading.level0CompactionBytes() + reading.pendingBytes();
@@ -142,8 +150,9 @@ public record WriteRules(
 
   /**
    * Returns how many bytes locks and queues may write before the next check, while other puts are
-   * refused. The data may exceed the limit by a quarter; the log does not count, because it is
-   * trimmed during an alarm. On the disk, an eighth of the reserve is left to deletes alone.
+   * refused. These writes may let the data exceed the size limit of the store by a quarter. The
+   * commit log does not count toward that size, because the log is trimmed during an alarm. An
+   * eighth of the disk's reserve is kept for deletes alone.
    */
   public long coordinationReserveBytes(Reading reading, long logBytes) {
     long reserve = reserveBytes(reading.diskBytes());
@@ -154,13 +163,16 @@ public record WriteRules(
     return Math.max(0, Math.min(onDisk, inQuota));
   }
 
-  /** Returns the bound on history that applies unless one is set, on a disk of this size. */
+  /** Returns the default limit on the bytes of history for a disk of this size. */
   public long defaultMaxHistoryBytes(long diskBytes) {
     long space = maxStoreBytes > 0 ? Math.min(maxStoreBytes, diskBytes) : diskBytes;
     return Math.clamp(space / SHARE_OF_HISTORY, 1, RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES);
   }
 
-  /** Returns by how many bytes the store should shrink because an alarm is on or near, or 0. */
+  /**
+   * Returns by how many bytes the store should shrink because an alarm is active or about to start,
+   * or 0.
+   */
   public long excessBytes(Alarm alarm, Reading reading) {
     long reserve = reserveBytes(reading.diskBytes());
     long left = reading.freeBytes() - claimedBytes(reading, reserve);
@@ -171,7 +183,7 @@ public record WriteRules(
     return Math.max(byDisk, isTight ? used - (long) (maxStoreBytes * QUOTA_RELIEVED) : 0);
   }
 
-  /** Returns the verdict that follows {@code before}. */
+  /** Returns the new verdict, given the previous verdict {@code before}. */
   public Verdict evaluate(Verdict before, Reading reading) {
     Admitted byDisk = byDisk(before, reading);
     if (byDisk != Admitted.ALL) {
@@ -213,8 +225,8 @@ public record WriteRules(
   }
 
   /**
-   * Returns the bytes still to be written, plus those that level 0 needs above its share of the
-   * reserve.
+   * Returns the bytes that are still to be written, plus the bytes that a compaction of level 0
+   * needs beyond its share of the reserve.
    */
   private static long claimedBytes(Reading reading, long reserve) {
     long pending = reading.pendingBytes();
@@ -257,7 +269,8 @@ public record WriteRules(
   }
 
   /**
-   * How far a value has come between two bounds: 0 up to the first, 1 or more from the second on.
+   * Returns the position of a value between two bounds: 0 at or below the lower bound, and 1 or
+   * more at or above the upper bound.
    */
   private static double share(long value, long from, long to) {
     return Math.max(0, (double) (value - from) / (to - from));

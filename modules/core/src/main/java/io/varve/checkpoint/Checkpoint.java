@@ -2,5 +2,8 @@ package io.varve.checkpoint;
 
 import org.jspecify.annotations.Nullable;
 
-/** An existing checkpoint. It is corrupt if its manifest cannot be read, which is null then. */
+/**
+ * An existing checkpoint. If the manifest cannot be read, the manifest is null and the checkpoint
+ * counts as corrupt.
+ */
 public record Checkpoint(String id, @Nullable CheckpointManifest manifest) {}

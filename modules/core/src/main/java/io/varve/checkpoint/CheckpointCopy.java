@@ -71,7 +71,7 @@ public final class CheckpointCopy {
         && manifest.ceiling() <= Revision.MAX_VALUE;
   }
 
-  /** Returns the error for a backup with this problem, which is a sentence. */
+  /** Returns the error for a damaged backup. The problem is given as a complete sentence. */
   public static StoreException damaged(String problem) {
     return StoreErrors.of(
         ErrorCode.BACKUP_DAMAGED,

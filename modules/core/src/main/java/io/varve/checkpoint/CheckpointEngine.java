@@ -15,8 +15,8 @@ public interface CheckpointEngine {
   StorageService open(Path database);
 
   /**
-   * Locks a closed database against being opened, until the result is closed. Throws {@code
-   * STORE_LOCKED} if it is open elsewhere.
+   * Locks a closed database so that it cannot be opened until the returned lock is closed. Throws
+   * {@code STORE_LOCKED} if the database is open elsewhere.
    */
   Lock lock(Path database);
 

@@ -32,7 +32,7 @@ record CheckpointId(String stamp, long revision, int number) implements Comparab
     return STAMP.format(time);
   }
 
-  /** Parses an id, or returns null if the text is not one. */
+  /** Parses an id, or returns null if the text is not a valid id. */
   static @Nullable CheckpointId parse(String text) {
     Matcher fields = TEXT.matcher(text);
     if (!fields.matches()) {

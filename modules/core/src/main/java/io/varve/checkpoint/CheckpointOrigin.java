@@ -2,8 +2,11 @@ package io.varve.checkpoint;
 
 /** Who asked for a checkpoint. */
 public enum CheckpointOrigin {
-  /** An operator; retained until it is deleted by request. */
+  /** An operator has requested the checkpoint, which is retained until a request deletes it. */
   MANUAL,
-  /** The timer; only a limited number of these are retained. */
+  /**
+   * The schedule has created the checkpoint. Only a limited number of scheduled checkpoints are
+   * retained.
+   */
   SCHEDULED
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the databases of checkpoints and stores without changing them. Thread-safe. */
 public final class CheckpointReader {
-  /** Does what {@link CheckpointEngine#openReadOnly} does. */
+  /** Opens a database without changing it, like {@link CheckpointEngine#openReadOnly}. */
   private final BiFunction<Path, Path, StorageService> opening;
 
   public CheckpointReader(CheckpointEngine engine) {
@@ -29,7 +29,7 @@ public final class CheckpointReader {
 
   /**
    * Verifies a copy as {@link #verifyChecksums} does, and returns a digest of its state at {@code
-   * revision}. Also throws what {@link StateDigest#of} throws.
+   * revision}. Also throws the errors of {@link StateDigest#of}.
    */
   StateDigest verifyAndDigest(Path database, Revision revision) {
     return reading(database, storage -> StateDigest.of(verified(storage), revision));
@@ -54,12 +54,15 @@ public final class CheckpointReader {
     return storage;
   }
 
-  /** The highest revision that the store in {@code database} may have given out. */
+  /** Returns the highest revision that the store in {@code database} may have assigned. */
   long lastAssigned(Path database) {
     return reading(database, RestorePreparer::lastAssigned);
   }
 
-  /** The revision of the erasure up to which the store in {@code database} has no erased value. */
+  /**
+   * Returns the revision of the newest erasure that is complete in the store in {@code database}.
+   * That store contains no value that this erasure or an earlier erasure covers.
+   */
   long erasedTo(Path database) {
     return reading(database, storage -> new ErasureTable(storage).erasedTo());
   }

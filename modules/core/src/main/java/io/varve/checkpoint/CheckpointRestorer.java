@@ -24,15 +24,16 @@ final class CheckpointRestorer {
   private static final Logger log = LoggerFactory.getLogger(CheckpointRestorer.class);
 
   /**
-   * A file in the database directory that names the checkpoint last restored at a start because of
-   * a setting. Other restores copy it, since the setting may still be there at the next start.
+   * The name of a file in the database directory. The file names the checkpoint that was last
+   * restored at startup because of a setting. Other restores copy the file, because the setting may
+   * still be present at the next start.
    */
   static final String RESTORED = "RESTORED";
 
   /** Spare disk space for the engine, which writes a little when it opens the copy. */
   private static final long SPARE_BYTES = 16L << 20;
 
-  /** The directory in which a restore at a start keeps the stores that it has replaced. */
+  /** The directory in which a restore at startup keeps the stores that it has replaced. */
   static final String REPLACED = "replaced";
 
   private final Path dataDirectory;
@@ -43,7 +44,8 @@ final class CheckpointRestorer {
   private final FileOperations disk;
 
   /**
-   * Whether the running restore has kept the store that it replaces, whose log must then stay too.
+   * Whether the running restore has kept the replaced store. If so, the commit log of the replaced
+   * store must be kept too.
    */
   private boolean keepsReplaced;
 
@@ -189,8 +191,9 @@ final class CheckpointRestorer {
   }
 
   /**
-   * Returns what swaps the stores at a start. The store in the data directory may be broken, and no
-   * backup is known to have its commits, so it is kept in {@link #REPLACED} unless it is empty.
+   * Returns the restarter that swaps the stores at startup. The store in the data directory is kept
+   * in {@link #REPLACED} unless it is empty, because that store may be broken and no backup is
+   * known to have its commits.
    */
   StoreRestarter atStart() {
     return work -> {
@@ -216,7 +219,10 @@ final class CheckpointRestorer {
     };
   }
 
-  /** Links the SST files, and copies the others: they change again if the restore fails. */
+  /**
+   * Keeps the replaced store by linking its SST files and copying its other files. The other files
+   * cannot be linked, because they change again if the restore fails.
+   */
   private void keep(Path database) {
     Path parent = dataDirectory.resolve(REPLACED);
     String stamp = CheckpointId.stampOf(clock.instant());

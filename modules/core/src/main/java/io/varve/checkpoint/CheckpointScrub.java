@@ -15,10 +15,13 @@ import java.util.function.Consumer;
  */
 final class CheckpointScrub {
 
-  /** The checksum that a file has passed, by its identity. */
+  /** The checksum that each file has been verified against, by the identity of the file. */
   private final Map<Object, String> passed = new HashMap<>();
 
-  /** Returns a task for each file of {@code checkpoint}; they report to {@code problems}. */
+  /**
+   * Returns one task for each file of {@code checkpoint}. The tasks report damage to {@code
+   * problems}.
+   */
   List<ScrubTask> tasks(Path checkpoint, Consumer<String> problems) {
     // A checkpoint is renamed before any of its files is deleted.
     Consumer<String> unlessDeleted =
@@ -66,7 +69,7 @@ final class CheckpointScrub {
     }
   }
 
-  /** Reports a corrupt file, and returns that no byte was read. */
+  /** Reports a corrupt file, and returns 0 as the number of bytes read. */
   private static long report(String name, Consumer<String> problems) {
     problems.accept("File " + name + " was changed, or cannot be read.");
     return 0;

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates, lists, verifies, restores and deletes checkpoints.
  *
- * <p>Thread-safe. Only one long call runs at a time; others throw {@code JOB_RUNNING}. An invalid
- * or unknown id throws {@code CHECKPOINT_NOT_FOUND}.
+ * <p>Thread-safe. Only one long call runs at a time; a concurrent long call throws {@code
+ * JOB_RUNNING}. An invalid or unknown id throws {@code CHECKPOINT_NOT_FOUND}.
  */
 public final class CheckpointService {
   /*
@@ -53,7 +53,7 @@ public final class CheckpointService {
   /** The name of a temporary checkpoint, without {@link #UNFINISHED}. */
   private static final Pattern TEMPORARY = Pattern.compile("temporary-[0-9]+");
 
-  /** A line of the file RESTORED for a backup: the hash of its name. */
+  /** The line that the file RESTORED contains for a backup: the hash of the backup's name. */
   private static final Pattern BACKUP_MARK = Pattern.compile("backup-[0-9a-f]{64}");
 
   private final Supplier<MvccStore> store;
@@ -77,8 +77,8 @@ public final class CheckpointService {
   private final AtomicLong temporaries = new AtomicLong();
 
   /**
-   * Creates a service over {@code store}, which is called each time, since a restore replaces the
-   * store.
+   * Creates a service over {@code store}, a supplier that is called for each operation because a
+   * restore replaces the store.
    *
    * @param newIds generates the ids of restored stores at random
    */
@@ -133,8 +133,8 @@ public final class CheckpointService {
   }
 
   /**
-   * Creates a checkpoint as {@link #create} does, for a caller that copies and then closes it. It
-   * neither waits for other calls nor delays them.
+   * Creates a checkpoint like {@link #create}, for a caller that copies the checkpoint and then
+   * closes it. This method neither waits for other calls nor delays them.
    */
   public TemporaryCheckpoint createTemporary() {
     Path building =
@@ -269,9 +269,9 @@ public final class CheckpointService {
   }
 
   /**
-   * Returns the tasks that compare the files of all checkpoints with their checksums, for one
-   * thread. They delay no other call. They count corruption in {@link #verifyFailures}, and do not
-   * throw it.
+   * Returns the tasks that compare the files of all checkpoints with their checksums. One thread
+   * must run all tasks. The tasks delay no other call. A task counts corruption in {@link
+   * #verifyFailures} instead of throwing an exception.
    */
   public List<ScrubTask> scrubTasks() {
     CheckpointScrub scrub = new CheckpointScrub();
@@ -336,7 +336,10 @@ public final class CheckpointService {
         });
   }
 
-  /** The newest first, whatever the time in their names: the clock may have been ahead. */
+  /**
+   * Orders checkpoints by revision, newest first. The time in their names is ignored, because the
+   * clock may have been ahead.
+   */
   private List<CheckpointId> byRevision() {
     return ids().stream().sorted(Comparator.comparingLong(this::revision).reversed()).toList();
   }
@@ -364,14 +367,15 @@ public final class CheckpointService {
       }
     }
     log.warn(
-        "No checkpoint is valid, so the old checkpoints are not deleted. Check the" + " disk, and create a new checkpoint.");
+        "No checkpoint is valid, so the old checkpoints are not deleted. Check the"
+            + " disk, and create a new checkpoint.");
     return null;
   }
 
   /**
-   * Replaces the running store with a checkpoint. The store gets a new id and continues above every
-   * revision ever given out. Throws {@code CHECKPOINT_DAMAGED} or {@code UNKNOWN_FORMAT} and leaves
-   * the store unchanged.
+   * Replaces the running store with a checkpoint. The store gets a new id and its next revision is
+   * greater than every revision that was ever assigned. Throws {@code CHECKPOINT_DAMAGED} or {@code
+   * UNKNOWN_FORMAT} and leaves the store unchanged.
    *
    * @param precondition throws if the open store must not be replaced; called when no other restore
    *     can run any more
@@ -440,7 +444,9 @@ public final class CheckpointService {
     }
   }
 
-  /** Whether this class created the file: the directory may hold unrelated ones. */
+  /**
+   * Whether the file is a leftover of this class. The directory may also contain unrelated files.
+   */
   static boolean isUnfinished(String name) {
     if (!name.endsWith(UNFINISHED)) {
       return false;
@@ -453,8 +459,8 @@ public final class CheckpointService {
 
   /**
    * Restores a checkpoint before the store opens; the old store may be broken or missing. Does
-   * nothing if an earlier start has restored this checkpoint already. So a setting that is left in
-   * place does not undo later writes.
+   * nothing if an earlier start has restored this checkpoint already, so that a setting that is
+   * left in place does not undo later writes.
    *
    * @return the restored checkpoint, or null if nothing was restored
    */
@@ -470,8 +476,8 @@ public final class CheckpointService {
   }
 
   /**
-   * Restores a backup as {@link #restoreAtStart(String)} does a checkpoint. One that was restored
-   * before is not read, and need not exist any more.
+   * Restores a backup in the way that {@link #restoreAtStart(String)} restores a checkpoint. A
+   * backup that an earlier start has restored is not read, and need not exist any more.
    */
   public @Nullable RestoredCheckpoint restoreAtStart(RestoreSource source) {
     if (!willRestoreAtStart(source)) {
@@ -493,7 +499,8 @@ public final class CheckpointService {
 
   private void logNotRestored(String what) {
     log.info(
-        "{} was restored by an earlier start and is not restored again. Remove the" + " setting varve.restore; to repeat the restore, delete the file {} first.",
+        "{} was restored by an earlier start and is not restored again. Remove the"
+            + " setting varve.restore; to repeat the restore, delete the file {} first.",
         what,
         restorer.markFile());
   }
@@ -527,7 +534,10 @@ public final class CheckpointService {
     return false;
   }
 
-  /** Whether a line of the file RESTORED is no id, or is {@code id} cut short or with one error. */
+  /**
+   * Whether the file RESTORED may be damaged: one of its lines is not a valid id, or is {@code id}
+   * truncated or with a single error.
+   */
   private boolean mayBeCorrupt(String line, String id) {
     CheckpointId other = CheckpointId.parse(line);
     if (other == null && !BACKUP_MARK.matcher(line).matches()) {

@@ -9,7 +9,10 @@ import java.nio.file.Path;
  * @param varveVersion the version of Varve to write into manifests
  */
 public record CheckpointSettings(Path dataDirectory, Path directory, String varveVersion) {
-  /** The directory of a checkpoint that a continuous backup is uploading. A start deletes it. */
+  /**
+   * The directory of the checkpoint that a continuous backup is uploading. The directory is deleted
+   * at startup.
+   */
   public Path uploadDirectory() {
     return dataDirectory.resolve("upload.tmp");
   }

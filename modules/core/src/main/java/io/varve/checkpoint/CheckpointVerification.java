@@ -6,9 +6,9 @@ import java.util.List;
 /**
  * The result of verifying a checkpoint.
  *
- * @param ok whether it is unchanged since it was created
+ * @param ok whether the checkpoint is unchanged since it was created
  * @param problems descriptions of the problems for an operator; empty if there are none
- * @param bytes total bytes of these files
+ * @param bytes total bytes of the checkpoint's files
  * @param keys number of keys at its revision; 0 if files are corrupt, since keys are not counted
  *     then
  * @param revision its revision; 0 if the manifest cannot be read

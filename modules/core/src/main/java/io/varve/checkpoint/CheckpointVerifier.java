@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies every byte of a checkpoint without changing any. */
+/** Verifies every byte of a checkpoint without changing the checkpoint. */
 final class CheckpointVerifier {
   /** The most problems to report; further ones are omitted. */
   private static final int MAX_PROBLEMS = 100;
@@ -70,8 +70,9 @@ final class CheckpointVerifier {
   }
 
   /**
-   * Returns a test of whether all files of a checkpoint are as they were created. It reads a file
-   * once, however many checkpoints have a hard link to it. For one thread.
+   * Returns a predicate that tells whether all files of a checkpoint are unchanged since their
+   * creation. The predicate reads each file only once, however many checkpoints have a hard link to
+   * the file. The predicate is not thread-safe.
    */
   static Predicate<Path> unchanged() {
     Map<Object, String> sums = new HashMap<>();

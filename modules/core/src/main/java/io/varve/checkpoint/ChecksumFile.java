@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the file {@code SHA256SUMS}: one line a file, sorted by path, in the format of
+ * Reads and writes the file {@code SHA256SUMS}: one line per file, sorted by path, in the format of
  * {@code sha256sum}. It lists every file of the checkpoint except itself.
  */
 final class ChecksumFile {

@@ -26,15 +26,15 @@ public final class DataDirectoryRestore {
     finish(dataDirectory, FileOperations.REAL);
   }
 
-  /** Returns the current place of the database that {@link #finish} will leave as the store. */
+  /** Returns the current location of the database that will be the store after {@link #finish}. */
   public static Path nextDatabase(Path dataDirectory) {
     Path ready = dataDirectory.resolve(READY);
     return FileOperations.exists(ready) ? ready : dataDirectory.resolve(DATABASE);
   }
 
   /**
-   * Schedules {@code database}, an engine's directory on the same disk, to replace the store when
-   * that is opened next. Durable when this returns.
+   * Schedules {@code database}, which is a RocksDB directory on the same disk, to replace the store
+   * the next time the store is opened. The decision is durable when this method returns.
    */
   public static void replace(Path dataDirectory, Path database) {
     Path ready = dataDirectory.resolve(READY);

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Performs file system operations as steps that a test can observe. Written data is synced when a
- * step returns, but the directory entry is not: that takes a {@link #sync} of the directory.
- * Failures throw {@code STORAGE_IO}.
+ * step returns, but the directory entry is not: syncing the entry takes a {@link #sync} of the
+ * directory. Failures throw {@code STORAGE_IO}.
  */
 final class FileOperations {
   private static final Logger log = LoggerFactory.getLogger(FileOperations.class);

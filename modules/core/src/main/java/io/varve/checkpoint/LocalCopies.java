@@ -8,21 +8,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the copies of the store beside it that may have erased values. Used by one thread. */
+/**
+ * Finds local copies of the store, such as checkpoints, that may still contain erased values. Used
+ * by one thread.
+ */
 public final class LocalCopies {
   private final CheckpointService checkpoints;
   private final CheckpointSettings settings;
   private final CheckpointReader reader;
 
   /**
-   * For each checkpoint, by id, the erasure up to which it is clean. A checkpoint never changes.
+   * For each checkpoint id, the newest erasure whose values the checkpoint does not contain. The
+   * result can be cached, because a checkpoint never changes.
    */
   private final Map<String, Long> erasedTo = new HashMap<>();
 
   /**
-   * The copies that are not clean.
+   * The copies that may still contain erased values.
    *
-   * @param erasedTo the revision of the erasure up to which all copies are clean
+   * @param erasedTo the revision of the newest erasure whose values no copy contains
    */
   public record Findings(long erasedTo, List<Erasure.Obstacle> obstacles) {}
 
@@ -35,8 +39,8 @@ public final class LocalCopies {
   }
 
   /**
-   * Returns the copies that were made before the database was clean of the erasure {@code
-   * revision}.
+   * Returns the copies that were made before the erasure with the given {@code revision} had
+   * removed its values from the database.
    */
   public Findings before(long revision) {
     List<Erasure.Obstacle> obstacles = new ArrayList<>();

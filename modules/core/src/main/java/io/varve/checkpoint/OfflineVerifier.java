@@ -22,7 +22,10 @@ public final class OfflineVerifier {
   public record Result(
       Path directory, @Nullable CheckpointManifest manifest, List<String> problems) {}
 
-  /** Creates a verifier; {@code opening} does what {@link CheckpointEngine#openReadOnly} does. */
+  /**
+   * Creates a verifier. {@code opening} opens a database without changing it, like {@link
+   * CheckpointEngine#openReadOnly}.
+   */
   public OfflineVerifier(BiFunction<Path, Path, StorageService> opening) {
     this.verifier = new CheckpointVerifier(new CheckpointReader(opening));
   }

@@ -7,19 +7,20 @@ import java.util.List;
 
 /**
  * A backup outside the checkpoint directory, which can replace the store. {@link CheckpointService}
- * lets it write a database beside the store, and swaps the two only if that has succeeded.
+ * lets the source write a database next to the store, and replaces the store only if the database
+ * was written successfully.
  */
 public interface RestoreSource {
   /**
-   * Names the source and the target within it, without reading either. A start restores each name
-   * only once.
+   * Returns a name for the source and for the restore target within the source, without reading the
+   * source. A restore at startup is performed only once for each name.
    */
   String name();
 
   /**
    * Writes a verified database with everything up to its revision in SST files. Throws {@code
    * BACKUP_DAMAGED}, {@code BACKUP_NOT_FOUND}, {@code BACKUP_UNAVAILABLE}, {@code UNKNOWN_FORMAT}
-   * or {@code DISK_FULL}; the caller then deletes what was written.
+   * or {@code DISK_FULL}; the caller then deletes the files that were written.
    *
    * @param database an empty directory on the disk of the store
    */
@@ -28,11 +29,12 @@ public interface RestoreSource {
   /**
    * The database that a source has written.
    *
-   * @param id the id of the checkpoint that it is based on
-   * @param revision the revision whose state it has
+   * @param id the id of the checkpoint that the database is based on
+   * @param revision the revision whose state the database has
    * @param ceiling the highest revision that the backup shows to have been reserved
-   * @param time the time up to which it lacks no commit
-   * @param warnings a sentence for each fault of the source, and one if it cost the newest state
+   * @param time the time up to which the database contains every commit
+   * @param warnings a sentence for each fault of the source, and another sentence if a fault
+   *     prevented restoring the newest state
    */
   record Copy(String id, Revision revision, long ceiling, Instant time, List<String> warnings) {
     /** Describes the copy of an intact source. */

@@ -7,20 +7,30 @@ import java.time.Instant;
 /**
  * Chooses the revision above which a restored store continues.
  *
- * <p>A restore on an empty disk cannot see what an earlier restore of the same backup has given
- * out. So the revision follows the clock, and rises faster than any store commits. Clients that
- * have no store id, such as those of the etcd API, then never see a revision twice.
+ * <p>A restore on an empty disk cannot know which revisions were assigned after an earlier restore
+ * of the same backup. The chosen revision is therefore derived from the clock, and rises faster
+ * than any store can commit. As a result, clients that do not check the store id, such as the
+ * clients of the etcd API, never see the same revision twice.
  */
 final class RevisionJump {
   private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
-  /** Two million commits a second. At this rate the clock reaches its limit after 69 years. */
+  /**
+   * The rate at which the chosen revision rises with the clock: two million revisions per second.
+   * At this rate, the revision reaches its limit after 69 years.
+   */
   private static final long REVISIONS_PER_MS = 2048;
 
-  /** A clock that is far ahead leaves half of the revisions to the store. */
+  /**
+   * The highest revision that the clock can yield, so that half of all revisions remain available
+   * even if the clock is far ahead.
+   */
   private static final long MAX_BY_CLOCK = 1L << 52;
 
-  /** The jump if the clock is of no use. More than a store reserves at a time. */
+  /**
+   * The number of revisions to skip if the clock yields no usable revision. The number is greater
+   * than the block of revisions that a store reserves at a time.
+   */
   private static final long WITHOUT_CLOCK = 1L << 32;
 
   private RevisionJump() {}

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * A verified checkpoint that is not listed, and exists only to be copied elsewhere. Closing deletes
- * it; after a crash the next start does. For one thread.
+ * A verified checkpoint that is not listed, and exists only to be copied elsewhere. Closing the
+ * checkpoint deletes it. After a crash, the next start deletes the checkpoint. Not thread-safe.
  */
 public final class TemporaryCheckpoint implements AutoCloseable {
   private final Path directory;

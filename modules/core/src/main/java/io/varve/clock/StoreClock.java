@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time by which the store dates commits and decides what has expired. It starts at the time of
- * the system clock, advances by the monotonic clock, and slews toward the system clock by at most 1
- * ms per second. So a step of the system clock shortens no duration by more than 0.1 %.
- * Thread-safe.
+ * The clock with which the store timestamps commits and decides what has expired. This clock starts
+ * at the time of the system clock, advances with the monotonic clock, and slews toward the system
+ * clock by at most 1 ms per second. A step of the system clock therefore shortens no duration by
+ * more than 0.1 %. Thread-safe.
  */
 public final class StoreClock implements InstantSource {
   /*
@@ -32,7 +32,10 @@ public final class StoreClock implements InstantSource {
   /** The time that passes for each microsecond of correction. */
   private static final long MICROS_PER_CORRECTION = 1_000;
 
-  /** Time in which the clock is not read must not add up to a step. */
+  /**
+   * The largest correction at a time, so that a long period in which the clock is not read does not
+   * result in a step.
+   */
   private static final long MAX_CORRECTION_MICROS = 10_000;
 
   /** The smallest step of the system clock that is logged. */
@@ -66,8 +69,8 @@ public final class StoreClock implements InstantSource {
   }
 
   /**
-   * Returns the system clock, with its steps. It is for times that are compared outside the store:
-   * those of credentials, audit records and timestamps in metrics.
+   * Returns the system clock, including its steps. Use the system clock for times that are compared
+   * outside the store: the times of credentials, of audit records, and of timestamps in metrics.
    */
   public InstantSource system() {
     return system;
@@ -90,7 +93,8 @@ public final class StoreClock implements InstantSource {
 
   /**
    * Steps this clock to the system clock, provided that the offset is still about {@code
-   * confirmedOffsetMs}, which the caller has found to be right. Returns whether it did.
+   * confirmedOffsetMs}, which the caller has found to be right. Returns whether the clock was
+   * stepped.
    */
   public boolean stepToSystem(long confirmedOffsetMs) {
     adjusting.lock();
@@ -139,12 +143,18 @@ public final class StoreClock implements InstantSource {
       return;
     }
     log.warn(
-        "The system clock has stepped, or the machine was suspended: it is now {} s {}" + " the store's clock, which does not follow steps. If the system clock is wrong," + " correct it. If the system clock is right, restart the service, unless a" + " cluster confirms the new time; see \"Clocks\" in docs/operate/operations.md",
+        "The system clock has stepped, or the machine was suspended: it is now {} s {}"
+            + " the store's clock, which does not follow steps. If the system clock is wrong,"
+            + " correct it. If the system clock is right, restart the service, unless a"
+            + " cluster confirms the new time; see \"Clocks\" in docs/operate/operations.md",
         Math.round((double) Math.abs(offsetMicros) / MICROS_PER_SECOND),
         offsetMicros > 0 ? "ahead of" : "behind");
   }
 
-  /** A pause between the readings of the two clocks lowers a sample, so the highest is the best. */
+  /**
+   * Samples the origin of the system clock several times and returns the highest sample, because a
+   * pause between the readings of the two clocks lowers a sample.
+   */
   private long systemOriginMicros() {
     long origin = Long.MIN_VALUE;
     for (int i = 0; i < SAMPLES; i++) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The callbacks of one commit: a last check before it is ordered, and a notice when it is settled.
  */
 public interface CommitCallbacks {
-  /** A commit that depends on nothing read. */
+  /** The callbacks for a commit that depends on no read. */
   CommitCallbacks BLIND = () -> true;
 
   /**
@@ -17,23 +17,26 @@ public interface CommitCallbacks {
   boolean mayBeOrdered();
 
   /**
-   * Returns the writes with whatever depends on their revision. Called under the commit lock, after
-   * {@link #mayBeOrdered}. If it throws, the commit is not ordered.
+   * Returns the final writes, with the parts filled in that depend on the commit's revision. Called
+   * under the commit lock, after {@link #mayBeOrdered}. If this method throws, the commit is not
+   * ordered.
    */
   default PreparedWrites complete(PreparedWrites writes, long revision) {
     return writes;
   }
 
   /**
-   * Called once when an ordered commit is visible or has failed. Any thread may call it, before the
-   * one that waits for the commit learns of that. Must return quickly and not throw.
+   * Called once when an ordered commit has become visible or has failed. The call may come from any
+   * thread, and comes before the thread that waits for the commit is notified. Must return quickly
+   * and not throw.
    */
   default void settled() {}
 
   /**
-   * Returns what reports an unknown outcome in place of the committing thread, or null. With a
-   * stand-in, that thread may write and sync the log itself, so it must call {@link
-   * CommitTicket#await} next. See {@link DeferredWrite}.
+   * Returns the stand-in, or null. A stand-in is a task that reports an unknown outcome to the
+   * client if the committing thread is blocked on the disk. If there is a stand-in, the committing
+   * thread may write and sync the log itself, so that thread must call {@link CommitTicket#await}
+   * next. See {@link DeferredWrite}.
    */
   default @Nullable Runnable standIn() {
     return null;

@@ -14,6 +14,6 @@ public interface CommitObserver {
   /** Unflushed data has reached the size at which a flush is due. Must return quickly. */
   void flushNeeded();
 
-  /** The pipeline takes no more commits: what the log holds is not certain. */
+  /** The pipeline accepts no more commits, because the content of the log is uncertain. */
   void failed(String reason, Throwable cause);
 }

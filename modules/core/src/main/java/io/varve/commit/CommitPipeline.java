@@ -52,21 +52,31 @@ public final class CommitPipeline {
    * canceling timers takes a good part of what an HTTP request costs.
    */
 
-  /** A commit is overdue when more rounds than this have ended since it was ordered. */
+  /**
+   * A commit is overdue once more than this number of rounds of the commit monitor have ended since
+   * the commit was ordered.
+   */
   public static final int ROUNDS_TO_WAIT = 8;
 
   /** The most bytes that a record takes in addition to its keys, values and idempotency records. */
   private static final int RECORD_BYTES = 256;
 
-  /** A record of a change of state takes less: its longest part is the label of a hold. */
+  /**
+   * An upper bound on the bytes of a record that changes metadata. The longest part of such a
+   * record is the label of a hold.
+   */
   private static final int STATE_RECORD_BYTES = 4096;
 
   /**
-   * Bytes that a write takes in a record in addition to its key and its row: the lengths of both.
+   * The bytes that a write takes in a record in addition to its key and its row, for the lengths of
+   * the key and the row.
    */
   private static final int WRITE_BYTES = 10;
 
-  /** A few microseconds, for which a small commit holds the lock. Parking would cost more. */
+  /**
+   * How often a thread spins for the commit lock. The spins take a few microseconds, which is as
+   * long as a small commit holds the lock; parking the thread would cost more.
+   */
   private static final int MAX_SPINS = 200;
 
   private final ReentrantLock lock;
@@ -79,16 +89,22 @@ public final class CommitPipeline {
   private final CommitObserver observer;
   private final WriteStall stall = new WriteStall();
 
-  /** Commits that are ordered and not settled, in order. */
+  /** The commits that are ordered but have neither become visible nor failed, in commit order. */
   private final Queue<CommitTicket> pending = new ConcurrentLinkedQueue<>();
 
   /** Rounds of the commit monitor that have ended. Written by one thread. */
   private volatile long round;
 
-  /** Freezes of the active memtable when a flush was last asked for. Guarded by the commit lock. */
+  /**
+   * How often the active memtable had been frozen when a flush was last requested. Guarded by the
+   * commit lock.
+   */
   private long flushAskedAt = -1;
 
-  /** {@code lock} is the commit lock, which {@code memTables} and {@code revisions} have too. */
+  /**
+   * Creates a pipeline. {@code lock} is the commit lock, which {@code memTables} and {@code
+   * revisions} share.
+   */
   public CommitPipeline(
       ReentrantLock lock,
       MemTables memTables,
@@ -113,12 +129,14 @@ public final class CommitPipeline {
     return memTables;
   }
 
-  /** The revision of the newest commit in order, visible or not yet. */
+  /** The revision of the newest ordered commit, which may not be visible yet. */
   public long lastOrdered() {
     return revisions.lastCommitted();
   }
 
-  /** Gives every later record a revision above {@code revision}. Throws as a write does. */
+  /**
+   * Gives every later record a revision above {@code revision}. Throws the same errors as a write.
+   */
   public void skipRevisionsUpTo(long revision) {
     lock.lock();
     try {
@@ -160,14 +178,14 @@ public final class CommitPipeline {
   }
 
   /**
-   * Gives a transaction its place in the order and hands it to the log. Returns the ticket to wait
-   * with, or null if {@code attempt} refuses. Throws WRITE_STALL if the commit lock or capacity in
-   * the log is not available within {@code timeout}, and TRANSACTION_TOO_LARGE if the log cannot
-   * take so large a record.
+   * Gives a transaction its place in the order and hands it to the log. Returns the ticket with
+   * which the caller waits for the commit, or null if {@code attempt} refuses. Throws WRITE_STALL
+   * if the commit lock or capacity in the log is not available within {@code timeout}, and
+   * TRANSACTION_TOO_LARGE if the log cannot take so large a record.
    *
    * @param id the id of the transaction, or null if clients cannot ask for it
-   * @param label what the client calls it, or null
-   * @param attribution who makes it and why, or null
+   * @param label the client's name for the transaction, or null
+   * @param attribution the author and the message of the commit, or null
    */
   public @Nullable CommitTicket commit(
       @Nullable String id,
@@ -199,8 +217,8 @@ public final class CommitPipeline {
   }
 
   /**
-   * Gives a change of something other than keys its place in the order and hands it to the log.
-   * Throws as {@link #commit} does; then nothing was changed, unless the store has failed.
+   * Orders a change of metadata, and hands the change to the log. Throws the same errors as {@link
+   * #commit}. After an error, nothing has changed, unless the store has failed.
    */
   public CommitTicket order(MetadataChange change, Duration timeout) throws InterruptedException {
     lockWithLogCapacity(STATE_RECORD_BYTES + change.extraBytes(), timeout);
@@ -263,7 +281,10 @@ public final class CommitPipeline {
     }
   }
 
-  /** Tries to take the commit lock without parking, unless others are parked for it already. */
+  /**
+   * Tries to take the commit lock without parking, unless other threads are already parked on the
+   * lock.
+   */
   private boolean spinForLock() {
     for (int i = 0; i < MAX_SPINS && lock.isLocked() && !lock.hasQueuedThreads(); i++) {
       Thread.onSpinWait();
@@ -328,8 +349,8 @@ public final class CommitPipeline {
   }
 
   /**
-   * Settles a commit when the log has it, or has failed. Called for one commit after the other, in
-   * order.
+   * Completes a commit when the log has stored the commit or has failed. Called for one commit at a
+   * time, in commit order.
    */
   private final class LogCompletion implements AppendCallback {
     private final CommitTicket ticket;
@@ -363,7 +384,10 @@ public final class CommitPipeline {
     }
   }
 
-  /** The number of commits that are ordered and not settled. Looks at each. */
+  /**
+   * Returns the number of commits that are ordered but have neither become visible nor failed.
+   * Takes time linear in that number.
+   */
   public int pending() {
     return pending.size();
   }
@@ -391,15 +415,15 @@ public final class CommitPipeline {
     return round - ticket.orderedInRound() > ROUNDS_TO_WAIT;
   }
 
-  /** Whether a write of the log takes longer than any commit may. */
+  /** Whether a write of the log has been running for longer than the commit timeout. */
   public boolean isStuck() {
     CommitTicket first = pending.peek();
     return first != null && isOverdue(first);
   }
 
   /**
-   * Refuses writes from now on: what the store holds is not certain. Only opening the store again
-   * can cure that, which {@code io.varve.store.StoreManager} does.
+   * Refuses all further writes, because the content of the store is uncertain. Only reopening the
+   * store, which {@code io.varve.store.StoreManager} does, allows writes again.
    */
   public void becomeReadOnly(String reason, Throwable cause) {
     if (state.failed(reason)) {
@@ -409,7 +433,7 @@ public final class CommitPipeline {
   }
 
   /**
-   * Waits until all that is ordered is visible, or the store fails. An interrupt does not end the
+   * Waits until all ordered commits are visible, or the store fails. An interrupt does not end the
    * wait. To be called when no more commits are ordered.
    */
   public void awaitSettled() {

@@ -5,7 +5,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A record that is ordered, and the thread that waits until readers see it. */
+/**
+ * Represents an ordered record, for the thread that waits until the record is visible to readers.
+ */
 public final class CommitTicket {
   private enum State {
     PENDING,
@@ -22,18 +24,20 @@ public final class CommitTicket {
   private final CommitCallbacks attempt;
 
   /**
-   * The thread to wake: at first the one that ordered the commit, then the one that waits for it.
+   * The thread to wake. This is the thread that ordered the commit until a thread begins to wait
+   * for the commit.
    */
   private volatile Thread waiter = Thread.currentThread();
 
   private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
   private volatile @Nullable Throwable cause;
 
-  /** Null unless the log has left the write to the thread that waits. */
+  /** The write that the log has left to the waiting thread, or null. */
   private volatile @Nullable DeferredWrite deferred;
 
   /**
-   * {@code orderedInRound}: the round of {@link CommitPipeline#endRound} in which it was ordered.
+   * Creates a ticket. {@code orderedInRound} is the round of {@link CommitPipeline#endRound} in
+   * which the record was ordered.
    */
   CommitTicket(LogRecord logged, long orderedInRound, CommitCallbacks attempt) {
     this.logged = logged;
@@ -88,10 +92,11 @@ public final class CommitTicket {
   }
 
   /**
-   * Waits, even when interrupted: the commit continues in any case, and its caller must learn how
-   * it ends. Returns true if it is logged and visible, false if that was not known in time or never
-   * will be. Any thread may wait, one at a time. First runs a {@link DeferredWrite}, which takes as
-   * long as the disk does.
+   * Waits for the commit. An interrupt does not end the wait, because the commit continues in any
+   * case and the caller must learn its outcome. Returns true if the commit is logged and visible,
+   * and false if the outcome was not known in time or will never be known. Any thread may wait, but
+   * only one thread at a time. If there is a {@link DeferredWrite}, this method first runs that
+   * write, which takes as long as the disk needs.
    */
   public boolean await() {
     DeferredWrite write = deferred;

@@ -1,8 +1,9 @@
 package io.varve.commit;
 
 /**
- * The write and sync of a record that the log has left to the committing thread. That thread cannot
- * give up on a disk that hangs, so a stand-in reports the unknown outcome for it. Thread-safe.
+ * The write and sync of a record, which the log has left to the committing thread. If the disk
+ * hangs, the committing thread is blocked and cannot time out. A task on another thread, the
+ * <em>stand-in</em>, then reports to the client that the outcome is unknown. Thread-safe.
  */
 final class DeferredWrite {
   private final Runnable write;
@@ -29,7 +30,10 @@ final class DeferredWrite {
     needsStandIn = false;
   }
 
-  /** Runs the stand-in unless the write has returned. It gets a thread, since it may block. */
+  /**
+   * Runs the stand-in unless the write has returned. The stand-in runs on a separate thread,
+   * because it may block.
+   */
   void giveUp() {
     if (needsStandIn) {
       Thread.ofPlatform().name("varve-stand-in").daemon().start(this::runStandIn);

@@ -7,9 +7,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Orders large commits one at a time: the next one once the previous one is logged. A commit waits
- * for all that were ordered before it, so a small one waits for at most one large commit.
- * Thread-safe.
+ * Admits large commits one at a time: the next large commit is ordered only after the previous
+ * large commit is logged. Because every commit waits for all commits that were ordered before it,
+ * this limit ensures that a small commit waits for at most one large commit. Thread-safe.
  */
 public final class LargeCommitLimiter {
   /** The size from which a commit is large, in bytes of keys and values. */
@@ -23,7 +23,7 @@ public final class LargeCommitLimiter {
     this.timeout = timeout;
   }
 
-  /** Whether commits of {@code writes} take turns. */
+  /** Whether a commit of {@code writes} is large, and must therefore wait for its turn. */
   public static boolean isLarge(WriteSet writes) {
     return writes.bytes() >= MIN_BYTES;
   }

@@ -2,12 +2,12 @@ package io.varve.commit;
 
 import io.varve.log.LogRecord;
 
-/** A change of something other than keys that readers see, before it has its place in the order. */
+/** A change of metadata that is visible to readers, before the change has been given a revision. */
 public interface MetadataChange {
-  /** Returns the record of the change at its place. */
+  /** Returns the log record of this change at the given position in the commit order. */
   LogRecord at(long revision, long previous, long timeMs);
 
-  /** The bytes of a part of the record whose length has no small bound, such as a list. */
+  /** The bytes of the part of the record that can be long, such as a list. */
   default int extraBytes() {
     return 0;
   }

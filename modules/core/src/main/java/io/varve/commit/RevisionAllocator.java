@@ -40,9 +40,10 @@ public final class RevisionAllocator {
   private volatile long clockStepsBack;
 
   /**
-   * Assigns revisions above those that {@link #startAt} names.
+   * Assigns revisions above the revisions that were passed to {@link #startAt}.
    *
-   * @param reservation reserves revisions up to the given one; returns once that is durable
+   * @param reservation reserves revisions up to the given revision, and returns once the
+   *     reservation is durable
    * @param block how many revisions are reserved at a time
    */
   public RevisionAllocator(
@@ -71,7 +72,10 @@ public final class RevisionAllocator {
     }
   }
 
-  /** Leaves out the revisions up to {@code revision}. The next one reserves a block beyond it. */
+  /**
+   * Skips the revisions up to {@code revision}. The next assignment reserves a new block of
+   * revisions above {@code revision}.
+   */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
   void skipUpTo(long revision) {
     Invariant.check(
@@ -147,13 +151,14 @@ public final class RevisionAllocator {
     return lastCommitted;
   }
 
-  /** How often the clock stood more than a second below the last commit time. */
+  /** How often the clock was more than a second behind the time of the last commit. */
   public long clockStepsBack() {
     return clockStepsBack;
   }
 
   /**
-   * Lowers the ceiling on disk to the highest assigned revision, so that a clean stop skips none.
+   * Lowers the ceiling on disk to the highest assigned revision, so that a clean stop skips no
+   * revision.
    */
   public void close() {
     commitLock.lock();

@@ -21,7 +21,7 @@ public final class StoreStateMachine {
     return status.state();
   }
 
-  /** Why the store is not open, for clients; empty while it is. */
+  /** Why the store is not open, as a message for clients; empty while the store is open. */
   public String reason() {
     return PathRedactor.removeFrom(status.reason());
   }
@@ -30,7 +30,10 @@ public final class StoreStateMachine {
     return status.state() == StoreState.OPEN;
   }
 
-  /** Whether the store changes, by commits of its own or of the leader that it follows. */
+  /**
+   * Whether the store still changes, either by its own commits or by the commits of the leader that
+   * it follows.
+   */
   public boolean isLive() {
     StoreState state = status.state();
     return state == StoreState.OPEN || state == StoreState.FOLLOWING;
@@ -61,7 +64,9 @@ public final class StoreStateMachine {
     return true;
   }
 
-  /** Whether writes are refused until the store is opened again, and will be taken then. */
+  /**
+   * Whether writes are refused at present, but will be accepted once the store has been reopened.
+   */
   public boolean needsReopening() {
     Status now = status;
     return now.state() == StoreState.READ_ONLY && now.isTransient();
@@ -95,7 +100,8 @@ public final class StoreStateMachine {
   }
 
   /**
-   * Allows only reads until the store is opened again. Returns false if it was read-only or closed.
+   * Allows only reads until the store is opened again. Returns false if the store was already
+   * read-only or closed.
    */
   public boolean failed(String reason) {
     return becomeReadOnly(reason, true);
@@ -110,8 +116,8 @@ public final class StoreStateMachine {
   }
 
   /**
-   * Allows only reads for as long as this store is open, even if it was to be reopened. Returns
-   * false if that was so already, or the store is closed.
+   * Allows only reads for as long as this store is open, even if a reopening was planned. Returns
+   * false if the store was already permanently read-only, or is closed.
    */
   public synchronized boolean stayReadOnly(String reason) {
     if (!isLive() && !needsReopening()) {
@@ -121,7 +127,10 @@ public final class StoreStateMachine {
     return true;
   }
 
-  /** Replaces the reason of a store that waits to be reopened. Returns whether it has changed. */
+  /**
+   * Replaces the reason of a store that waits to be reopened. Returns whether the reason has
+   * changed.
+   */
   public synchronized boolean updateReopenReason(String reason) {
     if (!needsReopening() || status.reason().equals(reason)) {
       return false;

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** How far readers may see and how far commits are durable. Both only rise. Thread-safe. */
+/**
+ * Tracks the newest revision that is visible to readers, and the newest revision that is durable.
+ * Neither revision ever decreases. Thread-safe.
+ */
 public final class Watermarks {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition moved = lock.newCondition();
@@ -30,14 +33,14 @@ public final class Watermarks {
     return durable;
   }
 
-  /** The newest revision that readers see and no crash takes back. */
+  /** The newest revision that is both visible and durable. */
   public long settled() {
     return Math.min(visible, durable);
   }
 
   /**
-   * Calls {@code listener} from now on whenever {@link #settled} may have risen, on a thread that
-   * commits: it must return at once.
+   * Registers {@code listener}, which is called whenever {@link #settled} may have risen. The
+   * listener must return at once, because it runs on a committing thread.
    */
   public void onSettled(Runnable listener) {
     onSettled = listener;
@@ -53,7 +56,10 @@ public final class Watermarks {
     wakeWaiters();
   }
 
-  /** Notes that everything up to {@code revision} is durable; a lower one changes nothing. */
+  /**
+   * Records that all commits up to {@code revision} are durable. A revision below the current
+   * durable revision has no effect.
+   */
   public void markDurable(long revision) {
     long before = durable;
     if (revision > before) {

@@ -7,7 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sequence of bytes, which is used as a key or as a value. Sequences are ordered lexicographically, with each byte compared as an unsigned number. This class is thread-safe.
+ * An immutable sequence of bytes, which is used as a key or as a value. Sequences are ordered
+ * lexicographically, with each byte compared as an unsigned number. This class is thread-safe.
  */
 public final class Bytes implements Comparable<Bytes> {
   private final byte[] bytes;
@@ -16,16 +17,15 @@ public final class Bytes implements Comparable<Bytes> {
     this.bytes = bytes;
   }
 
-/**
- * Returns the UTF-8 encoding of {@code text}.
- */
+  /** Returns the UTF-8 encoding of {@code text}. */
   public static Bytes of(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
-/**
- * Returns an instance that contains a copy of {@code bytes}. Later changes to the array do not affect the instance.
- */
+  /**
+   * Returns an instance that contains a copy of {@code bytes}. Later changes to the array do not
+   * affect the instance.
+   */
   public static Bytes copyOf(byte[] bytes) {
     return new Bytes(bytes.clone());
   }
@@ -51,16 +51,15 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length;
   }
 
-/**
- * Returns the bytes in a new array.
- */
+  /** Returns the bytes in a new array. */
   public byte[] toByteArray() {
     return bytes.clone();
   }
 
-/**
- * Decodes the bytes as UTF-8 text. Each malformed byte sequence becomes the replacement character U+FFFD.
- */
+  /**
+   * Decodes the bytes as UTF-8 text. Each malformed byte sequence becomes the replacement character
+   * U+FFFD.
+   */
   public String text() {
     return new String(bytes, StandardCharsets.UTF_8);
   }
@@ -80,9 +79,10 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(bytes);
   }
 
-/**
- * Returns a string that shows only the length, so that a stored value cannot appear in a log by accident. To get the content, call {@link #text}.
- */
+  /**
+   * Returns a string that shows only the length, so that a stored value cannot appear in a log by
+   * accident. To get the content, call {@link #text}.
+   */
   @Override
   public String toString() {
     return "Bytes[" + bytes.length + "]";

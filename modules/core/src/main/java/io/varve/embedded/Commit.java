@@ -11,16 +11,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that one commit has made within the range of a {@link Watch}. This record is immutable and thread-safe.
+ * The changes that one commit has made within the range of a {@link Watch}. This record is
+ * immutable and thread-safe.
+ *
  * @param revision the revision of the commit
  * @param time the time of the commit, with a resolution of one millisecond
- * @param deletedRanges the ranges in which the commit deleted all keys; to update a copy of the data, apply these deletions before {@code changes}
+ * @param deletedRanges the ranges in which the commit deleted all keys; to update a copy of the
+ *     data, apply these deletions before {@code changes}
  * @param changes the individual keys that the commit has put or deleted, in key order
  */
 public record Commit(long revision, Instant time, List<Range> deletedRanges, List<Change> changes) {
-/**
- * Creates an instance that holds unmodifiable copies of the two lists.
- */
+  /** Creates an instance that holds unmodifiable copies of the two lists. */
   public Commit {
     deletedRanges = List.copyOf(deletedRanges);
     changes = List.copyOf(changes);
@@ -34,9 +35,10 @@ public record Commit(long revision, Instant time, List<Range> deletedRanges, Lis
    */
   public record Change(Bytes key, @Nullable Bytes value) {}
 
-/**
- * Returns the changes of {@code event} that lie in {@code range}. Writes that only renew the expiry of a key are left out.
- */
+  /**
+   * Returns the changes of {@code event} that lie in {@code range}. Writes that only renew the
+   * expiry of a key are left out.
+   */
   static Commit from(FeedEvent event, KeyRange range) {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < event.size(); i++) {

@@ -23,9 +23,10 @@ import java.time.InstantSource;
 final class EngineSettings {
   private static final long MEBIBYTE = 1L << 20;
 
-/**
- * The limits of interactive transactions. The engine requires these limits, although only the server offers interactive transactions.
- */
+  /**
+   * The limits of interactive transactions. The engine requires these limits, although only the
+   * server offers interactive transactions.
+   */
   private static final RegistrySettings REGISTRY =
       new RegistrySettings(
           Duration.ofMinutes(5),

@@ -82,9 +82,10 @@ final class Maintenance {
     repeat(monitors, WriteMonitor.INTERVAL, monitorRunner::runIfDue);
   }
 
-/**
- * Stops scheduling the jobs. A flush or a prune that is already running continues, and closing the store waits for it.
- */
+  /**
+   * Stops scheduling the jobs. A flush or a prune that is already running continues, and closing
+   * the store waits for it.
+   */
   void stop() {
     List.of(monitors, expiries, prunes, flushes).forEach(ScheduledExecutorService::shutdown);
   }

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A read-only view of the store at one revision. A snapshot is valid only inside the function that receives it. After that function has returned, every method of the snapshot throws {@link IllegalStateException}. A snapshot is not thread-safe, so only one thread at a time may use it.
+ * A read-only view of the store at one revision. A snapshot is valid only inside the function that
+ * receives it. After that function has returned, every method of the snapshot throws {@link
+ * IllegalStateException}. A snapshot is not thread-safe, so only one thread at a time may use it.
  *
- * <p>A read throws a {@link io.varve.model.StoreException} with {@code REVISION_PRUNED} if the history of the requested keys no longer reaches back to the revision of the snapshot.
+ * <p>A read throws a {@link io.varve.model.StoreException} with {@code REVISION_PRUNED} if the
+ * history of the requested keys no longer reaches back to the revision of the snapshot.
  */
 public sealed class Snapshot permits Transaction {
   private final ReadView view;
@@ -18,9 +21,7 @@ public sealed class Snapshot permits Transaction {
     this.view = view;
   }
 
-/**
- * Returns the revision that this snapshot reads.
- */
+  /** Returns the revision that this snapshot reads. */
   public final long revision() {
     requireValid();
     return view.readRevision().value();
@@ -34,20 +35,23 @@ public sealed class Snapshot permits Transaction {
     return Optional.ofNullable(view.get(key.toKey())).map(Entry::from);
   }
 
-/**
- * Returns the value of {@code key} as text, or an empty result if the key does not exist or has expired. The key is encoded as UTF-8, and the value is decoded as UTF-8.
- */
+  /**
+   * Returns the value of {@code key} as text, or an empty result if the key does not exist or has
+   * expired. The key is encoded as UTF-8, and the value is decoded as UTF-8.
+   */
   public final Optional<String> getText(String key) {
     return get(Bytes.of(key)).map(entry -> entry.value().text());
   }
 
-/**
- * Returns the first entries of {@code range}, in key order. To read the next page, pass the last returned key to {@link Range#after}, and scan the resulting range.
- * @param range the keys to read
- * @param limit the maximum number of entries to return
- * @return the entries; fewer than {@code limit} only if the range has no more entries
- * @throws IllegalArgumentException if {@code limit} is less than 1
- */
+  /**
+   * Returns the first entries of {@code range}, in key order. To read the next page, pass the last
+   * returned key to {@link Range#after}, and scan the resulting range.
+   *
+   * @param range the keys to read
+   * @param limit the maximum number of entries to return
+   * @return the entries; fewer than {@code limit} only if the range has no more entries
+   * @throws IllegalArgumentException if {@code limit} is less than 1
+   */
   public final List<Entry> scan(Range range, int limit) {
     requireValid();
     return view.scan(range.toKeyRange(), ScanOptions.first(limit)).entries().stream()

@@ -43,7 +43,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transactional, multi-version key-value store in a directory. This class is thread-safe, so open the store once and share the instance.
+ * A transactional, multi-version key-value store in a directory. This class is thread-safe, so open
+ * the store once and share the instance.
  *
  * {@snippet :
  * try (Varve varve = Varve.open(Path.of("data"), Options.defaults())) {
@@ -53,18 +54,26 @@ import org.jspecify.annotations.Nullable;
  * }
  * }
  *
- * <p>Each commit gets a <em>revision</em>, which is a number greater than the revisions of all earlier commits. On daemon threads, the store writes recent commits to its sorted files (a <em>flush</em>), removes old versions (a <em>prune</em>), and deletes expired keys. After a disk error, the store reopens itself. The directory has the same format as the data directory of the server, so {@code varve serve} can open the directory after the program has closed the store.
+ * <p>Each commit gets a <em>revision</em>, which is a number greater than the revisions of all
+ * earlier commits. On daemon threads, the store writes recent commits to its sorted files (a
+ * <em>flush</em>), removes old versions (a <em>prune</em>), and deletes expired keys. After a disk
+ * error, the store reopens itself. The directory has the same format as the data directory of the
+ * server, so {@code varve serve} can open the directory after the program has closed the store.
  *
- * <p>Every method can throw a {@link StoreException}, whose {@link StoreException#code code} gives the reason. These codes can occur in any method:
+ * <p>Every method can throw a {@link StoreException}, whose {@link StoreException#code code} gives
+ * the reason. These codes can occur in any method:
  *
  * <ul>
- * <li>{@code SHUTTING_DOWN}, after {@link #close} was called;
- * <li>{@code STORE_UNAVAILABLE}, while the store is being reopened or restored;
- * <li>{@code STORAGE_IO}, if a file cannot be read or written;
- * <li>{@code STORAGE_CORRUPTED}, if a file is damaged.
+ *   <li>{@code SHUTTING_DOWN}, after {@link #close} was called;
+ *   <li>{@code STORE_UNAVAILABLE}, while the store is being reopened or restored;
+ *   <li>{@code STORAGE_IO}, if a file cannot be read or written;
+ *   <li>{@code STORAGE_CORRUPTED}, if a file is damaged.
  * </ul>
  *
- * <p>A method that has to wait throws {@link CancellationException} if the calling thread is interrupted. In that case the method has written nothing, and the interrupt status of the thread stays set. A method that takes a revision throws {@link IllegalArgumentException} if the revision is negative or greater than 2<sup>53</sup> - 1.
+ * <p>A method that has to wait throws {@link CancellationException} if the calling thread is
+ * interrupted. In that case the method has written nothing, and the interrupt status of the thread
+ * stays set. A method that takes a revision throws {@link IllegalArgumentException} if the revision
+ * is negative or greater than 2<sup>53</sup> - 1.
  */
 public final class Varve implements AutoCloseable {
   private static final TransactionOptions SERIALIZABLE =
@@ -77,16 +86,15 @@ public final class Varve implements AutoCloseable {
   private final CheckpointService checkpoints;
   private final StoreManager stores;
 
-/**
- * Operations on checkpoints hold the read lock, and {@link #close} holds the write lock.
- */
+  /** Operations on checkpoints hold the read lock, and {@link #close} holds the write lock. */
   private final ReadWriteLock directoryLock = new ReentrantReadWriteLock();
 
   private volatile boolean isClosed;
 
-/**
- * Opens a store with settings that {@link Options} does not offer. The benchmarks use this constructor.
- */
+  /**
+   * Opens a store with settings that {@link Options} does not offer. The benchmarks use this
+   * constructor.
+   */
   Varve(StoreOpener opener, TransactionSettings transactions, Options options, JobListener jobs) {
     Path directory = opener.settings().directory();
     DataDirectory.prepare(directory);
@@ -122,15 +130,22 @@ public final class Varve implements AutoCloseable {
     }
   }
 
-/**
- * Opens the store in {@code directory}. If the directory or the store does not exist, this method creates it. After a crash, this method recovers the store by replaying the commit log.
- *
- * <p>If commits that were already on disk are damaged or missing, the store opens read-only. Each write then throws {@code STORE_UNAVAILABLE}, with a message that gives the remedy.
- * @param directory the data directory of the store
- * @param options the options, for example {@link Options#defaults()}
- * @return the open store, which the caller must close
- * @throws StoreException with {@code STORE_LOCKED} if the store is already open in this or another process; with {@code NOT_A_VARVE_STORE} if the directory contains something other than a store; with {@code UNKNOWN_FORMAT} if this version of Varve cannot read the format of the store; with {@code DATA_DIRECTORY_NOT_WRITABLE} if the directory cannot be written; or with {@code STORE_UNAVAILABLE} if the directory belongs to a node of a cluster
- */
+  /**
+   * Opens the store in {@code directory}. If the directory or the store does not exist, this method
+   * creates it. After a crash, this method recovers the store by replaying the commit log.
+   *
+   * <p>If commits that were already on disk are damaged or missing, the store opens read-only. Each
+   * write then throws {@code STORE_UNAVAILABLE}, with a message that gives the remedy.
+   *
+   * @param directory the data directory of the store
+   * @param options the options, for example {@link Options#defaults()}
+   * @return the open store, which the caller must close
+   * @throws StoreException with {@code STORE_LOCKED} if the store is already open in this or
+   *     another process; with {@code NOT_A_VARVE_STORE} if the directory contains something other
+   *     than a store; with {@code UNKNOWN_FORMAT} if this version of Varve cannot read the format
+   *     of the store; with {@code DATA_DIRECTORY_NOT_WRITABLE} if the directory cannot be written;
+   *     or with {@code STORE_UNAVAILABLE} if the directory belongs to a node of a cluster
+   */
   public static Varve open(Path directory, Options options) {
     var clock = new StoreClock(InstantSource.system(), System::nanoTime);
     return uninterrupted(
@@ -156,31 +171,37 @@ public final class Varve implements AutoCloseable {
         Varve.class.getPackage().getImplementationVersion(), "unknown");
   }
 
-/**
- * Returns the internal engine, for tests and benchmarks.
- */
+  /** Returns the internal engine, for tests and benchmarks. */
   StoreManager stores() {
     return stores;
   }
 
-/**
- * Returns the revision of the newest commit, or 0 if the store has no commit yet.
- */
+  /** Returns the revision of the newest commit, or 0 if the store has no commit yet. */
   public long revision() {
     return read(Snapshot::revision);
   }
 
-/**
- * Runs {@code work} in a serializable transaction, and commits the transaction.
- *
- * <p>The transaction conflicts if a concurrent commit changes a key that {@code work} has read or written. After a conflict, this method calls {@code work} again in a new transaction, for at most 16 attempts in all. Because {@code work} can run more than once, {@code work} must have no side effects outside the transaction. If {@code work} throws an exception, this method writes nothing and rethrows the exception.
- *
- * <p>When this method returns, the commit has the durability that {@link Options#withDurability} has set. If this method throws a {@link StoreException} whose {@link StoreException#context context} contains {@code outcome=unknown}, the commit may or may not have been stored.
- * @param work the function that reads and writes; it runs on the calling thread
- * @param <T> the type of the result of {@code work}
- * @return the result of {@code work}, with the revision of the commit
- * @throws StoreException with {@code TRANSACTION_CONFLICT} if every attempt has conflicted; with {@code DISK_FULL} if the disk is nearly full or the store has reached its size limit; with {@code WRITE_STALL} if commits arrive faster than the store can write them to its files; or with {@code TRANSACTION_EXPIRED} if {@code work} takes longer than five minutes
- */
+  /**
+   * Runs {@code work} in a serializable transaction, and commits the transaction.
+   *
+   * <p>The transaction conflicts if a concurrent commit changes a key that {@code work} has read or
+   * written. After a conflict, this method calls {@code work} again in a new transaction, for at
+   * most 16 attempts in all. Because {@code work} can run more than once, {@code work} must have no
+   * side effects outside the transaction. If {@code work} throws an exception, this method writes
+   * nothing and rethrows the exception.
+   *
+   * <p>When this method returns, the commit has the durability that {@link Options#withDurability}
+   * has set. If this method throws a {@link StoreException} whose {@link StoreException#context
+   * context} contains {@code outcome=unknown}, the commit may or may not have been stored.
+   *
+   * @param work the function that reads and writes; it runs on the calling thread
+   * @param <T> the type of the result of {@code work}
+   * @return the result of {@code work}, with the revision of the commit
+   * @throws StoreException with {@code TRANSACTION_CONFLICT} if every attempt has conflicted; with
+   *     {@code DISK_FULL} if the disk is nearly full or the store has reached its size limit; with
+   *     {@code WRITE_STALL} if commits arrive faster than the store can write them to its files; or
+   *     with {@code TRANSACTION_EXPIRED} if {@code work} takes longer than five minutes
+   */
   public <T extends @Nullable Object> Committed<T> execute(Function<Transaction, T> work) {
     Executed<Committed<T>> done =
         call(
@@ -194,13 +215,17 @@ public final class Varve implements AutoCloseable {
     return new Committed<T>(done.result().result(), done.revision().value(), done.wrote());
   }
 
-/**
- * Runs {@code work} in a serializable transaction, and returns the revision of the commit. This method retries and fails in the same way as {@link #execute}.
- *
- * <p>If {@code work} changes nothing, there is no commit, and this method returns the revision that the transaction has read. To find out whether a commit took place, use {@link #execute} and {@link Committed#wrote}.
- * @param work the function that reads and writes; it can run more than once
- * @return the revision of the commit, or the revision that was read if nothing was written
- */
+  /**
+   * Runs {@code work} in a serializable transaction, and returns the revision of the commit. This
+   * method retries and fails in the same way as {@link #execute}.
+   *
+   * <p>If {@code work} changes nothing, there is no commit, and this method returns the revision
+   * that the transaction has read. To find out whether a commit took place, use {@link #execute}
+   * and {@link Committed#wrote}.
+   *
+   * @param work the function that reads and writes; it can run more than once
+   * @return the revision of the commit, or the revision that was read if nothing was written
+   */
   public long write(Consumer<Transaction> work) {
     return execute(
             transaction -> {
@@ -210,36 +235,48 @@ public final class Varve implements AutoCloseable {
         .revision();
   }
 
-/**
- * Runs {@code work} once on a snapshot of the newest state of the store. Readers never wait for writers.
- * @param work the function that reads; it runs on the calling thread
- * @param <T> the type of the result of {@code work}
- * @return the result of {@code work}
- */
+  /**
+   * Runs {@code work} once on a snapshot of the newest state of the store. Readers never wait for
+   * writers.
+   *
+   * @param work the function that reads; it runs on the calling thread
+   * @param <T> the type of the result of {@code work}
+   * @return the result of {@code work}
+   */
   public <T extends @Nullable Object> T read(Function<Snapshot, T> work) {
     return read(ReadPoint.LATEST, work);
   }
 
-/**
- * Runs {@code work} once on a snapshot of the store as it was at {@code revision}. The snapshot includes keys that existed at that revision and have expired since.
- * @param revision the revision to read
- * @param work the function that reads; it runs on the calling thread
- * @param <T> the type of the result of {@code work}
- * @return the result of {@code work}
- * @throws StoreException with {@code REVISION_PRUNED} if the history no longer reaches back to the revision; with {@code REVISION_IN_FUTURE} if the store has not reached the revision yet; or with {@code REVISION_LOST} if the revision was lost in a crash or discarded by a restore
- */
+  /**
+   * Runs {@code work} once on a snapshot of the store as it was at {@code revision}. The snapshot
+   * includes keys that existed at that revision and have expired since.
+   *
+   * @param revision the revision to read
+   * @param work the function that reads; it runs on the calling thread
+   * @param <T> the type of the result of {@code work}
+   * @return the result of {@code work}
+   * @throws StoreException with {@code REVISION_PRUNED} if the history no longer reaches back to
+   *     the revision; with {@code REVISION_IN_FUTURE} if the store has not reached the revision
+   *     yet; or with {@code REVISION_LOST} if the revision was lost in a crash or discarded by a
+   *     restore
+   */
   public <T extends @Nullable Object> T readAt(long revision, Function<Snapshot, T> work) {
     return read(new ReadPoint.AtRevision(new Revision(revision)), work);
   }
 
-/**
- * Runs {@code work} once on a snapshot of the store as it was at {@code time}. Because commit times have a resolution of one millisecond, the snapshot includes all commits that were made in the same millisecond as {@code time}.
- * @param time the point in time to read
- * @param work the function that reads; it runs on the calling thread
- * @param <T> the type of the result of {@code work}
- * @return the result of {@code work}
- * @throws StoreException with {@code REVISION_PRUNED} if the history no longer reaches back to the time; with {@code REVISION_IN_FUTURE} if the time is in the future; or with {@code REVISION_LOST} if the state at that time was lost in a crash or discarded by a restore
- */
+  /**
+   * Runs {@code work} once on a snapshot of the store as it was at {@code time}. Because commit
+   * times have a resolution of one millisecond, the snapshot includes all commits that were made in
+   * the same millisecond as {@code time}.
+   *
+   * @param time the point in time to read
+   * @param work the function that reads; it runs on the calling thread
+   * @param <T> the type of the result of {@code work}
+   * @return the result of {@code work}
+   * @throws StoreException with {@code REVISION_PRUNED} if the history no longer reaches back to
+   *     the time; with {@code REVISION_IN_FUTURE} if the time is in the future; or with {@code
+   *     REVISION_LOST} if the state at that time was lost in a crash or discarded by a restore
+   */
   public <T extends @Nullable Object> T readAt(Instant time, Function<Snapshot, T> work) {
     Instant inRange =
         time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time.isAfter(LAST_TIME) ? LAST_TIME : time;
@@ -260,13 +297,15 @@ public final class Varve implements AutoCloseable {
     }
   }
 
-/**
- * Returns the most recent versions of {@code key}, newest first. Versions that have been pruned are not included.
- * @param key the key
- * @param limit the maximum number of versions to return
- * @return the versions; the list is empty if the store has no version of the key
- * @throws IllegalArgumentException if {@code limit} is less than 1
- */
+  /**
+   * Returns the most recent versions of {@code key}, newest first. Versions that have been pruned
+   * are not included.
+   *
+   * @param key the key
+   * @param limit the maximum number of versions to return
+   * @return the versions; the list is empty if the store has no version of the key
+   * @throws IllegalArgumentException if {@code limit} is less than 1
+   */
   public List<Version> history(Bytes key, int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("The limit must be 1 or more, not " + limit + ".");
@@ -276,35 +315,51 @@ public final class Varve implements AutoCloseable {
         .toList();
   }
 
-/**
- * Starts a watch, which delivers each commit after {@code afterRevision} that changes a key in {@code range}. To keep a copy of a range up to date, scan the range in {@link #read}, and then pass the {@link Snapshot#revision revision} of that snapshot to this method.
- * @param range the keys to watch
- * @param afterRevision the watch delivers only commits with a greater revision
- * @return the watch, which the caller must close
- * @throws StoreException with {@code REVISION_PRUNED} if the commit log, which keeps commits for about an hour, no longer reaches back to the revision; with {@code REVISION_IN_FUTURE} if the store has not reached the revision yet; or with {@code REVISION_LOST} if the revision was lost in a crash or discarded by a restore
- */
+  /**
+   * Starts a watch, which delivers each commit after {@code afterRevision} that changes a key in
+   * {@code range}. To keep a copy of a range up to date, scan the range in {@link #read}, and then
+   * pass the {@link Snapshot#revision revision} of that snapshot to this method.
+   *
+   * @param range the keys to watch
+   * @param afterRevision the watch delivers only commits with a greater revision
+   * @return the watch, which the caller must close
+   * @throws StoreException with {@code REVISION_PRUNED} if the commit log, which keeps commits for
+   *     about an hour, no longer reaches back to the revision; with {@code REVISION_IN_FUTURE} if
+   *     the store has not reached the revision yet; or with {@code REVISION_LOST} if the revision
+   *     was lost in a crash or discarded by a restore
+   */
   public Watch watch(Range range, long afterRevision) {
     return call(() -> new Watch(stores, range.toKeyRange(), new Revision(afterRevision)));
   }
 
-/**
- * Sets the keys in {@code range} back to their state at {@code revision}, in one new commit. Because the history is kept, the revert can itself be reverted. The revert does not bring back keys that have expired since the revision. The revert also does not change the keys in which the Java client stores its locks and its claims of queued jobs.
- * @param range the keys to revert
- * @param revision the revision whose state the keys get
- * @return the number of keys that were written or deleted, with the revision of the new commit
- * @throws StoreException with {@code TRANSACTION_TOO_LARGE} if more keys differ than one transaction may write, or with any code that {@link #execute} or {@link #readAt(long, Function)} throws
- */
+  /**
+   * Sets the keys in {@code range} back to their state at {@code revision}, in one new commit.
+   * Because the history is kept, the revert can itself be reverted. The revert does not bring back
+   * keys that have expired since the revision. The revert also does not change the keys in which
+   * the Java client stores its locks and its claims of queued jobs.
+   *
+   * @param range the keys to revert
+   * @param revision the revision whose state the keys get
+   * @return the number of keys that were written or deleted, with the revision of the new commit
+   * @throws StoreException with {@code TRANSACTION_TOO_LARGE} if more keys differ than one
+   *     transaction may write, or with any code that {@link #execute} or {@link #readAt(long,
+   *     Function)} throws
+   */
   public Committed<Long> revert(Range range, long revision) {
     var target = new ReadPoint.AtRevision(new Revision(revision));
     return revert(new RevertRequest.ToState(range.toKeyRange(), target, null, false));
   }
 
-/**
- * Undoes the commit with the given revision, in one new commit. Keys that the undone commit did not change keep their current values.
- * @param revision the revision of the commit to undo
- * @return the number of keys that were written or deleted, with the revision of the new commit
- * @throws StoreException with {@code PRECONDITION_FAILED} if a later commit has changed a key of the commit to undo; with {@code NOT_FOUND} if no commit has this revision; or with any code that {@link #revert(Range, long)} throws
- */
+  /**
+   * Undoes the commit with the given revision, in one new commit. Keys that the undone commit did
+   * not change keep their current values.
+   *
+   * @param revision the revision of the commit to undo
+   * @return the number of keys that were written or deleted, with the revision of the new commit
+   * @throws StoreException with {@code PRECONDITION_FAILED} if a later commit has changed a key of
+   *     the commit to undo; with {@code NOT_FOUND} if no commit has this revision; or with any code
+   *     that {@link #revert(Range, long)} throws
+   */
   public Committed<Long> revertCommit(long revision) {
     var commit = new Revision(revision);
     KeyRanges keys = call(() -> stores.store().commitReader().keysOf(commit, KeyRanges.ALL));
@@ -321,27 +376,32 @@ public final class Varve implements AutoCloseable {
     return new Committed<>(done.result(), done.revision().value(), done.wrote());
   }
 
-/**
- * Creates a checkpoint, which is a copy of the newest state of the store, in the subdirectory {@code checkpoints} of the data directory. Other threads can keep writing meanwhile. Because a checkpoint shares its files with the store through hard links, a checkpoint protects against mistakes, but not against the loss of the disk.
- * @return the id of the new checkpoint
- * @throws StoreException with {@code JOB_RUNNING} if another thread is creating, deleting or restoring a checkpoint
- */
+  /**
+   * Creates a checkpoint, which is a copy of the newest state of the store, in the subdirectory
+   * {@code checkpoints} of the data directory. Other threads can keep writing meanwhile. Because a
+   * checkpoint shares its files with the store through hard links, a checkpoint protects against
+   * mistakes, but not against the loss of the disk.
+   *
+   * @return the id of the new checkpoint
+   * @throws StoreException with {@code JOB_RUNNING} if another thread is creating, deleting or
+   *     restoring a checkpoint
+   */
   public String createCheckpoint() {
     return inDirectory(() -> checkpoints.create(CheckpointOrigin.MANUAL).id());
   }
 
-/**
- * Returns the ids of all checkpoints, newest first.
- */
+  /** Returns the ids of all checkpoints, newest first. */
   public List<String> listCheckpoints() {
     return inDirectory(checkpoints::list).stream().map(Checkpoint::id).toList();
   }
 
-/**
- * Deletes a checkpoint.
- * @param id the id that {@link #createCheckpoint} has returned
- * @throws StoreException with {@code CHECKPOINT_NOT_FOUND} if no checkpoint has this id, or with {@code JOB_RUNNING} if another thread is creating, deleting or restoring a checkpoint
- */
+  /**
+   * Deletes a checkpoint.
+   *
+   * @param id the id that {@link #createCheckpoint} has returned
+   * @throws StoreException with {@code CHECKPOINT_NOT_FOUND} if no checkpoint has this id, or with
+   *     {@code JOB_RUNNING} if another thread is creating, deleting or restoring a checkpoint
+   */
   public void deleteCheckpoint(String id) {
     var _ =
         inDirectory(
@@ -351,18 +411,25 @@ public final class Varve implements AutoCloseable {
             });
   }
 
-/**
- * Replaces the content of the store with a checkpoint. <b>All commits that were made after the checkpoint are lost</b>, and all watches end. Revisions are not reused: each new commit gets a revision greater than the revisions of the lost commits.
- * @param id the id that {@link #createCheckpoint} has returned
- * @throws StoreException with {@code CHECKPOINT_NOT_FOUND} if no checkpoint has this id; with {@code CHECKPOINT_DAMAGED} if the checkpoint fails its verification; or with {@code JOB_RUNNING} if another thread is creating, deleting or restoring a checkpoint. In these three cases the store is unchanged.
- */
+  /**
+   * Replaces the content of the store with a checkpoint. <b>All commits that were made after the
+   * checkpoint are lost</b>, and all watches end. Revisions are not reused: each new commit gets a
+   * revision greater than the revisions of the lost commits.
+   *
+   * @param id the id that {@link #createCheckpoint} has returned
+   * @throws StoreException with {@code CHECKPOINT_NOT_FOUND} if no checkpoint has this id; with
+   *     {@code CHECKPOINT_DAMAGED} if the checkpoint fails its verification; or with {@code
+   *     JOB_RUNNING} if another thread is creating, deleting or restoring a checkpoint. In these
+   *     three cases the store is unchanged.
+   */
   public void restoreCheckpoint(String id) {
     var _ = inDirectory(() -> checkpoints.restore(id, () -> {}, stores::whileClosed));
   }
 
-/**
- * Runs an operation on checkpoints. {@link #close} waits for the operation before it releases the data directory.
- */
+  /**
+   * Runs an operation on checkpoints. {@link #close} waits for the operation before it releases the
+   * data directory.
+   */
   private <T> T inDirectory(Supplier<T> work) {
     directoryLock.readLock().lock();
     try {
@@ -372,9 +439,11 @@ public final class Varve implements AutoCloseable {
     }
   }
 
-/**
- * Runs {@code work}, and translates two errors of the engine. The engine reports an interrupt as {@code SHUTTING_DOWN}, which becomes a {@link CancellationException}. The engine reports a closed store as {@code STORE_UNAVAILABLE}, which becomes {@code SHUTTING_DOWN}.
- */
+  /**
+   * Runs {@code work}, and translates two errors of the engine. The engine reports an interrupt as
+   * {@code SHUTTING_DOWN}, which becomes a {@link CancellationException}. The engine reports a
+   * closed store as {@code STORE_UNAVAILABLE}, which becomes {@code SHUTTING_DOWN}.
+   */
   private <T extends @Nullable Object> T call(Supplier<T> work) {
     if (isClosed) {
       throw StoreErrors.shuttingDown();
@@ -396,9 +465,12 @@ public final class Varve implements AutoCloseable {
     }
   }
 
-/**
- * Closes the store. This method waits for the commits and the checkpoint operation that are in progress, flushes the store, and releases the lock on the directory. A second call has no effect. If a program ends without closing the store, the next {@link #open} recovers the store in the same way as after a crash.
- */
+  /**
+   * Closes the store. This method waits for the commits and the checkpoint operation that are in
+   * progress, flushes the store, and releases the lock on the directory. A second call has no
+   * effect. If a program ends without closing the store, the next {@link #open} recovers the store
+   * in the same way as after a crash.
+   */
   @Override
   public void close() {
     isClosed = true;
@@ -416,9 +488,10 @@ public final class Varve implements AutoCloseable {
     }
   }
 
-/**
- * Runs {@code work} on a separate thread, because an interrupt of the calling thread would close the files that {@code work} uses.
- */
+  /**
+   * Runs {@code work} on a separate thread, because an interrupt of the calling thread would close
+   * the files that {@code work} uses.
+   */
   private static <T> T uninterrupted(Supplier<T> work) {
     Thread.Builder threads = Thread.ofPlatform().name("varve-files");
     try {

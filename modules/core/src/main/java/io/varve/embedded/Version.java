@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One version in the history of a key. This record is immutable and thread-safe.
+ *
  * @param revision the revision of the commit that wrote the version
  * @param time the time of the commit that wrote the version
  * @param value the value, or null if the commit deleted the key

@@ -19,14 +19,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Delivers the commits that change a range of keys, in revision order, without gaps or duplicates. A commit is delivered only after it has become durable. A slow watch delays no writer, because the watch reads the commit log at its own pace.
+ * Delivers the commits that change a range of keys, in revision order, without gaps or duplicates.
+ * A commit is delivered only after it has become durable. A slow watch delays no writer, because
+ * the watch reads the commit log at its own pace.
  *
  * <p>{@link Varve#watch} creates a watch, and the caller must close it. This class is thread-safe.
  */
 public final class Watch implements AutoCloseable {
-/**
- * The longest single wait of a poll. A poll waits in short steps so that it notices when another thread closes the watch.
- */
+  /**
+   * The longest single wait of a poll. A poll waits in short steps so that it notices when another
+   * thread closes the watch.
+   */
   private static final long STEP_NANOS = Duration.ofMillis(50).toNanos();
 
   private final StoreManager stores;
@@ -50,13 +53,19 @@ public final class Watch implements AutoCloseable {
     this.watcher = session.feed().watch(range, after);
   }
 
-/**
- * Returns the next commit, and waits for a commit if none is available yet.
- * @param timeout the maximum time to wait
- * @return the next commit, or an empty result if no commit has arrived within the timeout or if this watch is closed
- * @throws StoreException with {@code REVISION_PRUNED} if the commit log no longer contains the next commit; with {@code REVISION_LOST} if a checkpoint was restored; with {@code SHUTTING_DOWN} if the store is closed; or with {@code STORE_UNAVAILABLE} while the store is being reopened. After {@code STORE_UNAVAILABLE}, a later call continues the watch.
- * @throws InterruptedException if the calling thread is interrupted; a later call continues the watch
- */
+  /**
+   * Returns the next commit, and waits for a commit if none is available yet.
+   *
+   * @param timeout the maximum time to wait
+   * @return the next commit, or an empty result if no commit has arrived within the timeout or if
+   *     this watch is closed
+   * @throws StoreException with {@code REVISION_PRUNED} if the commit log no longer contains the
+   *     next commit; with {@code REVISION_LOST} if a checkpoint was restored; with {@code
+   *     SHUTTING_DOWN} if the store is closed; or with {@code STORE_UNAVAILABLE} while the store is
+   *     being reopened. After {@code STORE_UNAVAILABLE}, a later call continues the watch.
+   * @throws InterruptedException if the calling thread is interrupted; a later call continues the
+   *     watch
+   */
   public Optional<Commit> poll(Duration timeout) throws InterruptedException {
     long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     long startNanos = System.nanoTime();
@@ -103,9 +112,7 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-/**
- * Continues the watch after the store was reopened because of an error.
- */
+  /** Continues the watch after the store was reopened because of an error. */
   @GuardedBy("lock")
   private void resume() {
     StoreSession session = stores.current();
@@ -120,9 +127,10 @@ public final class Watch implements AutoCloseable {
     watcher = next;
   }
 
-/**
- * Ends the watch. If another thread is waiting in {@link #poll}, that call returns an empty result. A second call of this method has no effect.
- */
+  /**
+   * Ends the watch. If another thread is waiting in {@link #poll}, that call returns an empty
+   * result. A second call of this method has no effect.
+   */
   @Override
   public void close() {
     isClosed = true;

@@ -34,7 +34,10 @@ public final class ChangeFeed {
   /** A watcher joins the index once it is within this distance of the newest routed revision. */
   private static final long NEAR_REVISIONS = 10_000;
 
-  /** The most heap that the commits may take which one watcher gets from the history. */
+  /**
+   * The maximum heap bytes of the commits that one watcher gets from the history instead of the
+   * log.
+   */
   private static final long REPLAY_BYTES = HeapShare.of(64, 4 << 20);
 
   private final CommitReader commits;
@@ -47,11 +50,11 @@ public final class ChangeFeed {
 
   /**
    * The watchers by range. Replaced under the lock of this feed, which is also held while commits
-   * are routed; read without it.
+   * are routed. Read without the lock.
    */
   private volatile IntervalTree<Watcher> index = IntervalTree.empty();
 
-  /** All commits up to this revision are in the mailboxes. Written under the same lock. */
+  /** All commits up to this revision are in the mailboxes. Written under the lock of this feed. */
   private volatile long routed;
 
   private volatile boolean isAsleep;
@@ -73,9 +76,10 @@ public final class ChangeFeed {
   }
 
   /**
-   * Watches the keys of {@code range} from a revision on, exclusive. The watcher must be closed.
-   * Below {@link #oldest}, this scans the range, and passes over the trimmed commits if none of
-   * them has changed it. Otherwise it throws what {@link CommitReader#after} throws.
+   * Watches the keys of {@code range}, starting after the given revision. The caller must close the
+   * watcher. If the revision is below {@link #oldest}, this method scans the range, and skips the
+   * trimmed commits provided that none of them has changed the range. If a trimmed commit has
+   * changed the range, this method throws the error of {@link CommitReader#after}.
    */
   public Watcher watch(KeyRange range, Revision after) {
     CommitReader.Reader start = commits.afterEvenIfTrimmed(after);
@@ -86,9 +90,10 @@ public final class ChangeFeed {
 
   /**
    * Watches like {@link #watch(KeyRange, Revision)}, for a thread that serves many watchers. Only
-   * the end of the feed ends such a watcher. It needs only keys, values and revisions, so it gets
-   * the commits that have left the log {@linkplain CommitReader#fromHistory from the history}. If
-   * that fails, {@link Watcher#take} throws REVISION_PRUNED.
+   * the end of the feed ends such a watcher. Because such a watcher needs only keys, values and
+   * revisions, commits that were trimmed from the log are rebuilt {@linkplain
+   * CommitReader#fromHistory from the history}. If the rebuild fails, {@link Watcher#take} throws
+   * REVISION_PRUNED.
    *
    * @param listener called when there may be commits to take, or the feed has ended; it must not
    *     block
@@ -193,7 +198,10 @@ public final class ChangeFeed {
     return index.isEmpty() || routed - position <= NEAR_REVISIONS;
   }
 
-  /** Adds {@code watcher} to the index. It receives all commits after the revision returned. */
+  /**
+   * Adds {@code watcher} to the index, and returns the revision after which the watcher receives
+   * all commits.
+   */
   synchronized long join(Watcher watcher) {
     if (index.isEmpty()) {
       routed = Math.max(routed, commits.newest()); // there were no watchers to route to
@@ -231,7 +239,7 @@ public final class ChangeFeed {
     return true;
   }
 
-  /** Gives back what {@link #tryReserve} has reserved for these groups of one watcher. */
+  /** Releases the heap that {@link #tryReserve} has reserved for these groups of one watcher. */
   void release(List<EventGroup> groups) {
     long bytes = 0;
     for (int i = 0; i < groups.size(); i++) {
@@ -279,7 +287,10 @@ public final class ChangeFeed {
     return end != null;
   }
 
-  /** Ends all watchers, including future ones. Idempotent: the first reason stays. */
+  /**
+   * Ends all watchers, including future ones. A second call has no effect, and does not change the
+   * reason.
+   */
   public void end(FeedEndReason reason) {
     if (end == null) {
       end = reason;

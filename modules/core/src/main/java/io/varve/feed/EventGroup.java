@@ -9,17 +9,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Consecutive commits that changed one range; at least one. The watchers of that range share one
- * object, so that their work is for each group and not for each commit. Thread-safe.
+ * One or more consecutive commits that changed one range. The watchers of that range share one
+ * group, so that each watcher does its work once per group and not once per commit. Thread-safe.
  */
 public final class EventGroup {
-  /** The heap of the events of a group, unless it has only one. */
+  /** The maximum heap bytes of the events of a group. A group with a single event may be larger. */
   private static final long MAX_BYTES = 64 << 10;
 
-  /** The heap of a group without its events, with the entry of one encoding. */
+  /** The heap bytes of a group without its events, including the map entry for one encoding. */
   private static final int OVERHEAD_BYTES = 256;
 
-  /** The heap of an element of a list, with the spare room. */
+  /** The heap bytes of one element of a list, including the list's spare capacity. */
   private static final int REFERENCE_BYTES = 16;
 
   private final List<FeedEvent> events;
@@ -27,10 +27,16 @@ public final class EventGroup {
   private final long firstRevision;
   private final long lastRevision;
 
-  /** The watchers that have it in their mailboxes, or have not sent it yet. */
+  /**
+   * The number of watchers that have this group in their mailboxes, or have taken the group but not
+   * sent it yet.
+   */
   private final AtomicInteger holders = new AtomicInteger();
 
-  /** Weak, since one event is in the groups of many ranges, and no limit counts these copies. */
+  /**
+   * The encoded forms of the events. The references are weak, because one event belongs to the
+   * groups of many ranges and no limit counts these copies.
+   */
   private final Map<Object, WeakReference<Object>> encoded = new ConcurrentHashMap<>(1);
 
   private EventGroup(List<FeedEvent> events, long bytes) {
@@ -74,7 +80,10 @@ public final class EventGroup {
     return bytes;
   }
 
-  /** Returns its commits after one revision and up to another: itself, a new group, or none. */
+  /**
+   * Returns the commits of this group after one revision and up to another revision. The result is
+   * this group, a new group, or no group.
+   */
   List<EventGroup> between(long after, long upTo) {
     if (firstRevision > after && lastRevision <= upTo) {
       return List.of(this);
@@ -85,7 +94,10 @@ public final class EventGroup {
             .toList());
   }
 
-  /** Adds a holder, and returns the heap bytes that no other holder has counted. */
+  /**
+   * Adds a holder, and returns the heap bytes that the new holder must count because no other
+   * holder counts them.
+   */
   long retain() {
     long added = REFERENCE_BYTES;
     if (holders.getAndIncrement() == 0) {

@@ -7,12 +7,21 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Commits on their way to the mailboxes, by the ranges that they changed. Used by one thread. */
+/**
+ * Collects commits by the ranges that they changed, before the commits are put into the watchers'
+ * mailboxes. Used by one thread.
+ */
 final class EventsByRange {
-  /** A portion fits into an empty mailbox, and its watcher is woken before the next arrives. */
+  /**
+   * The maximum bytes of one portion of commits. A portion fits into an empty mailbox, and the
+   * watcher is woken before the next portion arrives.
+   */
   private static final long MAX_BYTES = 256 << 10;
 
-  /** One commit may be in the lists of very many ranges, and no other limit counts these. */
+  /**
+   * The maximum number of list entries. This limit is needed because one commit may be in the lists
+   * of very many ranges, and no other limit counts these entries.
+   */
   private static final int MAX_REFERENCES = 1 << 16;
 
   private final IntervalTree<Watcher> index;
@@ -24,7 +33,7 @@ final class EventsByRange {
     this.index = index;
   }
 
-  /** Adds a commit that is newer than all that it has. */
+  /** Adds a commit, which must be newer than all commits that were added before. */
   void add(FeedEvent event) {
     int referencesBefore = references;
     Consumer<List<Watcher>> add = watchers -> add(watchers, event);

@@ -21,7 +21,7 @@ public final class FeedEvent {
   private final Commit commit;
   private final long bytes;
 
-  /** The groups that have it, and that a watcher holds. */
+  /** The number of groups that contain this event and are held by a watcher. */
   private final AtomicInteger holders = new AtomicInteger();
 
   /** Encoded events by form. */
@@ -58,7 +58,7 @@ public final class FeedEvent {
     return commit.label();
   }
 
-  /** Who made it and why, or null. */
+  /** The author and the message of the commit, or null. */
   public @Nullable Attribution attribution() {
     return commit.attribution();
   }
@@ -74,12 +74,15 @@ public final class FeedEvent {
     return List.of();
   }
 
-  /** The ranges whose keys it deleted, except the keys that it changed. */
+  /**
+   * The ranges in which the commit deleted all keys, except the keys that the commit changed
+   * individually.
+   */
   public List<KeyRange> deletedRanges() {
     return commit.deletedRanges();
   }
 
-  /** The number of keys that it changed. */
+  /** The number of keys that the commit changed. */
   public int size() {
     return commit.writes().size();
   }
@@ -94,7 +97,7 @@ public final class FeedEvent {
     return commit.writes().get(index).value();
   }
 
-  /** Whether it changed a key of {@code range}. */
+  /** Whether the commit changed a key of {@code range}. */
   boolean touches(KeyRange range) {
     List<Write> writes = commit.writes();
     for (int i = 0; i < writes.size(); i++) {
@@ -121,8 +124,8 @@ public final class FeedEvent {
   }
 
   /**
-   * Returns this event encoded in {@code form}. The first watcher that asks encodes it for all.
-   * Equal forms must give equal results.
+   * Returns this event encoded in {@code form}. The first watcher that asks encodes the event for
+   * all watchers. Equal forms must give equal results.
    */
   @SuppressWarnings("unchecked") // a form has one type
   public <T> T shared(Object form, Supplier<T> encoder) {

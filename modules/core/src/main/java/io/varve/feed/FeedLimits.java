@@ -1,7 +1,7 @@
 package io.varve.feed;
 
 /**
- * The limits of the events that wait in the heap for watchers. A watcher that exceeds them reads
+ * The limits of the events that wait in the heap for watchers. A watcher that exceeds a limit reads
  * from the log again.
  *
  * @param watcherEvents most events that wait for one watcher

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of items by key range, which finds those whose range holds a key. Immutable: a change
- * returns a new index that shares most of its nodes with the old one.
+ * An index of items by key range, which finds the items whose range contains a key. Immutable: a
+ * change returns a new index that shares most of its nodes with the old one.
  *
  * <p>A treap (Seidel and Aragon, 1996) ordered by the start of the ranges, in which each node knows
  * the highest end below it, as in the interval trees of Cormen et al. A search takes logarithmic
@@ -66,8 +66,8 @@ final class IntervalTree<T> {
   }
 
   /**
-   * Passes {@code found} the items of each range that holds {@code key}. In one index, a range has
-   * the same list each time.
+   * Passes {@code found} the items of each range that holds {@code key}. Within one index, every
+   * call passes the same list object for a given range.
    */
   void forEachHolding(Key key, Consumer<List<T>> found) {
     visit(root, key, found);
@@ -170,7 +170,10 @@ final class IntervalTree<T> {
     private final @Nullable Node<T> left;
     private final @Nullable Node<T> right;
 
-    /** The highest end among this range and those of the subtrees, or null if one has no end. */
+    /**
+     * The highest end of this node's range and of the ranges in its subtrees, or null if one of
+     * these ranges is unbounded.
+     */
     private final @Nullable Key highestEnd;
 
     Node(

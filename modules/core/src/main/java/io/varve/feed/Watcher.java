@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class Watcher implements AutoCloseable {
   private static final long NOT_JOINED = -1;
 
-  /** A watcher that waits for its turn on a shared thread has a mailbox so many times as large. */
+  /**
+   * The factor by which the mailbox is larger for a watcher that must wait for its turn on a shared
+   * thread.
+   */
   private static final int SHARED_THREAD_FACTOR = 4;
 
   /**
@@ -34,7 +37,10 @@ public final class Watcher implements AutoCloseable {
   private final CommitReader.Reader reader;
   private final @Nullable Runnable listener;
 
-  /** The heap of the commits that it accepts from the history in place of the log. */
+  /**
+   * The maximum heap bytes of the commits that this watcher accepts from the history instead of the
+   * log.
+   */
   private final long replayBytes;
 
   /** All commits up to this revision were taken. Written by the thread that takes. */
@@ -43,7 +49,10 @@ public final class Watcher implements AutoCloseable {
   /** Commits after this revision arrive in the mailbox. Written by the thread that takes. */
   private volatile long joinedAt = NOT_JOINED;
 
-  /** Time of the oldest commit that it lacks, as far as known; see {@link #oldestPendingMs}. */
+  /**
+   * The time of the oldest commit that this watcher has not taken, as far as it is known; see
+   * {@link #oldestPendingMs}.
+   */
   private volatile long oldestMs;
 
   @GuardedBy("this")
@@ -55,11 +64,16 @@ public final class Watcher implements AutoCloseable {
   @GuardedBy("this")
   private long mailboxBytes;
 
-  /** The groups last taken from the mailbox, which count until they are sent. */
+  /**
+   * The groups that were last taken from the mailbox. These groups count toward the limits until
+   * they are sent.
+   */
   @GuardedBy("this")
   private List<EventGroup> taken = List.of();
 
-  /** Whether the mailbox overflowed: then it is empty and accepts no more events. */
+  /**
+   * Whether the mailbox has overflowed. An overflowed mailbox is empty and accepts no more events.
+   */
   @GuardedBy("this")
   private boolean isOverflowed;
 
@@ -88,7 +102,7 @@ public final class Watcher implements AutoCloseable {
    *
    * @param groups commits that changed keys of the range, oldest first; may be empty
    * @param upTo with these events, all commits up to this revision were delivered
-   * @param logBytes heap bytes of the commits that were read from the log for it
+   * @param logBytes heap bytes of the commits that were read from the log for this batch
    */
   public record Batch(List<EventGroup> groups, long upTo, long logBytes) {
     /** Returns the commits of all groups. */
@@ -100,8 +114,9 @@ public final class Watcher implements AutoCloseable {
   }
 
   /**
-   * Keeps commits that it has not taken in the log until it has caught up once. This holds for an
-   * hour at most, and not if the disk is full.
+   * Prevents the log from trimming the commits that this watcher has not taken, until the watcher
+   * has caught up for the first time. The protection lasts for at most an hour, and does not apply
+   * while the disk is full.
    */
   public void pinLog() {
     if (pin == null) {
@@ -129,14 +144,18 @@ public final class Watcher implements AutoCloseable {
     return range;
   }
 
-  /** Whether it reads the log, or will do so once its client has received the current batch. */
+  /**
+   * Whether this watcher is reading the log, or will read the log once its client has received the
+   * current batch.
+   */
   public synchronized boolean needsCatchUp() {
     return isOverflowed || isBehind();
   }
 
   /**
-   * Time of the oldest commit that it has not taken, in milliseconds since 1970, or 0 if it lacks
-   * none. While it reads the log, this is the time of the commit that it read last.
+   * Returns the time of the oldest commit that this watcher has not taken, in milliseconds since
+   * 1970, or 0 if the watcher has taken all commits. While the watcher reads the log, the result is
+   * the time of the commit that was read last.
    */
   synchronized long oldestPendingMs() {
     if (needsCatchUp()) {
@@ -154,12 +173,17 @@ public final class Watcher implements AutoCloseable {
     return position < joinedAt || joinedAt == NOT_JOINED;
   }
 
-  /** Whether the log no longer has its position, so that {@link #take} may scan its range. */
+  /**
+   * Whether the log was trimmed beyond the position of this watcher, so that {@link #take} may have
+   * to scan the watched range.
+   */
   public boolean isTrimmed() {
     return position < feed.oldest().value() && needsCatchUp();
   }
 
-  /** The heap that it holds between two batches, if that is more than 64 KiB; otherwise 0. */
+  /**
+   * The heap bytes that this watcher holds between two batches, or 0 if it holds at most 64 KiB.
+   */
   public long bufferBytes() {
     return reader.bufferBytes();
   }
@@ -171,23 +195,26 @@ public final class Watcher implements AutoCloseable {
 
   /**
    * Takes the available commits without waiting. Throws REVISION_PRUNED if the next commits were
-   * trimmed from the log, and the history cannot stand in for them.
+   * trimmed from the log, and the history cannot supply them.
    */
   public Batch take() {
     return take(_ -> true);
   }
 
   /**
-   * Takes the available commits as {@link #take()} does. Events from the mailbox are within the
-   * limits of the feed. For those from the log, {@code hasCapacity} is asked with the heap bytes
-   * that this watcher would hold until the next call. If it refuses, the batch is empty, and the
-   * next call reads them again.
+   * Takes the available commits like {@link #take()}. Events from the mailbox are already within
+   * the limits of the feed. For events from the log, this method calls {@code hasCapacity} with the
+   * heap bytes that this watcher would hold until the next call. If {@code hasCapacity} returns
+   * false, the batch is empty, and the next call reads the events again.
    */
   public Batch take(LongPredicate hasCapacity) {
     return take(hasCapacity, Long.MAX_VALUE);
   }
 
-  /** Takes commits as {@link #take(LongPredicate)} does, but leaves those above {@code limit}. */
+  /**
+   * Takes commits like {@link #take(LongPredicate)}, but does not take commits above the revision
+   * {@code limit}.
+   */
   public Batch take(LongPredicate hasCapacity, long limit) {
     long maxRevision = Math.max(position, limit);
     releaseTaken();
@@ -254,9 +281,9 @@ public final class Watcher implements AutoCloseable {
   }
 
   /**
-   * Returns the groups in the mailbox, and leaves only those there that reach beyond {@code
-   * maxRevision}. Returns null if it had overflowed, and resets it so that the watcher can join
-   * again.
+   * Returns the groups in the mailbox, and removes them except for the groups that reach beyond
+   * {@code maxRevision}. If the mailbox has overflowed, this method returns null and resets the
+   * mailbox, so that the watcher can join the index again.
    */
   private synchronized @Nullable List<EventGroup> drainMailbox(long maxRevision) {
     if (!mailbox.isEmpty()
@@ -299,7 +326,10 @@ public final class Watcher implements AutoCloseable {
     taken = List.of();
   }
 
-  /** Puts groups into the mailbox. Returns false if it has overflowed: then no more are wanted. */
+  /**
+   * Puts groups into the mailbox. Returns false if the mailbox has overflowed, in which case the
+   * caller must offer no more groups.
+   */
   synchronized boolean offer(List<EventGroup> groups) {
     if (isOverflowed) {
       return false;

@@ -14,7 +14,10 @@ import java.util.function.LongSupplier;
 
 /** Creates a checkpoint, verifies it, and removes old ones. */
 public final class CheckpointJob implements Job<CheckpointManifest> {
-  /** The earliest time after a start at which a checkpoint is created: a start has enough to do. */
+  /**
+   * The minimum time between startup and the first checkpoint, because startup already causes
+   * enough load.
+   */
   private static final Duration START_DELAY = Duration.ofMinutes(5);
 
   private final CheckpointService checkpoints;
@@ -22,14 +25,14 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
   private final boolean verify;
   private final LongSupplier nanoTime;
 
-  /** Written by one run at a time, read by all. */
+  /** Written by one run at a time, and read by any thread. */
   private volatile CheckpointStats stats = CheckpointStats.NONE;
 
   /**
    * A job over these checkpoints.
    *
    * @param keep the number of scheduled checkpoints to keep
-   * @param verify whether each is verified once it is created
+   * @param verify whether each checkpoint is verified once it is created
    */
   public CheckpointJob(
       CheckpointService checkpoints, int keep, boolean verify, LongSupplier nanoTime) {
@@ -77,14 +80,15 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
     return Duration.ofNanos(nanoTime.getAsLong() - started);
   }
 
-  /** All runs since the start. */
+  /** Returns the totals of all runs since startup. */
   public CheckpointStats stats() {
     return stats;
   }
 
   /**
-   * Returns when the first checkpoint is due: one interval after the last scheduled one, or soon.
-   * So a service that restarts more often than the interval still gets checkpoints.
+   * Returns when the first checkpoint is due: one interval after the last scheduled checkpoint, or
+   * soon if that time has passed. A service that restarts more often than the interval therefore
+   * still gets checkpoints.
    */
   public static Instant firstRun(Instant now, Duration interval, List<Checkpoint> existing) {
     Instant latest = now.plus(interval);

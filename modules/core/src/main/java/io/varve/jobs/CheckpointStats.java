@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param runs checkpoints that were created and, if asked for, found valid
  * @param failures attempts that failed
- * @param last the last one that was created, or null before the first
+ * @param last the last checkpoint that was created, or null before the first
  * @param lastDuration time that the last attempt took
  * @param lastError what the last attempt threw, or null if it succeeded
  */

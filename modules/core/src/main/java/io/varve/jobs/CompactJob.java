@@ -7,8 +7,7 @@ import java.util.function.Supplier;
 /** Rewrites all SST files to reclaim the space of pruned versions. Has no schedule. */
 public final class CompactJob implements Job<Long> {
   /**
-   * Runs compactions that no caller waits for, on a daemon thread: closing the store ends them
-   * early.
+   * Runs background compactions on a daemon thread. Closing the store ends such a compaction early.
    */
   public static final Executor THREAD =
       work -> Thread.ofPlatform().name("varve-compact").daemon().start(work);

@@ -43,26 +43,30 @@ public final class ErasureJob implements Job<Long> {
 
     /**
      * Takes the next step to remove the entries up to an erasure from the Raft log. Returns whether
-     * they are gone.
+     * the entries have been removed.
      */
     boolean purge(long revision);
 
-    /** Tells the other members the erasure up to which this node has no copy. */
+    /** Tells the other members the revision of the newest erasure that this node has completed. */
     void report(long erasedTo);
 
-    /** Returns what each other member has last reported, by its id; 0 if that is unknown. */
+    /**
+     * Returns the erasure revision that each other member has last reported, by member id. The
+     * revision is 0 if it is unknown.
+     */
     Map<String, Long> reportsOfOthers();
   }
 
-  /** An erasure, and what it waits for. It is done if that is nothing. */
+  /** An erasure, with the obstacles that it waits for. An erasure without obstacles is done. */
   public record Status(Erasure erasure, List<Erasure.Obstacle> obstacles) {}
 
   /**
-   * What the last run has found.
+   * The findings of the last run.
    *
-   * @param eraser that of the store that was open; a reopened store may be another node's copy
-   * @param erasedTo this node has no copy of what the erasures up to this revision name
-   * @param seen the newest erasure that the run has known
+   * @param eraser the eraser of the store that was open during the run; after a reopening, the
+   *     store may be a copy from another node
+   * @param erasedTo this node has no copy of the data that the erasures up to this revision cover
+   * @param seen the newest erasure that was known to the run
    */
   private record Progress(
       @Nullable Eraser eraser, long erasedTo, long seen, List<Erasure.Obstacle> obstacles) {}
@@ -89,10 +93,10 @@ public final class ErasureJob implements Job<Long> {
   }
 
   /**
-   * Orders an erasure of the old versions in {@code range}. Throws what a commit throws.
+   * Orders an erasure of the old versions in {@code range}. Throws the same errors as a commit.
    *
    * @param deletion options for a commit that deletes the keys first, so that their current values
-   *     are erased too; or null to keep these
+   *     are erased too; or null to keep the current values
    */
   public Erasure order(KeyRange range, @Nullable TransactionOptions deletion) {
     if (cluster != null) {
@@ -118,7 +122,10 @@ public final class ErasureJob implements Job<Long> {
     return session.store().eraser().order(range);
   }
 
-  /** An expired value is old to every reader, but is superseded only by its delete. */
+  /**
+   * Deletes the expired keys. No reader sees an expired value, but an erasure removes the value
+   * only after a delete has superseded it.
+   */
   private void deleteExpiredKeys() {
     try {
       var _ = expiry.runOnce();
@@ -130,7 +137,8 @@ public final class ErasureJob implements Job<Long> {
   }
 
   /**
-   * Takes the steps that are possible now. Returns the erasure up to which this node has no copy.
+   * Takes the steps that are possible now. Returns the revision of the newest erasure that this
+   * node has completed.
    */
   @Override
   public Long runOnce() {
@@ -158,7 +166,9 @@ public final class ErasureJob implements Job<Long> {
     }
     if (progress.erasedTo > before) {
       log.info(
-          "This node has removed all its copies of the data that the erasures up to" + " revision {} cover", progress.erasedTo);
+          "This node has removed all its copies of the data that the erasures up to"
+              + " revision {} cover",
+          progress.erasedTo);
     }
     return progress.erasedTo;
   }
@@ -220,7 +230,8 @@ public final class ErasureJob implements Job<Long> {
         (node, erasedTo) -> {
           if (revision > erasedTo) {
             String detail =
-                ("Node %s is down, or has not finished. To see what the erasure waits for, run" + " varve erasures on that node.")
+                ("Node %s is down, or has not finished. To see what the erasure waits for, run"
+                        + " varve erasures on that node.")
                     .formatted(node);
             obstacles.add(new Erasure.Obstacle(Erasure.Obstacle.Kind.NODE, node, detail));
           }

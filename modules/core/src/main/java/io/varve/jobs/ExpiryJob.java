@@ -16,7 +16,10 @@ public final class ExpiryJob implements Job<Integer> {
   /** How often the job runs. */
   public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** How often a run starts again while expired keys are left; each time takes about a second. */
+  /**
+   * The maximum number of rounds in one run while expired keys are left. Each round takes about a
+   * second.
+   */
   private static final int MAX_ROUNDS = 10;
 
   private final StoreManager sessions;
@@ -30,7 +33,10 @@ public final class ExpiryJob implements Job<Integer> {
     return "expire";
   }
 
-  /** Returns how many it ended. If a part fails, the others still run before it throws. */
+  /**
+   * Returns the number of expired items that were ended. If one kind of expiry fails, the other
+   * kinds still run before the error is thrown.
+   */
   @Override
   public synchronized Integer runOnce() {
     StoreSession now = sessions.current();

@@ -9,21 +9,24 @@ import java.util.function.Supplier;
 /** Writes unflushed data to SST files. */
 public final class FlushJob implements Job<FlushResult> {
 
-  /** Prune sees only flushed commits, and a small one may have deleted much. */
+  /**
+   * The age at which even a small amount of data is flushed, because prune sees only flushed
+   * commits, and a small commit may have deleted many keys.
+   */
   private static final Duration MAX_AGE = Duration.ofMinutes(2);
 
   private final Supplier<MvccStore> store;
   private final long minBytes;
 
-  /** Written by one run at a time, read by all. */
+  /** Written by one run at a time, and read by any thread. */
   private volatile JobTotals<FlushResult> stats =
       new JobTotals<>(0, 0, FlushResult.none(Revision.ZERO), null);
 
   /**
    * A job that flushes the {@code store} in use.
    *
-   * @param minBytes scheduled flushes are skipped below this size if the log has the data as well,
-   *     until it is two minutes old
+   * @param minBytes a scheduled flush of fewer bytes is skipped if the commit log also has the
+   *     data, until the data is two minutes old
    */
   public FlushJob(Supplier<MvccStore> store, long minBytes) {
     this.store = store;

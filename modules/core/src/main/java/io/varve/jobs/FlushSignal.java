@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the store's calls for a flush to the flush job. The store is built first, so the job is
- * connected later; a call before that is remembered. Thread-safe.
+ * Passes the store's requests for a flush to the flush job. Because the store is created before the
+ * job, the job is connected later. A request that arrives before the job is connected is
+ * remembered. Thread-safe.
  */
 public final class FlushSignal implements MvccListener {
   private static final Logger log = LoggerFactory.getLogger(FlushSignal.class);
@@ -26,7 +27,8 @@ public final class FlushSignal implements MvccListener {
   private boolean isPending;
 
   /**
-   * Makes each call start {@code flush} on {@code thread}, unless a run is queued there already.
+   * Makes each request for a flush start {@code flush} on {@code thread}, unless a run is queued
+   * there already.
    */
   public void connect(Executor thread, JobRunner<?> flush) {
     AtomicBoolean isQueued = new AtomicBoolean(); // a thousand writers may ask for one flush
@@ -47,7 +49,7 @@ public final class FlushSignal implements MvccListener {
         });
   }
 
-  /** Makes each call run {@code target}, which must return at once. */
+  /** Makes each request for a flush run {@code target}, which must return at once. */
   void connect(Runnable target) {
     synchronized (lock) {
       wake = target;

@@ -23,10 +23,16 @@ public final class JobRunner<R> {
   private final LongSupplier nanoTime;
   private final JobListener listener;
 
-  /** Held during a run. One thread may acquire it, and the one that runs the job releases it. */
+  /**
+   * Held during a run. The thread that runs the job releases it, although another thread may have
+   * acquired it.
+   */
   private final Semaphore running = new Semaphore(1, true);
 
-  /** Why the last run failed; empty if it did not. Some jobs run each second. */
+  /**
+   * Why the last run failed, or empty if the run succeeded. Kept to avoid repeating the same log
+   * line, because some jobs run every second.
+   */
   private volatile String lastFailure = "";
 
   public JobRunner(Job<R> job, LongSupplier nanoTime, JobListener listener) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param runs runs that succeeded
  * @param failures runs that failed
- * @param work the results of those that succeeded, added up
+ * @param work the results of the successful runs, added up
  * @param lastError what the last run threw, or null if it succeeded
  * @param <R> the result of a run
  */
@@ -17,7 +17,9 @@ public record JobTotals<R>(long runs, long failures, R work, @Nullable String la
     return new JobTotals<>(1, 0, result, null);
   }
 
-  /** Returns these totals plus a run that succeeded; {@code sum} is the work of all of them. */
+  /**
+   * Returns these totals plus a run that succeeded; {@code sum} is the work of all successful runs.
+   */
   JobTotals<R> succeeded(R sum) {
     return new JobTotals<>(runs + 1, failures, sum, null);
   }

@@ -28,7 +28,7 @@ public final class PruneJob implements Job<PruneResult> {
   private final Supplier<MvccStore> store;
   private final Duration budget;
 
-  /** Written by one run at a time, read by all. */
+  /** Written by one run at a time, and read by any thread. */
   private volatile JobTotals<PruneResult> stats = new JobTotals<>(0, 0, PruneResult.NONE, null);
 
   /** A job that prunes the {@code store} in use, for {@code budget} at a time. */
@@ -50,10 +50,10 @@ public final class PruneJob implements Job<PruneResult> {
   /**
    * Prunes on request. Also trims the flushed log, whatever its settings say.
    *
-   * @param retention the rule, or null for the retention in force. A rule also reaches the versions
-   *     that are not flushed yet
-   * @param keys the key or the prefix that {@code retention} applies to; all keys stand for those
-   *     without a rule
+   * @param retention the rule, or null for the retention in force. An explicit rule also applies to
+   *     versions that are not flushed yet
+   * @param keys the key or the prefix that {@code retention} applies to; the range of all keys
+   *     means the keys that have no rule of their own
    * @param dryRun whether to only count what would be removed
    */
   public PruneResult runOnce(@Nullable Retention retention, KeyRange keys, boolean dryRun) {
@@ -77,7 +77,8 @@ public final class PruneJob implements Job<PruneResult> {
   }
 
   /**
-   * Logs the retention in force, unless it has been logged. In a cluster it changes at run time.
+   * Logs the retention in force, unless it has been logged. In a cluster, the retention can change
+   * at run time.
    */
   public void logRetention(StoreRetention retention) {
     RetentionPolicy policy = retention.policy();
@@ -145,8 +146,8 @@ public final class PruneJob implements Job<PruneResult> {
   }
 
   /**
-   * Bytes that a compaction may free: of pruned versions, and of removed idempotency records and
-   * expiries.
+   * The bytes that a compaction may free, which belong to pruned versions, removed idempotency
+   * records and removed expiry rows.
    */
   long removedBytes() {
     return stats.work().bytes() + store.get().compaction().removedMetaBytes();

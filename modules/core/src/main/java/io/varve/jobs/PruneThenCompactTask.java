@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the scheduled prune, and compacts if it has removed much, so that the space of deleted data
- * comes back. A prune that has run out of time continues at once, if it has made progress.
+ * Runs the scheduled prune, and compacts if the prune has removed much data, so that the space of
+ * deleted data is freed. A prune that has run out of time continues at once, if it has made
+ * progress.
  *
  * @param store the latest store, open or not
  * @param freeBytes the free space of its disk

@@ -44,7 +44,10 @@ public final class ScrubJob implements Job<Long> {
   /** The time between two runs. */
   public static final Duration TICK = Duration.ofSeconds(1);
 
-  /** What opening a file costs, so that many small files do not exceed the rate. */
+  /**
+   * The minimum bytes that each file counts as, to account for the cost of opening it, so that many
+   * small files do not exceed the rate.
+   */
   private static final long MIN_FILE_BYTES = 64 << 10;
 
   private static final Logger log = LoggerFactory.getLogger(ScrubJob.class);
@@ -59,7 +62,7 @@ public final class ScrubJob implements Job<Long> {
   /** The store that {@link #remaining} belongs to; null if no pass is in progress. */
   private @Nullable MvccStore scrubbed;
 
-  /** When the bytes that were read so far are within the rate. */
+  /** The time at which the scrub may continue without exceeding its rate. */
   private Instant resumeAt = Instant.MIN;
 
   private volatile ScrubPosition position;
@@ -108,7 +111,10 @@ public final class ScrubJob implements Job<Long> {
         && (position.isInPass() || !now.isBefore(position.started().plus(settings.interval())));
   }
 
-  /** Ends the alert about a segment once it is trimmed, and about a store once it is replaced. */
+  /**
+   * Forgets the failure of a log segment once the segment is trimmed, and the failures of a store
+   * once the store is replaced, so that their alert ends.
+   */
   private void forgetRemovedFiles() {
     if (!failed.isEmpty()) {
       MvccStore store = sessions.store();
@@ -145,7 +151,7 @@ public final class ScrubJob implements Job<Long> {
     return read;
   }
 
-  /** Starts a pass, or continues one after a start, a reopening or a restore. */
+  /** Starts a pass, or continues the current pass after startup, a reopening or a restore. */
   private void plan(MvccStore store, Instant now) {
     List<ScrubTask> all = new ArrayList<>(store.integrity().scrubTasks());
     all.addAll(checkpoints.get());
@@ -160,7 +166,10 @@ public final class ScrubJob implements Job<Long> {
     scrubbed = store;
   }
 
-  /** A file that fails does not end the pass, or it would hide the files behind it. */
+  /**
+   * Verifies one file. A failure does not end the pass, because the remaining files would then
+   * never be verified.
+   */
   private long verify(ScrubTask task, MvccStore store) {
     if (Thread.currentThread().isInterrupted()) {
       throw StoreErrors.shuttingDown();

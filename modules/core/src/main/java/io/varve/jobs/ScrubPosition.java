@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far the scrub has come. Its file has one line for each field, and is not synced: a lost
- * position only starts a new pass.
+ * The progress of the scrub. The position file has one line for each field. The file is not synced,
+ * because losing the position only starts a new pass.
  *
  * @param started when the last pass began
  * @param ended when the last complete pass ended
@@ -23,7 +23,10 @@ record ScrubPosition(Instant started, Instant ended, String lastFile) {
 
   private static final ScrubPosition NONE = new ScrubPosition(Instant.EPOCH, Instant.EPOCH, "");
 
-  /** Reads a position. One that is missing, corrupt or after {@code now} makes a pass due. */
+  /**
+   * Reads a position. If the position is missing, is corrupt, or lies after {@code now}, a new pass
+   * is due.
+   */
   static ScrubPosition read(Path file, Instant now) {
     try {
       List<String> lines = Files.readAllLines(file);

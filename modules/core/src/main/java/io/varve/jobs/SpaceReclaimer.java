@@ -13,15 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims disk space when the disk or the store is nearly full: gives up the oldest history under
- * the default rule, prunes, and compacts if much was pruned. During an alarm it also flushes, and
- * trims the log down to its newest file. Only one such run is in progress at a time. Thread-safe.
+ * Reclaims disk space when the disk or the store is nearly full. A run gives up the oldest history
+ * under the default retention rule, prunes, and compacts if much data was pruned. During an alarm,
+ * a run also flushes, and trims the log down to its newest file. Only one run is in progress at a
+ * time. Thread-safe.
  */
 public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
 
   /**
-   * If a smaller part of the store than one in this many was pruned, the engine compacts by itself.
+   * A compaction is started only if the pruned bytes exceed the size of the store divided by this
+   * number. Smaller amounts are left to the engine's own compactions.
    */
   private static final int WORTH_COMPACTING = 16;
 
@@ -78,7 +80,11 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
     }
   }
 
-  /** Space returns only with a compaction, and the same shortage must not cost history twice. */
+  /**
+   * Returns how many more bytes of history to give up. Because space is freed only by a compaction,
+   * the result is 0 while a compaction runs. Unless an alarm is active, the history that was
+   * already given up in this shortage is subtracted.
+   */
   private long historyToGiveUp(WriteMonitorStats seen) {
     if (compact.isRunning()) {
       return 0;

@@ -44,7 +44,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   private final LongSupplier nanoTime;
   private final ReclaimBackoff backoff = new ReclaimBackoff();
 
-  /** Written by one run at a time, read by all. */
+  /** Written by one run at a time, and read by any thread. */
   private volatile WriteMonitorStats stats = WriteMonitorStats.NONE;
 
   private volatile @Nullable StoreStatus lastStatus;
@@ -54,9 +54,10 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   /**
    * Creates the monitor.
    *
-   * @param directories of the store and then of its log, which may be on two disks
-   * @param reclaimSpace is called when space becomes short, when an alarm for it starts or changes,
-   *     from time to time while either lasts, and once afterward; must return at once
+   * @param directories the directory of the store, followed by the directory of its log, which may
+   *     be on another disk @param reclaimSpace called when space becomes short, when a disk or
+   *     quota alarm starts or changes, periodically while the shortage or the alarm lasts, and once
+   *     afterward; must return at once
    */
   public WriteMonitor(
       StoreManager sessions,
@@ -140,7 +141,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     }
   }
 
-  /** Reads the state of the engine; {@code disk} is the one that is full first. */
+  /** Reads the state of the engine; {@code disk} is the disk that will be full first. */
   private WriteRules.Reading read(Space disk) {
     StoreSession session = sessions.latest();
     long free = disk.freeBytes();

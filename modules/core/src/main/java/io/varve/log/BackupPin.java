@@ -4,9 +4,9 @@ import io.varve.model.StoreId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the part of the log that a backup does not have yet from being trimmed, up to a size. It
- * outlasts the reopening of the store. Until the backup reports its position, all of the log counts
- * as missing there. Thread-safe.
+ * Prevents the log from trimming the records that a backup does not have yet, up to a size limit.
+ * The pin survives a reopening of the store. Until the backup has reported its position, the whole
+ * log counts as not backed up. Thread-safe.
  */
 public final class BackupPin {
   private record Position(StoreId storeId, long revision, long uploaded) {}
@@ -15,7 +15,7 @@ public final class BackupPin {
   private volatile @Nullable Position position;
   private volatile boolean isSuspended;
 
-  /** Creates a pin that does not keep a log of more than {@code maxBytes}. */
+  /** Creates a pin that stops protecting the log once the log exceeds {@code maxBytes}. */
   public BackupPin(long maxBytes) {
     this.maxBytes = maxBytes;
   }
@@ -35,12 +35,15 @@ public final class BackupPin {
     return now != null && now.storeId.equals(storeId) && now.uploaded >= revision;
   }
 
-  /** Sets whether the pin keeps nothing for now, as when space is short and the backup fails. */
+  /**
+   * Suspends or resumes the pin. A suspended pin protects no records, which is needed when disk
+   * space is short and the backup is failing.
+   */
   public void setSuspended(boolean suspended) {
     isSuspended = suspended;
   }
 
-  /** Trims as {@link CommitLog#trimBelow} does, but keeps what the backup needs. */
+  /** Trims as {@link CommitLog#trimBelow} does, but keeps the records that the backup needs. */
   public void trim(StoreId storeId, CommitLog log, long revision, LogRetention keep) {
     Position now = position;
     long uploaded = now == null || !now.storeId.equals(storeId) ? 0 : now.revision;

@@ -11,14 +11,16 @@ import org.jspecify.annotations.Nullable;
  * A transaction that was given its place in the commit order. Immutable.
  *
  * @param revision its revision, 1 or more
- * @param previous the revision of the commit before it, so that a hole in the log shows; 0 if none
+ * @param previous the revision of the commit before it, so that a missing record can be detected; 0
+ *     if none
  * @param timeMs when it was ordered, in milliseconds since 1970; never below the commit before it
  * @param transactionId the id of the transaction, or null if clients cannot ask for it
- * @param label what the client calls it, or null
+ * @param label the client's name for the transaction, or null
  * @param idempotencyRecords the idempotency records that are stored for clients that ask again
- * @param deletedRanges ranges whose keys it deleted, except those in {@code writes}
- * @param writes the keys it changed, each once; none where it only brings idempotency records
- * @param attribution who made it and why, or null
+ * @param deletedRanges ranges whose keys it deleted, except the keys in {@code writes}
+ * @param writes the keys it changed, each once; empty if the commit contains only idempotency
+ *     records
+ * @param attribution the author and the message of the commit, or null
  */
 public record Commit(
     long revision,

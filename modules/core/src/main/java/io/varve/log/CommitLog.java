@@ -6,12 +6,13 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a store: every record in the order of its revision, each naming the one before it. A
- * start replays from it what the store has not flushed.
+ * The commit log of a store. The log holds all records in revision order, and each record names the
+ * revision of the previous record. At startup, the store replays the records that it has not
+ * flushed.
  *
- * <p>One thread at a time appends. Everything else may be called by any thread at any time. After
- * the first failure of a write or a sync, every later {@link #append} and {@link #sync} fails: what
- * the disk holds is not known from there on, and only a new start can tell.
+ * <p>Only one thread at a time may append. Any thread may call the other methods at any time. After
+ * the first failure of a write or a sync, every later {@link #append} and {@link #sync} fails,
+ * because the content of the disk is unknown until the log is opened again.
  */
 public interface CommitLog extends AutoCloseable {
   LogBounds bounds();
@@ -26,7 +27,7 @@ public interface CommitLog extends AutoCloseable {
   /**
    * Adds records as {@link #append} does, but may defer their write and sync to the caller. Returns
    * null, or a task that the caller must run next, once it holds no lock. The task takes as long as
-   * the disk does, even if its thread is interrupted, and writes no other records.
+   * the disk needs, even if its thread is interrupted, and writes no other records.
    */
   default @Nullable Runnable appendOrDefer(List<? extends LogRecord> batch, AppendCallback done) {
     append(batch, done);
@@ -60,8 +61,8 @@ public interface CommitLog extends AutoCloseable {
   }
 
   /**
-   * Puts every record up to {@code upTo} on stable storage. Returns the newest revision that is
-   * there. Throws {@code STORAGE_IO} if the disk fails.
+   * Puts every record up to {@code upTo} on stable storage. Returns the newest revision that is on
+   * stable storage. Throws {@code STORAGE_IO} if the disk fails.
    */
   long sync(long upTo);
 
@@ -71,7 +72,10 @@ public interface CommitLog extends AutoCloseable {
    */
   LogCursor readAfter(long revision);
 
-  /** The commit of {@code revision}; null if there is none here, or a record of another kind. */
+  /**
+   * Returns the commit with the given {@code revision}, or null if this log has no record with that
+   * revision or the record is not a commit.
+   */
   @Nullable Commit get(long revision);
 
   /**
@@ -82,9 +86,9 @@ public interface CommitLog extends AutoCloseable {
   long trimBelow(long revision, LogRetention keep);
 
   /**
-   * Continues the log in a new file, and never uses the files so far again. Returns the last
-   * revision in those files: once the log is trimmed up to it, no file has an earlier record.
-   * Throws {@code STORAGE_IO}.
+   * Continues the log in a new file, and never reuses the existing files. Returns the last revision
+   * in the existing files. Once the log is trimmed up to that revision, no file contains an earlier
+   * record. Throws {@code STORAGE_IO}.
    */
   default long seal() {
     return bounds().last();
@@ -101,13 +105,17 @@ public interface CommitLog extends AutoCloseable {
   long bytes();
 
   /**
-   * Whether a record of about {@code bytes} can be appended without waiting for another file; if
-   * not, one is made. A caller that orders commits asks first, and makes its writers wait if there
-   * is no capacity: a log without capacity for a record that was ordered has failed.
+   * Returns whether a record of about {@code bytes} can be appended without waiting for a new file.
+   * If not, the log starts to create a file. A caller that orders commits must ask first, and make
+   * its writers wait if there is no capacity, because the log fails if it has no capacity for a
+   * record that is already ordered.
    */
   boolean hasCapacity(long bytes);
 
-  /** The log on the disk of this node: this one, unless its records go to a cluster first. */
+  /**
+   * Returns the log on the disk of this node. That is this log itself, unless this log first sends
+   * its records to a cluster.
+   */
   default CommitLog local() {
     return this;
   }
@@ -118,14 +126,14 @@ public interface CommitLog extends AutoCloseable {
   }
 
   /**
-   * Reads all of one of the {@link #segments}, unless it was trimmed. Delays no other call. Throws
-   * {@code STORAGE_IO}.
+   * Reads and checks one of the {@link #segments} completely, unless the segment was trimmed.
+   * Delays no other call. Throws {@code STORAGE_IO}.
    */
   default SegmentReport verify(String segment) {
     return SegmentReport.NONE;
   }
 
-  /** The most bytes of a record that this log takes. */
+  /** The size in bytes of the largest record that this log accepts. */
   default long maxRecordBytes() {
     return Long.MAX_VALUE;
   }

@@ -12,11 +12,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a store that does not log each commit. A batch is done at once and kept in the heap.
- * It is written to the delegate when {@link #sync} asks for it, which a flush does.
+ * The log of a store that does not write each commit to disk. An appended batch completes at once,
+ * and is kept in the heap. The batch is written to the delegate log when a flush calls {@link
+ * #sync}.
  *
- * <p>A record is in the heap until it is durable in the delegate. A cursor takes what is in the
- * heap first and then opens the delegate, so that it misses nothing that moves in between.
+ * <p>A record stays in the heap until it is durable in the delegate. A cursor first takes the
+ * records in the heap and then opens the delegate, so that the cursor misses no record that moves
+ * to the delegate in between.
  */
 public final class DeferredCommitLog implements CommitLog {
   private final CommitLog delegate;
@@ -33,7 +35,9 @@ public final class DeferredCommitLog implements CommitLog {
   @GuardedBy("waiting")
   private long lastTimeMs;
 
-  /** How far the delegate is durable. Only {@link #sync} moves that. */
+  /**
+   * The newest revision that is durable in the delegate. Only {@link #sync} advances this revision.
+   */
   private volatile long durable;
 
   private volatile @Nullable Throwable failure;
@@ -128,7 +132,7 @@ public final class DeferredCommitLog implements CommitLog {
     }
   }
 
-  /** Reads the delegate, then the heap, then both again, each record once. */
+  /** Reads the delegate, then the heap, and then both again, and returns each record only once. */
   private final class Cursor implements LogCursor {
     private LogCursor written;
     private long after;
@@ -237,13 +241,16 @@ public final class DeferredCommitLog implements CommitLog {
     return delegate.bytes();
   }
 
-  /** Always true: the heap has a bound of its own, and a flush waits for its files. */
+  /**
+   * Always returns true, because the records in the heap are bounded by another limit, and a flush
+   * waits for the log files that it needs.
+   */
   @Override
   public boolean hasCapacity(long bytes) {
     return true;
   }
 
-  /** Closes the delegate, and drops the records in the heap: no sync has asked for them. */
+  /** Closes the delegate, and drops the records in the heap, because no sync has requested them. */
   @Override
   public void close() {
     delegate.close();

@@ -5,14 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log that counts each record as durable, and keeps none. For a store that replays records which
- * are safe elsewhere, and that is thrown away after a crash. Thread-safe.
+ * A log that treats each record as durable, but stores no record. It serves a store that replays
+ * records which are safe elsewhere, and that is discarded after a crash. Thread-safe.
  */
 public final class DiscardingCommitLog implements CommitLog {
   private final CommitLog replaced;
   private volatile MissingCommitLog empty;
 
-  /** Continues where {@code replaced} ends, which is closed with this log. */
+  /**
+   * Creates a log that continues where {@code replaced} ends. Closing this log also closes {@code
+   * replaced}.
+   */
   public DiscardingCommitLog(CommitLog replaced) {
     this.replaced = replaced;
     this.empty = new MissingCommitLog(replaced.bounds().last(), replaced.bounds().lastTimeMs());

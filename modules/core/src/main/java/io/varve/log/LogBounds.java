@@ -1,7 +1,7 @@
 package io.varve.log;
 
 /**
- * What a log holds.
+ * The range of revisions that a log holds.
  *
  * @param base the revision of the last record before the first one here; 0 if there was none
  * @param first the revision of the first record, or 0 if the log is empty; a lower bound where the

@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads a log forward. Used by one thread at a time. */
 public interface LogCursor extends AutoCloseable {
   /**
-   * The next record, or null if there is none yet; a later call may find one. Throws {@code
-   * REVISION_PRUNED} if it was trimmed meanwhile, or is damaged: an open store has the data of
-   * every record elsewhere, so its readers treat both alike.
+   * Returns the next record, or null if there is none yet; a later call may find a new record.
+   * Throws {@code REVISION_PRUNED} if the record was trimmed or is damaged. Readers treat the two
+   * cases alike, because an open store also has the data of every record outside the log.
    */
   @Nullable LogRecord next();
 
-  /** The heap that the cursor holds between two calls, if that is more than 64 KiB; otherwise 0. */
+  /** The heap that the cursor holds between two calls, or 0 if the cursor holds at most 64 KiB. */
   default long bufferBytes() {
     return 0;
   }

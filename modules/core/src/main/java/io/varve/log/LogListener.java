@@ -7,7 +7,7 @@ public interface LogListener {
   /** Records were written as one batch, which takes {@code bytes} in the log. */
   default void written(int records, long bytes) {}
 
-  /** What was written is on stable storage; that took {@code nanos}. */
+  /** The written records are on stable storage. The sync took {@code nanos} nanoseconds. */
   default void synced(long nanos) {}
 
   /**
@@ -16,6 +16,6 @@ public interface LogListener {
    */
   default void damaged(String segment, long after, long upTo) {}
 
-  /** There may be capacity for more, see {@link CommitLog#hasCapacity}. */
+  /** The log may have capacity for more records; see {@link CommitLog#hasCapacity}. */
   default void capacityAvailable() {}
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of the log: a change of what readers see. Each has a revision of its own. Stores that
- * apply the same records in order hold the same data. Immutable.
+ * A record of the log, which describes one change that is visible to readers. Each record has its
+ * own revision. Stores that apply the same records in order hold the same data. Immutable.
  */
 public sealed interface LogRecord
     permits Commit,
@@ -30,20 +30,29 @@ public sealed interface LogRecord
   /** The revision of the record before it; 0 if there is none. */
   long previous();
 
-  /** When it was ordered, in milliseconds since 1970; never below the record before it. */
+  /**
+   * When the record was ordered, in milliseconds since 1970. The time is never earlier than the
+   * time of the previous record.
+   */
   long timeMs();
 
-  /** Ranges whose keys it deletes, except those in {@link #writes}. */
+  /** The ranges in which the record deletes all keys, except the keys in {@link #writes}. */
   default List<KeyRange> deletedRanges() {
     return List.of();
   }
 
-  /** The keys it changes, each once; none where it changes something else. */
+  /**
+   * The writes of the record, at most one per key. The list is empty if the record changes only
+   * metadata.
+   */
   default List<Write> writes() {
     return List.of();
   }
 
-  /** The idempotency records that are stored for clients that ask again. */
+  /**
+   * The idempotency records that are stored with this record, for clients that retry their
+   * requests.
+   */
   default List<IdempotencyRecord> idempotencyRecords() {
     return List.of();
   }
@@ -52,13 +61,13 @@ public sealed interface LogRecord
    * A hold that was made, renewed or released.
    *
    * @param id the id of the hold, 16 hexadecimal digits
-   * @param hold the hold as it is from here on, or null where it was released
+   * @param hold the hold as it is from this revision on, or null if the hold was released
    */
   record HoldChange(long revision, long previous, long timeMs, String id, @Nullable Hold hold)
       implements LogRecord {}
 
   /**
-   * The secret that signs page tokens from here on.
+   * The secret that signs page tokens from this revision on.
    *
    * @param secret the bytes, which are neither copied nor changed
    */
@@ -86,16 +95,16 @@ public sealed interface LogRecord
   }
 
   /**
-   * Lets the stores of a cluster drop versions: what is read at {@code upTo} or above stays the
-   * same on all of them.
+   * Allows the stores of a cluster to prune versions. Reads at {@code upTo} or above still give the
+   * same result on all stores.
    *
-   * @param upTo versions that were superseded at this revision or below it may go
+   * @param upTo versions that were superseded at or below this revision may be pruned
    */
   record SafePointChange(long revision, long previous, long timeMs, long upTo)
       implements LogRecord {}
 
   /**
-   * The mirrored ranges from here on.
+   * The mirrored ranges from this revision on.
    *
    * @param resetMirror the mirror whose position the same record clears, or null
    */
@@ -123,11 +132,14 @@ public sealed interface LogRecord
   record ErasureOrder(long revision, long previous, long timeMs, KeyRange range, long upTo)
       implements LogRecord {}
 
-  /** The state of retention from here on. */
+  /** The state of retention from this revision on. */
   record RetentionStateChange(long revision, long previous, long timeMs, RetentionState state)
       implements LogRecord {}
 
-  /** One retention for all keys from here on, in the form that every format version has. */
+  /**
+   * A single retention for all keys from this revision on, in the form that every format version
+   * can read.
+   */
   record RetentionChange(long revision, long previous, long timeMs, Retention retention)
       implements LogRecord {}
 }

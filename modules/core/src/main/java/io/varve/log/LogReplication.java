@@ -16,7 +16,10 @@ public interface LogReplication {
     return true;
   }
 
-  /** The revision that the store had flushed when it noted {@code position}; 0 if not known. */
+  /**
+   * Returns the revision that the store had flushed when the store recorded {@code position}, or 0
+   * if the revision is unknown.
+   */
   default long revisionAt(byte[] position) {
     return 0;
   }
@@ -29,7 +32,7 @@ public interface LogReplication {
   /**
    * Called when the store does not open. Returns a directory in which to open an empty store
    * instead, which lets the process run until another node has sent a copy. Throws {@code failure}
-   * if a copy is no remedy.
+   * if a copy would not remedy the failure.
    */
   default Path placeholderAfter(StoreException failure) {
     throw failure;
@@ -38,8 +41,8 @@ public interface LogReplication {
   /**
    * The log that the store appends to. Called at each opening.
    *
-   * @param own the log on the disk of this store. It gets what the cluster has decided; closed with
-   *     the log that this returns
+   * @param own the log on the disk of this store. It receives the records that the cluster has
+   *     committed, and is closed with the returned log
    */
   CommitLog over(CommitLog own);
 }

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in for a log that is missing, so that the flushed part of the store can be read. Holds no
- * records and takes none. Thread-safe.
+ * records and accepts no writes. Thread-safe.
  *
- * @param base the revision up to which the store knows everything
+ * @param base the revision up to which the store has all commits
  * @param baseTimeMs when that revision was made
  */
 public record MissingCommitLog(long base, long baseTimeMs) implements CommitLog {

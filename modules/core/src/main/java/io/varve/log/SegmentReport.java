@@ -11,7 +11,10 @@ import java.util.List;
 public record SegmentReport(long bytes, List<Damage> damage) {
   public static final SegmentReport NONE = new SegmentReport(0, List.of());
 
-  /** Damage at a byte of the file, which costs the records above one revision up to another. */
+  /**
+   * Damage at one position of the file, which makes the records above one revision and up to
+   * another revision unreadable.
+   */
   public record Damage(long position, long above, long upTo) {
     @Override
     public String toString() {

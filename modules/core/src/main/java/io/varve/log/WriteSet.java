@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a commit changes. Immutable.
+ * The changes of a commit. Immutable.
  *
- * @param deletedRanges ranges whose keys are deleted, except those that are written
+ * @param deletedRanges ranges whose keys are deleted, except the keys that are written
  * @param writes keys that are put or deleted, each once
  * @param appended the pending keys of the last writes, which the commit replaces; see {@link
  *     RevisionKey}
@@ -32,7 +32,7 @@ public record WriteSet(List<KeyRange> deletedRanges, List<Write> writes, Set<Key
     return writes.isEmpty() && deletedRanges.isEmpty();
   }
 
-  /** Whether it writes or deletes a key that begins with {@code prefix}. */
+  /** Whether this set writes or deletes a key that begins with {@code prefix}. */
   public boolean touches(Key prefix) {
     return writes.stream().anyMatch(write -> write.key().startsWith(prefix))
         || deletedRanges.stream().anyMatch(KeyRange.prefix(prefix)::overlaps);

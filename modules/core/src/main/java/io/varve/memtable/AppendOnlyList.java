@@ -4,10 +4,10 @@ import java.util.Arrays;
 
 /**
  * A list that one thread at a time appends to, under a lock, while any number of threads read
- * without one. A reader sees every element below a {@link #size()} it has read.
+ * without a lock. A reader sees every element below a {@link #size()} it has read.
  *
- * <p>The writer stores the element before it raises the size, and a larger array before either; a
- * reader loads the two in the opposite order.
+ * <p>The writer first publishes a larger array if needed, then stores the element, and then raises
+ * the size. A reader loads the size first and the array afterward.
  */
 public final class AppendOnlyList<T> {
   private static final int INITIAL_CAPACITY = 256;

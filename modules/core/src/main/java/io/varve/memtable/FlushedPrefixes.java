@@ -12,17 +12,21 @@ import java.util.List;
 
 /**
  * Remembers which key prefixes the flushed records have written, so that a reader of the log can
- * skip the records of other ranges. It begins empty at each start. Thread-safe for one writer.
+ * skip the records of other ranges. The information is not persisted, so it is empty after each
+ * start. Thread-safe for one writer.
  *
  * <p>Each block of records has a Bloom filter of 64 bits for each length of a prefix. The filters
- * of long prefixes fill up where keys are random, and those of short ones still tell the ranges
- * apart.
+ * of long prefixes fill up where keys are random, but the filters of short prefixes still tell the
+ * ranges apart.
  */
 public final class FlushedPrefixes {
   private static final int PREFIX_BYTES = 24;
   private static final int BLOCK_WRITES = 256;
 
-  /** Each takes 256 bytes of heap. 4 MB of them cover four million single puts. */
+  /**
+   * The maximum number of blocks. Each block takes 256 bytes of heap, and 4 MB of blocks cover four
+   * million single puts.
+   */
   private static final int MAX_BLOCKS = HeapShare.of(128 * 256, 1 << 14);
 
   private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
@@ -37,7 +41,7 @@ public final class FlushedPrefixes {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Block(long after, long upTo, long[] filters) {}
 
-  /** Adds the records of a memtable, which follow those that were added before. */
+  /** Adds the records of a memtable, which follow the records that were added before. */
   void add(MemTable flushed) {
     List<Block> all = new ArrayList<>(blocks);
     AppendOnlyList<LogRecord> records = flushed.records();
@@ -77,7 +81,7 @@ public final class FlushedPrefixes {
 
   /**
    * Returns spans of records that have certainly not written or deleted a key of {@code range},
-   * oldest first. Only those that end above {@code since} are included.
+   * oldest first. Only spans that end above {@code since} are included.
    */
   public Deque<Span> without(KeyRange range, long since) {
     long[] wanted = new long[PREFIX_BYTES];

@@ -26,8 +26,8 @@ public final class ImmutableMemTables {
   public interface KeyVisitor {
     /**
      * Visits a key and its versions, newest first; the list is valid for this call only. A live
-     * version whose key was deleted with a range has a tombstone above it. A version that is
-     * flushed already is not in the list, nor is its tombstone: see {@link
+     * version whose key was deleted with a range has a tombstone above it. The list contains
+     * neither a version that is already flushed nor the tombstone of such a version; see {@link
      * ImmutableMemTables#firstRangeDelete}.
      */
     void visit(Key key, List<VersionNode> versions);
@@ -77,8 +77,8 @@ public final class ImmutableMemTables {
 
   /**
    * Visits every key once, with its versions. One visitor gets the lower half of the keys in rising
-   * order, the other the upper half. They may be the same object unless {@link #isLarge()}, when
-   * two threads visit the halves at the same time.
+   * order, and the other visitor gets the upper half. The two visitors may be the same object
+   * unless {@link #isLarge()} is true, in which case two threads visit the halves at the same time.
    */
   public void forEachKey(KeyVisitor lower, KeyVisitor upper) {
     int middle = entries.length / 2;
@@ -120,14 +120,17 @@ public final class ImmutableMemTables {
   }
 
   /**
-   * Returns the first delete of {@code key} with a range, see {@link
+   * Returns the first range delete that covers {@code key}; see {@link
    * MemTableView#firstRangeDelete}.
    */
   public long firstRangeDelete(Key key, long above, long below) {
     return view.firstRangeDelete(key, above, below);
   }
 
-  /** Whether no later commit here writes or deletes {@code key}, which {@code revision} wrote. */
+  /**
+   * Whether the version of {@code key} that {@code revision} wrote is the newest, so that no later
+   * commit in these memtables writes or deletes the key.
+   */
   public boolean isNewest(Key key, long revision) {
     VersionNode newest = view.find(key, lastRevision());
     return newest != null && newest.revision() == revision;

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a memtable by key. One thread at a time inserts, under a lock; any number search
- * without one. Nothing is ever removed.
+ * The entries of a memtable by key. One thread at a time inserts, under a lock; any number of
+ * threads search without a lock. Nothing is ever removed.
  */
 final class KeyHashTable {
   /*
@@ -33,13 +33,15 @@ final class KeyHashTable {
   private static final int MAX_PROBES = 64;
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(long[].class);
 
-  /** Spreads hashes of little difference over all slots (Knuth's multiplicative hashing). */
+  /** A multiplier that spreads similar hashes over all slots (Knuth's multiplicative hashing). */
   private static final int GOLDEN = 0x9E3779B9;
 
   private final AppendOnlyList<MemTableEntry> entries = new AppendOnlyList<>();
   private volatile Slots slots;
 
-  /** Creates a table for about {@code expectedKeys} keys; it grows with more. */
+  /**
+   * Creates a table for about {@code expectedKeys} keys; the table grows if more keys are inserted.
+   */
   KeyHashTable(int expectedKeys) {
     this.slots = new Slots(slotsFor(expectedKeys));
   }

@@ -89,7 +89,10 @@ final class KeySort {
     }
   }
 
-  /** Merges two sorted arrays. Of entries with equal keys the one of {@code newer} comes first. */
+  /**
+   * Merges two sorted arrays. If two entries have equal keys, the entry of {@code newer} comes
+   * first.
+   */
   static MemTableEntry[] merge(MemTableEntry[] newer, MemTableEntry[] older) {
     MemTableEntry[] merged = new MemTableEntry[newer.length + older.length];
     int n = 0;

@@ -15,11 +15,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of consecutive commits, in the heap: hashed for single keys, sorted on demand.
+ * Holds the versions of consecutive commits in the heap. Single keys are found through a hash
+ * table, and the keys are sorted on demand.
  *
- * <p>One thread at a time applies commits, under the commit lock; any number reads without a lock.
- * Commits are applied when they are ordered, before they are visible: readers never see them, since
- * no snapshot of theirs reaches that far, while conflict checks do.
+ * <p>One thread at a time applies commits, under the commit lock, and any number of threads read
+ * without a lock. A commit is applied when it is ordered, before it is visible. Conflict checks see
+ * such a commit, but readers do not, because their snapshots are older.
  */
 public final class MemTable {
   /**
@@ -31,7 +32,9 @@ public final class MemTable {
   /** Bytes that a deleted range takes in a log record in addition to its bounds. */
   private static final int LOG_OVERHEAD_BYTES = 24;
 
-  /** Heap that a deleted range takes for each fragment that others divide it into. */
+  /**
+   * Heap that a deleted range takes for each fragment into which other deleted ranges divide it.
+   */
   private static final int FRAGMENT_BYTES = 100;
 
   private static final int DEFAULT_CAPACITY = 16;
@@ -42,7 +45,10 @@ public final class MemTable {
   private final RangeTombstones deletedRanges = new RangeTombstones();
   private final AppendOnlyList<LogRecord> records = new AppendOnlyList<>();
 
-  /** The versions of a prepared memtable, in the order they were allocated; else none. */
+  /**
+   * The versions of a prepared memtable, in the order of their allocation. Other memtables have no
+   * such versions.
+   */
   private VersionNode[] unstamped = NONE;
 
   private volatile long lastRevision;
@@ -53,7 +59,9 @@ public final class MemTable {
     this(DEFAULT_CAPACITY);
   }
 
-  /** Creates a memtable for {@code expectedKeys} keys; it grows with more. */
+  /**
+   * Creates a memtable for {@code expectedKeys} keys; the memtable grows if more keys are added.
+   */
   MemTable(int expectedKeys) {
     this.table = new KeyHashTable(expectedKeys);
     this.order = new LazySortedIndex(table.entries());
@@ -61,7 +69,7 @@ public final class MemTable {
 
   /**
    * Creates a memtable for a single commit that has no revision yet. Each key may occur once. No
-   * other thread may see it before {@link #stamp}.
+   * other thread may see the memtable before {@link #stamp}.
    */
   static MemTable prepare(List<Write> writes) {
     MemTable prepared = new MemTable(writes.size());
@@ -82,8 +90,8 @@ public final class MemTable {
   }
 
   /**
-   * Adds a record, whose revision must be above all before it. Must be called under the commit
-   * lock.
+   * Adds a record, whose revision must be above the revisions of all earlier records. Must be
+   * called under the commit lock.
    */
   void apply(LogRecord logged) {
     Invariant.check(
@@ -158,18 +166,24 @@ public final class MemTable {
     return (long) write.bytes() + OVERHEAD_BYTES;
   }
 
-  /** The ranges that were deleted here, visible or not. */
+  /**
+   * The ranges that the commits of this memtable have deleted, including commits that are not
+   * visible yet.
+   */
   RangeTombstones deletedRanges() {
     return deletedRanges;
   }
 
-  /** The newest version of {@code key} here, visible or not, or null. Ignores deleted ranges. */
+  /**
+   * Returns the newest version of {@code key} in this memtable, even if the version is not visible
+   * yet, or null. Ignores deleted ranges.
+   */
   public @Nullable VersionNode newest(Key key) {
     MemTableEntry entry = table.find(key);
     return entry == null ? null : entry.newest();
   }
 
-  /** The entries here as sorted runs; each key is in one of them. */
+  /** Returns the entries of this memtable as sorted arrays. Each key is in exactly one array. */
   List<MemTableEntry[]> runs() {
     return order.runs();
   }
@@ -179,7 +193,7 @@ public final class MemTable {
     return order.sorted();
   }
 
-  /** The records here in commit order: commits, and changes of something other than keys. */
+  /** The records of this memtable in commit order, both commits and changes of metadata. */
   public AppendOnlyList<LogRecord> records() {
     return records;
   }
@@ -192,7 +206,8 @@ public final class MemTable {
 
   /**
    * The newest write above {@code snapshot} to a key of {@code range}, as its commit and key, or
-   * null. Costs the commits above the snapshot, whatever the range.
+   * null. The time taken grows with the number of commits above the snapshot, whatever the range
+   * is.
    */
   @Nullable WriteInRange newestIn(KeyRange range, long snapshot) {
     for (int i = records.size() - 1; i >= 0; i--) {
@@ -215,7 +230,10 @@ public final class MemTable {
     return null;
   }
 
-  /** Whether a key of {@code range} was put above {@code snapshot}; costs as {@link #newestIn}. */
+  /**
+   * Whether a key of {@code range} was put above {@code snapshot}. Takes as long as {@link
+   * #newestIn}.
+   */
   boolean hasPut(KeyRange range, long snapshot) {
     for (int i = records.size() - 1; i >= 0; i--) {
       LogRecord logged = records.get(i);
@@ -245,8 +263,8 @@ public final class MemTable {
   }
 
   /**
-   * Passes the records above {@code revision} to {@code take} in order, until it returns false.
-   * Returns whether it took all.
+   * Passes the records above {@code revision} to {@code take} in order, until {@code take} returns
+   * false. Returns whether {@code take} accepted all records.
    */
   boolean forEachAfter(long revision, Predicate<LogRecord> take) {
     int size = records.size();
@@ -283,7 +301,7 @@ public final class MemTable {
     return records.size() == 0;
   }
 
-  /** Whether there are records here, and none above {@code snapshot}. */
+  /** Whether this memtable has at least one record, and no record above {@code snapshot}. */
   boolean endsAtOrBelow(long snapshot) {
     return !isEmpty() && lastRevision <= snapshot;
   }

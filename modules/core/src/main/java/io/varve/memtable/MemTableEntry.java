@@ -9,7 +9,7 @@ final class MemTableEntry {
 
   private final Key key;
 
-  /** Replaced by one thread at a time, read by any. */
+  /** Replaced by one thread at a time, and read by any thread. */
   private volatile VersionNode newest;
 
   MemTableEntry(Key key, VersionNode first) {
@@ -21,12 +21,12 @@ final class MemTableEntry {
     return key;
   }
 
-  /** The newest version here, visible or not. */
+  /** The newest version in this memtable, even if the version is not visible yet. */
   VersionNode newest() {
     return newest;
   }
 
-  /** Adds a version, which links to the one that was the newest. */
+  /** Adds a version, which links to the previously newest version. */
   void add(VersionNode version) {
     newest = version;
   }

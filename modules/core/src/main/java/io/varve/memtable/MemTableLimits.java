@@ -5,14 +5,17 @@ package io.varve.memtable;
  *
  * @param flushBytes bytes at which a flush is asked for
  * @param flushCommits commits at which a flush is asked for
- * @param maxBytes bytes at which writers wait, and are refused in the end
+ * @param maxBytes bytes at which writers wait, and are refused after a timeout
  * @param largeCommit the number of writes from which a commit gets a memtable of its own
  */
 public record MemTableLimits(long flushBytes, long flushCommits, long maxBytes, int largeCommit) {
-  /** From here on, filling a table takes longer than the commit lock should be held. */
+  /**
+   * The default number of writes from which a commit is large. From this number on, filling a
+   * memtable takes longer than the commit lock should be held.
+   */
   private static final int LARGE_COMMIT = 2_000;
 
-  /** Throws {@link IllegalArgumentException} unless a flush comes before the bound. */
+  /** Throws {@link IllegalArgumentException} unless the flush threshold is below the hard limit. */
   public MemTableLimits {
     if (flushBytes < 1 || flushCommits < 1 || maxBytes <= flushBytes || largeCommit < 1) {
       throw new IllegalArgumentException(

@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memtables at one moment. Immutable; the memtables in it continue growing.
  *
- * <p>A reader takes a view <em>before</em> it looks into the flushed versions: a memtable leaves
- * the view only after its versions can be read there, so that nothing is missed in between.
+ * <p>A reader takes a view <em>before</em> it looks into the flushed versions. Because a memtable
+ * leaves the view only after its versions can be read from the SST files, the reader misses no
+ * version.
  *
- * @param unflushed memtables that readers need, newest first; the first takes new commits
+ * @param unflushed memtables that readers need, newest first; the first memtable takes new commits
  * @param flushed flushed memtables, newest first, which only conflict checks still need
- * @param all both, newest first
+ * @param all the unflushed and the flushed memtables, newest first
  */
 public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, List<MemTable> all) {
   MemTableView(List<MemTable> unflushed, List<MemTable> retired) {
@@ -41,8 +42,8 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
   }
 
   /**
-   * Returns a view with a memtable that holds the newest commit, behind an active one that is
-   * empty.
+   * Returns a view in which a new, empty active memtable is followed by a memtable that holds the
+   * newest commit.
    */
   MemTableView insert(MemTable newest) {
     List<MemTable> memTables = new ArrayList<>(unflushed);
@@ -62,8 +63,8 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
   }
 
   /**
-   * Returns a view without the oldest immutable memtable; {@code nowFlushed} replaces the flushed
-   * ones.
+   * Returns a view without the oldest immutable memtable; {@code nowFlushed} replaces the list of
+   * flushed memtables.
    */
   MemTableView dropOldestImmutable(List<MemTable> nowFlushed) {
     return new MemTableView(
@@ -87,7 +88,7 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
     return null;
   }
 
-  /** Whether ranges were deleted that are not flushed. */
+  /** Whether any unflushed commit has deleted a range. */
   public boolean hasDeletedRanges() {
     for (int i = 0; i < unflushed.size(); i++) {
       if (!unflushed.get(i).deletedRanges().isEmpty()) {
@@ -99,7 +100,8 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
 
   /**
    * The first revision between {@code above} and {@code below}, both exclusive, at which {@code
-   * key} was deleted with a range, or 0. For a live version at {@code above}, that is its end.
+   * key} was deleted with a range, or 0. If the key had a value at {@code above}, that range delete
+   * ends the value.
    */
   public long firstRangeDelete(Key key, long above, long below) {
     for (int i = unflushed.size() - 1; i >= 0; i--) {
@@ -122,7 +124,8 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
   }
 
   /**
-   * Whether a flush may still write a version of {@code key}, its own or that of a deleted range.
+   * Whether a flush may still write a version of {@code key}, either for a write of the key or for
+   * a range delete that covers the key.
    */
   public boolean mayChange(Key key) {
     for (int i = 0; i < unflushed.size(); i++) {

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memtables of a store: every version that is not flushed, and, for conflict checks, those that
- * were flushed lately.
+ * The memtables of a store: every version that is not flushed, and, for conflict checks, the
+ * versions that were flushed recently.
  */
 public final class MemTables {
   /*
@@ -24,7 +24,10 @@ public final class MemTables {
    * to run again. That also covers a transaction that took its snapshot just before the drop and
    * registered just after it.
    */
-  /** The most unflushed memtables: a read may have to search the table of each. */
+  /**
+   * The maximum number of unflushed memtables. The number is limited because a read may have to
+   * search each memtable.
+   */
   private static final int MAX_UNFLUSHED = 24;
 
   private final ReentrantLock commitLock;
@@ -40,7 +43,10 @@ public final class MemTables {
   /** Replaced under the commit lock; read without it. */
   private volatile MemTableView view = MemTableView.empty();
 
-  /** Transactions below this snapshot cannot be checked. Only rises; written under the lock. */
+  /**
+   * Transactions with a snapshot below this revision cannot be checked for conflicts. The revision
+   * only rises, and is written under the commit lock.
+   */
   private volatile long conflictHorizon;
 
   /** Flushed memtables are dropped, oldest first, above this many estimated heap bytes. */
@@ -57,7 +63,7 @@ public final class MemTables {
     return view;
   }
 
-  /** The prefixes that the memtables had which were flushed since the start. */
+  /** The key prefixes of the memtables that were flushed since startup. */
   public FlushedPrefixes flushedPrefixes() {
     return flushedPrefixes;
   }
@@ -95,7 +101,7 @@ public final class MemTables {
     return 0;
   }
 
-  /** Whether one more memtable is acceptable for the speed of reads. */
+  /** Whether one more memtable can be added without making reads too slow. */
   public boolean mayInsert() {
     return view.unflushed().size() < MAX_UNFLUSHED;
   }
@@ -124,7 +130,7 @@ public final class MemTables {
     conflictHorizon = revision;
   }
 
-  /** Freezes the active memtable, unless it is empty, and returns the oldest immutable one. */
+  /** Freezes the active memtable, unless it is empty, and returns the oldest immutable memtable. */
   public @Nullable MemTable freeze() {
     commitLock.lock();
     try {
@@ -140,8 +146,8 @@ public final class MemTables {
   }
 
   /**
-   * Removes a flushed memtable from the view of readers. {@code oldestSnapshot} is the oldest that
-   * is still open.
+   * Removes a flushed memtable from the view of readers. {@code oldestSnapshot} is the oldest
+   * snapshot that is still open.
    */
   public void drop(MemTable flushed, long oldestSnapshot) {
     flushedPrefixes.add(flushed);
@@ -157,7 +163,7 @@ public final class MemTables {
     }
   }
 
-  /** Drops flushed memtables that no open transaction needs. Called now and then. */
+  /** Drops flushed memtables that no open transaction needs. Called periodically. */
   public void trim(long oldestSnapshot) {
     commitLock.lock();
     try {
@@ -227,8 +233,8 @@ public final class MemTables {
   }
 
   /**
-   * Whether a key of {@code range} was put above {@code snapshot}, visible or not yet. Also true if
-   * that is no longer known.
+   * Whether a key of {@code range} was put above {@code snapshot}, including commits that are not
+   * visible yet. Also returns true if the memtables no longer reach back to {@code snapshot}.
    */
   public boolean mayHavePut(KeyRange range, long snapshot) {
     MemTableView now = view; // before the horizon, which rises first
@@ -263,9 +269,9 @@ public final class MemTables {
   }
 
   /**
-   * Passes the records above {@code revision} that are still here to {@code take}, oldest first,
-   * until it returns false. Older ones may be gone: {@link LogRecord#previous} of the first one
-   * shows that.
+   * Passes the records above {@code revision} that are still in the memtables to {@code take},
+   * oldest first, until {@code take} returns false. Older records may have been dropped, which the
+   * caller can tell from {@link LogRecord#previous} of the first record.
    */
   public void forEachAfter(long revision, Predicate<LogRecord> take) {
     for (MemTable memTable : view.all().reversed()) {

@@ -11,8 +11,8 @@ final class Parallel {
   private Parallel() {}
 
   /**
-   * Runs {@code here} in this thread and {@code there} in another. Returns when both have ended,
-   * whatever happens; throws what {@code here} threw, or else what {@code there} did.
+   * Runs {@code here} on this thread and {@code there} on another thread. Always waits until both
+   * tasks have ended. Throws the exception of {@code here}, or else the exception of {@code there}.
    */
   static void run(Runnable here, Runnable there) {
     CompletableFuture<Void> other = CompletableFuture.runAsync(there, THREAD);

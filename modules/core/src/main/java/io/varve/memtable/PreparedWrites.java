@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a commit that has no place in the order yet. A large number of writes gets a
- * memtable of its own. It is filled here and only handed over under the commit lock, so that a bulk
- * load does not delay other commits.
+ * memtable of its own. That memtable is filled in advance, and only handed over under the commit
+ * lock, so that a bulk load does not delay other commits.
  *
  * @param changes the changes, in which keys may lack their revision
  * @param idempotencyRecords the idempotency records that are stored with them
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record PreparedWrites(
     WriteSet changes, List<IdempotencyRecord> idempotencyRecords, @Nullable MemTable memTable) {
   /**
-   * Prepares the changes of a commit. {@code large} writes or more, without deleted ranges and
-   * appended keys, get a memtable of their own.
+   * Prepares the changes of a commit. A commit with at least {@code large} writes gets its own
+   * memtable, unless the commit deletes ranges or appends keys.
    */
   public static PreparedWrites of(WriteSet changes, List<IdempotencyRecord> records, int large) {
     boolean isLarge =

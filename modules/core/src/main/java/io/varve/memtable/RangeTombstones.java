@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ranges that were deleted by the commits of one memtable. One thread at a time adds ranges;
- * any number read without a lock.
+ * any number of threads read without a lock.
  */
 final class RangeTombstones {
   /*
@@ -19,13 +19,16 @@ final class RangeTombstones {
    */
   private final ConcurrentNavigableMap<Key, Fragment> byStart = new ConcurrentSkipListMap<>();
 
-  /** Whether nothing was deleted, in which case reads pay for this check alone. */
+  /**
+   * Whether no range was deleted. In that case, this check is the only cost that range deletes add
+   * to a read.
+   */
   private volatile boolean isEmpty = true;
 
   /**
-   * Keys up to {@code end}, exclusive, or up to the last.
+   * A run of keys that ends before {@code end}, or is unbounded.
    *
-   * @param newest the tombstones of these deletes, newest first
+   * @param newest the tombstones of the deletes that cover these keys, newest first
    */
   private record Fragment(@Nullable Key end, VersionNode newest) {
     boolean reaches(Key key) {
@@ -38,8 +41,8 @@ final class RangeTombstones {
   }
 
   /**
-   * Adds a range, which must not be empty; {@code revision} must be above all before it. Returns
-   * the number of fragments that it added or replaced.
+   * Adds a range, which must not be empty; {@code revision} must be above all revisions that were
+   * added before. Returns the number of fragments that this call added or replaced.
    */
   int add(KeyRange range, long revision) {
     int fragments = 0;

@@ -4,8 +4,9 @@ import io.varve.model.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a key in a memtable, linked to the next older one there. Does not change once it
- * is published, so that a reader that has found the newest node can walk down without a lock.
+ * One version of a key in a memtable, linked to the next older version in that memtable. A node
+ * does not change once it is published, so that a reader that has found the newest node can walk
+ * down without a lock.
  */
 public final class VersionNode {
   /** Set before the node is published: at once, or by {@link MemTable#stamp}. */

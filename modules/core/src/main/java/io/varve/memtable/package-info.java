@@ -1,7 +1,7 @@
 /**
  * The MVCC memtable: the versions that are not flushed, in the heap. {@link
- * io.varve.memtable.MemTables} is the entry point. Knows nothing of where and how versions are
- * flushed.
+ * io.varve.memtable.MemTables} is the entry point. This package does not depend on where and how
+ * versions are flushed.
  */
 @NullMarked
 package io.varve.memtable;

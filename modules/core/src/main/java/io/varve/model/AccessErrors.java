@@ -19,7 +19,8 @@ public final class AccessErrors {
   public static StoreException revoked() {
     return StoreErrors.of(
         ErrorCode.UNAUTHENTICATED,
-        "The credentials have expired or were revoked during this call. Continue with" + " valid credentials.");
+        "The credentials have expired or were revoked during this call. Continue with"
+            + " valid credentials.");
   }
 
   /** The caller of a running call has lost a right. */
@@ -50,7 +51,8 @@ public final class AccessErrors {
   public static StoreException reservedForEtcd(Key prefix) {
     return StoreErrors.of(
         ErrorCode.RANGE_IS_RESERVED,
-        ("Keys with the prefix %s belong to the etcd API. Write them with an etcd" + " client, or bring back earlier values with a revert.")
+        ("Keys with the prefix %s belong to the etcd API. Write them with an etcd"
+                + " client, or bring back earlier values with a revert.")
             .formatted(prefix));
   }
 

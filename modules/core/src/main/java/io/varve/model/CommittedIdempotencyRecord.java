@@ -4,8 +4,8 @@ package io.varve.model;
  * An idempotency record with the revision and time of its commit.
  *
  * @param record the stored record
- * @param revision the revision of the commit that stored it; if that wrote nothing else, readers
- *     see the same state as at the previous revision
+ * @param revision the revision of the commit that stored it; if that commit wrote nothing else,
+ *     readers see the same state as at the previous revision
  * @param timeMs the time of that commit, in milliseconds since 1970
  */
 public record CommittedIdempotencyRecord(IdempotencyRecord record, long revision, long timeMs) {

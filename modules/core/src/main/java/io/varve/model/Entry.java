@@ -11,7 +11,10 @@ public record Entry(Key key, Value value, Revision revision) {
   /** Estimated heap bytes of an entry besides its key, its value and its content type. */
   private static final int OVERHEAD_BYTES = 200;
 
-  /** Estimated heap bytes of this entry, with the objects that make a response of it. */
+  /**
+   * Estimated heap bytes of this entry, including the objects that are needed to put the entry into
+   * a response.
+   */
   public long heapBytes() {
     return heapBytes(key, value);
   }

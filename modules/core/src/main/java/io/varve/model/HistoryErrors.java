@@ -33,7 +33,7 @@ public final class HistoryErrors {
         context("oldestRevision", oldest.value(), "oldestTime", oldestTime.toString()));
   }
 
-  /** The commits around {@code time} have the times of a wrong clock. */
+  /** The commits around {@code time} were timestamped by a wrong clock. */
   public static StoreException wrongClock(Instant time, Instant since, Instant until) {
     return StoreErrors.of(
         ErrorCode.REVISION_LOST,
@@ -61,12 +61,17 @@ public final class HistoryErrors {
         context("key", key.toString()));
   }
 
-  /** Returns the error of reading the states around a commit as that of taking it back. */
+  /**
+   * Converts an error from reading the states before and after a commit into the error of a revert
+   * of that commit.
+   */
   public static StoreException ofCommitToTakeBack(StoreException read) {
     return read.code() == ErrorCode.REVISION_PRUNED
         ? error(
             read.code(),
-            "The commit may have changed keys whose history at that revision is pruned or" + " erased. Nothing was reverted. To take back the keys that varve show lists, add" + " --whole, or set whole to true.",
+            "The commit may have changed keys whose history at that revision is pruned or"
+                + " erased. Nothing was reverted. To take back the keys that varve show lists, add"
+                + " --whole, or set whole to true.",
             read.context())
         : ofRevertTarget(read);
   }
@@ -75,7 +80,9 @@ public final class HistoryErrors {
   public static StoreException changedAfterCommit(Key key, Revision commit) {
     return error(
         ErrorCode.PRECONDITION_FAILED,
-        ("Commit %s cannot be taken back, because key %s has changed since. Nothing was" + " reverted. Take back the later commits of that key first, or revert the key to" + " a revision.")
+        ("Commit %s cannot be taken back, because key %s has changed since. Nothing was"
+                + " reverted. Take back the later commits of that key first, or revert the key to"
+                + " a revision.")
             .formatted(commit, key),
         context("key", key.toString()));
   }
@@ -84,7 +91,10 @@ public final class HistoryErrors {
   public static StoreException revertTooLarge(long keys, long bytes, long maxKeys, long maxBytes) {
     return error(
         ErrorCode.TRANSACTION_TOO_LARGE,
-        ("The revert would write %s keys and %s bytes; a transaction may write %s keys" + " and %s bytes. Nothing was reverted. Revert smaller ranges, as varve revert" + " --in-parts does. For a large commit, use --prefix, and --revision with the" + " revision before that commit.")
+        ("The revert would write %s keys and %s bytes; a transaction may write %s keys"
+                + " and %s bytes. Nothing was reverted. Revert smaller ranges, as varve revert"
+                + " --in-parts does. For a large commit, use --prefix, and --revision with the"
+                + " revision before that commit.")
             .formatted(keys, bytes, maxKeys, maxBytes),
         keys > maxKeys
             ? context("limit", maxKeys, "actual", keys)
@@ -92,8 +102,8 @@ public final class HistoryErrors {
   }
 
   /**
-   * Returns the error of a revert whose earlier state cannot be read. The remedy of a read, such as
-   * leaving out the time, would not fit.
+   * Returns the error of a revert whose earlier state cannot be read. The message is replaced
+   * because the remedy for a read, such as omitting the time, does not apply to a revert.
    */
   public static StoreException ofRevertTarget(StoreException read) {
     String detail =
@@ -103,7 +113,8 @@ public final class HistoryErrors {
                   + " Nothing was reverted. Revert to a later state, or restore a backup"
                   + " elsewhere and copy the keys from there.";
           case REVISION_IN_FUTURE ->
-              ("The target of the revert is in the future; the newest revision is %s. Revert" + " to an earlier state.")
+              ("The target of the revert is in the future; the newest revision is %s. Revert"
+                      + " to an earlier state.")
                   .formatted(read.context().get("current"));
           default -> null;
         };

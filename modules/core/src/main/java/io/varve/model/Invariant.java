@@ -17,7 +17,10 @@ public final class Invariant {
     }
   }
 
-  /** Like {@link #check(boolean, String)}, with two numbers that show what went wrong. */
+  /**
+   * Throws like {@link #check(boolean, String)}, and adds two numbers to the message that show what
+   * went wrong.
+   */
   public static void check(boolean holds, String message, long expected, long actual) {
     if (!holds) {
       throw new IllegalStateException(
@@ -25,7 +28,10 @@ public final class Invariant {
     }
   }
 
-  /** Like {@link #check(boolean, String)}, with context; never pass a value of the store. */
+  /**
+   * Throws like {@link #check(boolean, String)}, and adds context to the message. Never pass a
+   * stored value as context.
+   */
   public static void check(boolean holds, String message, @Nullable Object... context) {
     if (!holds) {
       throw new IllegalStateException(

@@ -29,8 +29,8 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * Returns the key with a copy of {@code bytes}. Throws {@code MALFORMED_REQUEST} if there are
-   * none.
+   * Returns the key with a copy of {@code bytes}. Throws {@code MALFORMED_REQUEST} if the array is
+   * empty.
    */
   public static Key copyOf(byte[] bytes) {
     return new Key(bytes.clone());
@@ -56,7 +56,10 @@ public final class Key implements Comparable<Key> {
     return bytes;
   }
 
-  /** The smallest key above this one: its bytes and one zero byte. */
+  /**
+   * Returns the smallest key that is greater than this key, which is this key followed by a zero
+   * byte.
+   */
   public Key successor() {
     return new Key(Arrays.copyOf(bytes, bytes.length + 1));
   }
@@ -67,7 +70,7 @@ public final class Key implements Comparable<Key> {
         && Arrays.mismatch(bytes, 0, prefix.bytes.length, prefix.bytes, 0, prefix.bytes.length) < 0;
   }
 
-  /** The text whose UTF-8 form these bytes are, or null if they are not valid UTF-8. */
+  /** Returns these bytes decoded as UTF-8, or null if the bytes are not valid UTF-8. */
   public @Nullable String utf8() {
     return Utf8.decode(bytes);
   }

@@ -69,7 +69,10 @@ public record KeyRange(@Nullable Key start, @Nullable Key end) {
         : new KeyRange(from, to);
   }
 
-  /** The keys of this range that follow {@code key}, which lies in it, in the order of a scan. */
+  /**
+   * Returns the part of this range that follows {@code key} in the order of a scan. {@code key}
+   * must lie in this range.
+   */
   public KeyRange after(Key key, boolean reverse) {
     return reverse ? new KeyRange(start, key) : new KeyRange(key.successor(), end);
   }

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of keys, stored as sorted ranges that neither touch nor overlap. So the set contains a
- * range of keys exactly if one of its ranges does. Immutable.
+ * A set of keys, stored as sorted ranges that neither touch nor overlap. The set therefore contains
+ * a range of keys if and only if one of its ranges contains that range. Immutable.
  *
  * @param ranges the ranges; sets of the same keys have equal ranges
  */

@@ -16,7 +16,8 @@ public final class MirrorErrors {
   public static StoreException overlapping(MirroredRange range, MirroredRange other) {
     return error(
         ErrorCode.RANGE_IS_MIRRORED,
-        ("The range of the mirror %s overlaps with the range of %s. Choose another" + " `into`, or detach that mirror.")
+        ("The range of the mirror %s overlaps with the range of %s. Choose another"
+                + " `into`, or detach that mirror.")
             .formatted(range.mirror(), other.mirror()),
         other.mirror());
   }
@@ -42,7 +43,9 @@ public final class MirrorErrors {
   public static StoreException detached(MirroredRange range) {
     return error(
         ErrorCode.RANGE_IS_MIRRORED,
-        ("The mirror %s was detached, and would replace the keys with the prefix %s." + " Remove the mirror from the settings, or call resync to let it replace these" + " keys.")
+        ("The mirror %s was detached, and would replace the keys with the prefix %s."
+                + " Remove the mirror from the settings, or call resync to let it replace these"
+                + " keys.")
             .formatted(range.mirror(), range.prefix()),
         range.mirror());
   }
@@ -50,7 +53,9 @@ public final class MirrorErrors {
   public static StoreException sourceReplaced(String mirror) {
     return error(
         ErrorCode.REVISION_LOST,
-        ("The source of the mirror %s was restored or replaced, and may lack keys that" + " this store has. Call resync to make the range equal to the source, or detach" + " to keep the keys.")
+        ("The source of the mirror %s was restored or replaced, and may lack keys that"
+                + " this store has. Call resync to make the range equal to the source, or detach"
+                + " to keep the keys.")
             .formatted(mirror),
         mirror);
   }

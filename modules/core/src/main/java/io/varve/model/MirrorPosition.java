@@ -21,19 +21,23 @@ import org.jspecify.annotations.Nullable;
  * @param timeMs when the source committed that revision, in milliseconds since 1970; 0 if not known
  * @param whole whether the range has exactly the state of that revision; false while it is being
  *     copied
- * @param origins the stores that the data passed through before, to detect cycles
+ * @param origins the stores through which the data has passed, to detect cycles
  */
 public record MirrorPosition(
     StoreId storeId, long revision, long timeMs, boolean whole, List<StoreId> origins) {
   /**
-   * The first half of the ids of positions; other idempotency records have a part of a hash there.
+   * The first half of the id of every mirror position. The ids of other idempotency records have a
+   * part of a hash in that place.
    */
   private static final long ID_PREFIX = 0x5641_5256_5359_4E43L;
 
   /** How long positions are retained. */
   public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
-  /** One array for all, so that two records of {@link #cleared} for one mirror are equal. */
+  /**
+   * A shared array, so that two records that {@link #cleared} returns for the same mirror are
+   * equal.
+   */
   private static final byte[] CLEARED = {};
 
   private static final int HEAD_BYTES = 3 * Long.BYTES + 1;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keys that end with the revision of the commit that wrote them, such as {@code
  * log/0000000000000913-000000}. The last six digits number the keys of one commit. If the prefix
- * has such a key that is not lower, for instance from another store, the new key is the one {@link
- * #after} it.
+ * already has a key of this form that is not lower than the new key, for instance a key copied from
+ * another store, the new key is computed from that key by {@link #after}.
  */
 public final class RevisionKey {
   /** The highest number of a key within a commit. */
@@ -89,7 +89,8 @@ public final class RevisionKey {
     }
     throw StoreErrors.malformed(
         "key",
-        "A key of this prefix ends with 9999999999999999-999999, so no key can be" + " generated after it. Use another prefix.");
+        "A key of this prefix ends with 9999999999999999-999999, so no key can be"
+            + " generated after it. Use another prefix.");
   }
 
   /** Formats a revision as in these keys. */

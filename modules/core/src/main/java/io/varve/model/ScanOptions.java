@@ -4,7 +4,8 @@ package io.varve.model;
  * The page size and order of a scan.
  *
  * @param limit most entries of a page, 1 or more
- * @param maxBytes bytes of keys and values after which a page ends; it may exceed them by one entry
+ * @param maxBytes bytes of keys and values after which a page ends; a page may exceed this limit by
+ *     one entry
  * @param reverse whether to scan from the highest key down
  * @param keysOnly whether to return empty values, which are not read and do not count toward {@code
  *     maxBytes}

@@ -9,15 +9,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the errors of reads, of administrative calls, and of the store's files. The others are in
- * {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors}, {@link HistoryErrors} and
- * {@link MirrorErrors}: no other class composes the message of a {@link StoreException}.
+ * Creates the errors of reads, of administrative calls, and of the store's files. The other errors
+ * are in {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors}, {@link
+ * HistoryErrors} and {@link MirrorErrors}. No other class composes the message of a {@link
+ * StoreException}.
  */
 public final class StoreErrors {
-  /** The context key of a remedy that is more specific than the one for the error code. */
+  /**
+   * The context key of a remedy that is more specific than the general remedy for the error code.
+   */
   public static final String REMEDY = "remedy";
 
-  /** The remedy for a store that can do without what it has lost. */
+  /** The remedy for a store that can continue without the data that it has lost. */
   public static final String ACCEPT_LOSS =
       "accept the loss with varve.recovery.accept-data-loss=true";
 
@@ -72,7 +75,8 @@ public final class StoreErrors {
   public static StoreException revisionPruned(Revision requested, Revision oldest) {
     return error(
         ErrorCode.REVISION_PRUNED,
-        ("Revision %s is pruned; the oldest revision that can be read without a hold is" + " %s. The history of a key may still list older versions.")
+        ("Revision %s is pruned; the oldest revision that can be read without a hold is"
+                + " %s. The history of a key may still list older versions.")
             .formatted(requested, oldest),
         context("requested", requested.value(), "oldestRevision", oldest.value()));
   }
@@ -152,7 +156,9 @@ public final class StoreErrors {
   public static StoreException timeLost(Revision from, Revision to) {
     return error(
         ErrorCode.REVISION_LOST,
-        ("The state at this time was lost in a crash or replaced by a restore, like all" + " revisions above %s up to %s. Read an earlier time, or a time after the" + " restart.")
+        ("The state at this time was lost in a crash or replaced by a restore, like all"
+                + " revisions above %s up to %s. Read an earlier time, or a time after the"
+                + " restart.")
             .formatted(from, to),
         context("lostAbove", from.value(), "lostUpTo", to.value()));
   }
@@ -168,7 +174,7 @@ public final class StoreErrors {
         ErrorCode.NOT_A_NUMBER, "Key " + key + " " + reason, Map.of("key", key.toString()));
   }
 
-  /** An addition would pass a bound of its request; {@code side} tells which one. */
+  /** An addition would pass a bound of its request; {@code side} tells which bound. */
   public static StoreException numberOutOfRange(Key key, String side, long bound) {
     return error(
         ErrorCode.NUMBER_OUT_OF_RANGE,
@@ -210,13 +216,16 @@ public final class StoreErrors {
   public static StoreException storeNotNamed() {
     return of(
         ErrorCode.PRECONDITION_REQUIRED,
-        "The request must name the store that it replaces, so that a late retry cannot" + " replace the restored store. Send the id from GET /v1/status as If-Match:" + " \"<store id>\", or in a JSON body as {\"storeId\":\"<store id>\"}.");
+        "The request must name the store that it replaces, so that a late retry cannot"
+            + " replace the restored store. Send the id from GET /v1/status as If-Match:"
+            + " \"<store id>\", or in a JSON body as {\"storeId\":\"<store id>\"}.");
   }
 
   public static StoreException otherStore(StoreId current) {
     return error(
         ErrorCode.PRECONDITION_FAILED,
-        ("The open store is %s, not the one that the request names. The store may have" + " been restored since. Read GET /v1/status before you retry.")
+        ("The open store is %s, not the one that the request names. The store may have"
+                + " been restored since. Read GET /v1/status before you retry.")
             .formatted(current),
         Map.of("currentStoreId", current.toString()));
   }
@@ -235,9 +244,7 @@ public final class StoreErrors {
             + " lost its revision. Create a new one.");
   }
 
-  /**
-   * The limit of holds is reached; {@code retryAfterMs} is the time until the first of them ends.
-   */
+  /** The limit of holds is reached; {@code retryAfterMs} is the time until the first hold ends. */
   public static StoreException tooManyHolds(long limit, long retryAfterMs) {
     return LimitErrors.tooManyRequests(
         "There are " + limit + " holds, which is the limit. Release one, or try again later.",
@@ -262,7 +269,8 @@ public final class StoreErrors {
   public static StoreException checkpointDamaged(String id, String problem) {
     return error(
         ErrorCode.CHECKPOINT_DAMAGED,
-        ("Checkpoint %s is damaged: %s Use another checkpoint. To see all problems," + " verify the damaged checkpoint.")
+        ("Checkpoint %s is damaged: %s Use another checkpoint. To see all problems,"
+                + " verify the damaged checkpoint.")
             .formatted(id, problem),
         Map.of("checkpoint", id));
   }
@@ -327,7 +335,8 @@ public final class StoreErrors {
   public static StoreException storeLocked(String directory, @Nullable Throwable cause) {
     return new StoreException(
         ErrorCode.STORE_LOCKED,
-        ("The store in %s is open in another process. Stop that process, or use another" + " varve.data-dir.")
+        ("The store in %s is open in another process. Stop that process, or use another"
+                + " varve.data-dir.")
             .formatted(directory),
         Map.of("directory", directory),
         cause);

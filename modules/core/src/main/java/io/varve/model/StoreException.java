@@ -7,16 +7,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports that the store has refused a request, or that a request has failed. Use {@link #code} to tell errors apart, because the wording of the message can change between versions. The message says what happened and what to do, and never contains a stored value.
+ * Reports that the store has refused a request, or that a request has failed. Use {@link #code} to
+ * tell errors apart, because the wording of the message can change between versions. The message
+ * says what happened and what to do, and never contains a stored value.
  *
- * <p>Only the error factories of this package create instances, so that the wording of the messages stays in one place.
+ * <p>Only the error factories of this package create instances, so that the wording of the messages
+ * stays in one place.
  */
 public final class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-/**
- * The codes whose messages {@link #detail} clears of file paths. The messages of other codes are left unchanged, because they may quote keys that look like paths.
- */
+  /**
+   * The codes whose messages {@link #detail} clears of file paths. The messages of other codes are
+   * left unchanged, because they may quote keys that look like paths.
+   */
   private static final Set<ErrorCode> ABOUT_FILES =
       Set.of(
           ErrorCode.STORAGE_IO,
@@ -36,23 +40,25 @@ public final class StoreException extends RuntimeException {
     this.context = Collections.unmodifiableMap(new LinkedHashMap<>(context));
   }
 
-/**
- * Returns the code that identifies the kind of error.
- */
+  /** Returns the code that identifies the kind of error. */
   public ErrorCode code() {
     return code;
   }
 
-/**
- * Returns machine-readable facts about the error, such as {@code limit} and {@code actual}. The map is unmodifiable, and its entries have a fixed order. The entry {@code outcome=unknown} means that the failed write may have taken effect. The HTTP API includes the entries that it documents in its error responses.
- */
+  /**
+   * Returns machine-readable facts about the error, such as {@code limit} and {@code actual}. The
+   * map is unmodifiable, and its entries have a fixed order. The entry {@code outcome=unknown}
+   * means that the failed write may have taken effect. The HTTP API includes the entries that it
+   * documents in its error responses.
+   */
   public Map<String, Object> context() {
     return context;
   }
 
-/**
- * Returns the message in a form that is safe to send to a remote client. Unlike {@link #getMessage}, the result does not reveal the directories of the store.
- */
+  /**
+   * Returns the message in a form that is safe to send to a remote client. Unlike {@link
+   * #getMessage}, the result does not reveal the directories of the store.
+   */
   public String detail() {
     return ABOUT_FILES.contains(code) ? PathRedactor.removeFrom(message()) : message();
   }
@@ -62,9 +68,11 @@ public final class StoreException extends RuntimeException {
     return message == null ? code.title() : message;
   }
 
-/**
- * Returns a copy of this error whose context contains {@code outcome=unknown}. The store uses the copy for a call that may have taken effect, because a client assumes that it can safely repeat a call after HTTP status 503 without this entry.
- */
+  /**
+   * Returns a copy of this error whose context contains {@code outcome=unknown}. The store uses the
+   * copy for a call that may have taken effect, because a client assumes that it can safely repeat
+   * a call after HTTP status 503 without this entry.
+   */
   public StoreException withUnknownOutcome() {
     Map<String, Object> marked = new LinkedHashMap<>(context);
     marked.put("outcome", "unknown");

@@ -63,7 +63,8 @@ public final class TransactionErrors {
   public static StoreException savepointNotFound(int savepoint) {
     return StoreErrors.of(
         ErrorCode.NOT_FOUND,
-        ("The transaction has no savepoint %s. A rollback to a savepoint removes all" + " later savepoints.")
+        ("The transaction has no savepoint %s. A rollback to a savepoint removes all"
+                + " later savepoints.")
             .formatted(savepoint));
   }
 
@@ -101,7 +102,9 @@ public final class TransactionErrors {
         Map.of("storeAgeMs", storeAgeMs));
   }
 
-  /** A duplicate of a call that the state of the keys has refused. */
+  /**
+   * A call was repeated after its first attempt had been refused because of the state of the keys.
+   */
   public static StoreException callRefusedBefore() {
     return StoreErrors.of(
         ErrorCode.CALL_FINISHED,
@@ -109,11 +112,14 @@ public final class TransactionErrors {
             + " the next sequence number.");
   }
 
-  /** A duplicate of a call whose record a later call has replaced. */
+  /**
+   * A call was repeated after a later call of the same slot had replaced its idempotency record.
+   */
   public static StoreException callSuperseded(long sequence, long latest) {
     return StoreErrors.of(
             ErrorCode.CALL_FINISHED,
-            ("Call %s does not run, because its slot has already been used for call %s. Use" + " a slot for one call at a time.")
+            ("Call %s does not run, because its slot has already been used for call %s. Use"
+                    + " a slot for one call at a time.")
                 .formatted(sequence, latest))
         .withUnknownOutcome();
   }
@@ -122,7 +128,8 @@ public final class TransactionErrors {
   public static StoreException wrongStep(long step, long next) {
     return StoreErrors.of(
         ErrorCode.WRONG_STEP,
-        ("This is step %s of the transaction, but step %s is next: a request was" + " duplicated or delayed in transit. Roll the transaction back, and run it again.")
+        ("This is step %s of the transaction, but step %s is next: a request was"
+                + " duplicated or delayed in transit. Roll the transaction back, and run it again.")
             .formatted(step, next));
   }
 
@@ -152,7 +159,7 @@ public final class TransactionErrors {
 
   /**
    * The limit of idempotency records is reached; {@code retryAfterMs} is the time until the first
-   * one expires.
+   * record expires.
    */
   public static StoreException tooManyIdempotencyRecords(
       long count, long bytes, long retryAfterMs) {
@@ -169,7 +176,7 @@ public final class TransactionErrors {
             "idempotencyRecords", count, "idempotencyBytes", bytes, "retryAfterMs", retryAfterMs));
   }
 
-  /** A commit that is not tried again has conflicted. */
+  /** A commit has conflicted, and is not retried. */
   public static StoreException conflict(String detail, List<?> conflicts) {
     return error(ErrorCode.TRANSACTION_CONFLICT, detail, Map.of("conflicts", conflicts));
   }
@@ -182,7 +189,10 @@ public final class TransactionErrors {
         context("conflicts", conflicts, "attempts", attempts));
   }
 
-  /** A conflict ended an interactive transaction: it can be run again, but not committed. */
+  /**
+   * A conflict has ended an interactive transaction. The client can run the transaction again from
+   * the start, but cannot repeat the commit.
+   */
   public static StoreException endedByConflict(String detail, List<?> conflicts) {
     return error(
         ErrorCode.TRANSACTION_CONFLICT,

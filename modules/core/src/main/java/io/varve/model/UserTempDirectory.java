@@ -12,8 +12,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * The directory {@code varve-<user>} for temporary files that all processes of a user share. Files
- * of a single process would be left behind each time one is killed.
+ * The directory {@code varve-<user>} for temporary files that all processes of a user share. The
+ * files are shared because per-process files would be left behind whenever a process is killed.
  */
 public final class UserTempDirectory {
   private static final Set<PosixFilePermission> OWNER_ONLY =
@@ -34,7 +34,7 @@ public final class UserTempDirectory {
 
   /**
    * Creates the directory if it is missing. Throws if it is not a directory, or if it belongs to or
-   * is accessible to other users: any user may have created it first.
+   * is accessible to other users, because any user may have created the directory first.
    */
   public static void make(Path directory) throws IOException {
     try {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A transaction, its log record and the memtables share one array, which must not be changed.
  * The read cache, the log files and the SST files hold copies.
  *
- * <p>In commits and stored versions, a value may be a {@link #renewal}. Reads never return one.
+ * <p>In commits and stored versions, a value may be a {@link #renewal}. Reads never return a
+ * renewal.
  */
 public final class Value {
   /** The longest content type, in characters. */
@@ -83,8 +84,8 @@ public final class Value {
   }
 
   /**
-   * Returns a renewal: it stands for the value that the same key got at {@code renewedRevision},
-   * with another expiry. It has neither bytes nor a content type of its own.
+   * Returns a renewal, which stands for the value that the same key got at {@code renewedRevision},
+   * but with another expiry. A renewal has neither bytes nor a content type of its own.
    */
   public static Value renewal(long renewedRevision, long expiresAtMs) {
     Invariant.check(renewedRevision > 0, "a renewal names a revision");
@@ -101,8 +102,8 @@ public final class Value {
   }
 
   /**
-   * Returns this value with another expiry. When it is reached, the store deletes the key unless it
-   * was written again.
+   * Returns this value with another expiry. When the expiry is reached, the store deletes the key
+   * unless the key was written again.
    *
    * @param expiresAtMs the expiry in milliseconds since 1970, 1 or more, or {@link #NEVER}
    */
@@ -116,12 +117,15 @@ public final class Value {
     return expiresAtMs;
   }
 
-  /** Whether this value has expired at {@code timeMs}. None has at {@link #NEVER}. */
+  /**
+   * Whether this value has expired at {@code timeMs}. No value has expired if {@code timeMs} is
+   * {@link #NEVER}.
+   */
   public boolean isExpiredAt(long timeMs) {
     return expiresAtMs != NEVER && expiresAtMs <= timeMs;
   }
 
-  /** Returns an empty value with the expiry of this one. */
+  /** Returns an empty value with the same expiry as this value. */
   public Value expiryOnly() {
     return expiresAtMs == NEVER ? EMPTY : EMPTY.expiringAt(expiresAtMs);
   }
@@ -142,7 +146,7 @@ public final class Value {
     return contentType;
   }
 
-  /** The text whose UTF-8 form these bytes are, or null if they are not valid UTF-8. */
+  /** Returns these bytes decoded as UTF-8, or null if the bytes are not valid UTF-8. */
   public @Nullable String utf8() {
     return Key.Utf8.decode(array());
   }

@@ -4,10 +4,10 @@ import io.varve.model.Revision;
 import io.varve.model.StoreId;
 
 /**
- * What a checkpoint of a store holds.
+ * Describes the content of a checkpoint.
  *
  * @param storeId the store it was made of
- * @param revision everything up to here is in its SST files
+ * @param revision all commits up to this revision are in the checkpoint's SST files
  * @param ceiling no revision above this had been reserved
  * @param formatVersion the version of the on-disk format
  */

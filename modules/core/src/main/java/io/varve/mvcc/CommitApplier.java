@@ -8,9 +8,9 @@ import io.varve.memtable.MemTables;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Applies log records to a store, in order. Stores that apply the same log hold the same data. A
- * start applies the records that are not flushed, and a follower those of its leader. Used by one
- * thread at a time.
+ * Applies log records to a store, in order. Stores that apply the same log hold the same data. At
+ * startup, a store applies the records that are not flushed. A follower also applies the records of
+ * its leader. Used by one thread at a time.
  */
 record CommitApplier(
     ReentrantLock commitLock,

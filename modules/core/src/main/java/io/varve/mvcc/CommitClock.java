@@ -5,7 +5,8 @@ import java.time.InstantSource;
 
 /**
  * A clock that shows the time of the newest commit. Stores of a cluster that have the same commits
- * agree on it, whatever their own clocks say. Written under the commit lock, read by all.
+ * agree on it, whatever their own clocks say. Written under the commit lock, and read by any
+ * thread.
  */
 final class CommitClock implements InstantSource {
   private volatile long timeMs;

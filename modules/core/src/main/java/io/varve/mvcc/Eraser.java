@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders erasures, and removes what they name from the database and the commit log of one store.
- * Thread-safe; one thread at a time calls {@link #advance}. See ADR 40.
+ * Orders erasures, and removes the erased versions from the database and the commit log of one
+ * store. Thread-safe; one thread at a time calls {@link #advance}. See ADR 40.
  */
 public final class Eraser {
   /*
@@ -56,10 +56,13 @@ public final class Eraser {
   private final @Nullable BackupPin backup;
   private final long newestAtStart;
 
-  /** For each erasure that snapshots have held back, the revisions that were in use then. */
+  /**
+   * For each erasure that is delayed by open snapshots, the revisions that were in use when the
+   * erasure was last attempted.
+   */
   private final Map<Erasure, long[]> heldBack = new HashMap<>();
 
-  /** The erasures that have passed all steps, while an earlier one has not. */
+  /** The erasures that have passed all steps, while an earlier erasure has not. */
   private final Set<Erasure> purged = new HashSet<>();
 
   private @Nullable Purge running;
@@ -67,14 +70,15 @@ public final class Eraser {
   /** Removes the values of some keys from the content of an idempotency record. */
   public interface Redaction {
     /**
-     * Returns content of the same length without these values, or {@code content} if it has none.
+     * Returns content of the same length without the values of these keys, or {@code content}
+     * itself if it contains no such value.
      */
     byte[] apply(byte[] content, KeyRanges keys);
   }
 
   /**
-   * Erasures after step 3: the log is to be trimmed up to {@code sealed}, and {@code files} are to
-   * go.
+   * Erasures that have passed step 3. The log must still be trimmed up to {@code sealed}, and
+   * {@code files} must still be deleted.
    */
   private record Purge(List<Erasure> erasures, long sealed, Set<String> files) {}
 
@@ -98,9 +102,9 @@ public final class Eraser {
   }
 
   /**
-   * Orders the erasure of all versions in {@code range} that are superseded now, and returns it
-   * once the order is durable. Throws what a commit throws, and {@code STORE_UNAVAILABLE} on a
-   * follower.
+   * Orders the erasure of all versions in {@code range} that are superseded now, and returns the
+   * erasure once the order is durable. Throws the same errors as a commit, and {@code
+   * STORE_UNAVAILABLE} on a follower.
    */
   public Erasure order(KeyRange range) {
     long upTo = store.visible().value();
@@ -129,14 +133,17 @@ public final class Eraser {
     return table.list().stream().filter(erasure -> erasure.revision() <= flushed).toList();
   }
 
-  /** The revision of the erasure up to which neither the database nor the commit log has a copy. */
+  /**
+   * The revision of the newest erasure whose data is in neither the database nor the commit log.
+   */
   public long erasedTo() {
     // The database may be a copy from another node, beside an older log.
     return Math.min(table.erasedTo(), store.commitLog().bounds().base());
   }
 
   /**
-   * Takes every step that is possible now, which may take long. Returns what the rest waits for.
+   * Takes every step that is possible now, which may take long. Returns the obstacles that the
+   * remaining steps wait for.
    */
   public List<Erasure.Obstacle> advance(Redaction redaction) {
     long erasedTo = erasedTo();
@@ -178,7 +185,10 @@ public final class Eraser {
     }
   }
 
-  /** Scans the range again only after one of the snapshots that held it back has ended. */
+  /**
+   * Removes the versions that an erasure covers. If open snapshots have prevented a complete
+   * removal, the range is scanned again only after one of those snapshots has ended.
+   */
   private boolean removeVersions(Erasure erasure) {
     long[] held =
         LongStream.of(registry.held().in(erasure.range()))
@@ -206,7 +216,8 @@ public final class Eraser {
             .map(Eraser::obstacleOf)
             .toList();
     String reader =
-        "An open transaction or scan still reads an older revision. That reader ends at" + " its timeout, at the latest.";
+        "An open transaction or scan still reads an older revision. That reader ends at"
+            + " its timeout, at the latest.";
     return holds.isEmpty()
         ? Stream.of(new Erasure.Obstacle(Erasure.Obstacle.Kind.READER, null, reader))
         : holds.stream();
@@ -236,7 +247,10 @@ public final class Eraser {
     return new Purge(erasures, sealed, new HashSet<>(storage.unlistedFiles()));
   }
 
-  /** Returns what keeps a replaced file on the disk, or null if all are gone. */
+  /**
+   * Deletes the replaced files. Returns the obstacle that keeps a replaced file on the disk, or
+   * null if all files are deleted.
+   */
   private Erasure.@Nullable Obstacle deleteFiles(Purge purge) {
     if (backup != null && !backup.isUploaded(store.storeId(), purge.sealed)) {
       return new Erasure.Obstacle(
@@ -254,7 +268,8 @@ public final class Eraser {
     purge.files.retainAll(storage.unlistedFiles());
     return log.bounds().base() < purge.sealed || log.hasTrimmedFiles() || !purge.files.isEmpty()
         ? Erasure.Obstacle.work(
-            "Replaced files are being deleted. A scan or a watch may still be reading such" + " a file.")
+            "Replaced files are being deleted. A scan or a watch may still be reading such"
+                + " a file.")
         : null;
   }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the events of a log on to the store that is created over it later, and remembers the
- * damage that readers have met. Thread-safe.
+ * Passes the events of a log on to the store that is later created on top of the log, and remembers
+ * the damage that readers have met. Thread-safe.
  */
 final class LogEventForwarder implements LogListener {
   private final MvccListener listener;
@@ -38,7 +38,8 @@ final class LogEventForwarder implements LogListener {
   }
 
   /**
-   * Asks for a flush: the heap has the only intact copy of a damaged record that is not flushed.
+   * Requests a flush, because the heap has the only intact copy of a damaged record that is not
+   * flushed yet.
    */
   @Override
   public void damaged(String segment, long after, long upTo) {

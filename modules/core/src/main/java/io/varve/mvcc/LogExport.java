@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The log of an open store as a backup needs it: all kinds of records, and only durable ones.
- * Thread-safe.
+ * The view of an open store's log that a backup reads. The view includes records of all kinds, but
+ * only durable records. Thread-safe.
  */
 public final class LogExport {
   private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
@@ -37,9 +37,10 @@ public final class LogExport {
   }
 
   /**
-   * Makes every record that was ordered before this call durable, also with the log off. Returns
-   * the time in ms since 1970 up to which {@link #newest} then includes all records. Throws {@code
-   * STORE_UNAVAILABLE} if the store takes no writes, or the records do not become visible in time.
+   * Makes every record that was ordered before this call durable, even if the commit log is turned
+   * off. Returns the time in ms since 1970 up to which {@link #newest} then includes all records.
+   * Throws {@code STORE_UNAVAILABLE} if the store takes no writes, or the records do not become
+   * visible in time.
    */
   public long sync() throws InterruptedException {
     long upToMs = store.clock().millis() - 1; // a later record may share this millisecond
@@ -57,7 +58,10 @@ public final class LogExport {
     return upToMs;
   }
 
-  /** The newest revision that is durable; in a cluster, committed. */
+  /**
+   * The newest durable revision. In a cluster, this is the newest revision that the cluster has
+   * committed.
+   */
   public long newest() {
     return store.commitReader().newest();
   }
@@ -77,12 +81,15 @@ public final class LogExport {
     return store.commitLog().readAfter(revision);
   }
 
-  /** The revisions that a crash or a restore has taken back; no record tells of them. */
+  /**
+   * The revisions that were lost in a crash or discarded by a restore. The log has no record of
+   * these losses.
+   */
   public List<LostRevisionTable.Loss> losses() {
     return lost.losses();
   }
 
-  /** The periods whose commits a wrong clock has dated. */
+  /** The periods whose commits were timestamped by a wrong clock. */
   public List<ClockError> clockErrors() {
     return clockErrors;
   }

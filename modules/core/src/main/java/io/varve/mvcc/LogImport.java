@@ -12,12 +12,15 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Applies records from a backup to the copy of a checkpoint, the way a follower applies those of
- * its leader: it writes no record of its own, and expires and prunes nothing by the clock. Used by
- * one thread.
+ * Applies records from a backup to the copy of a checkpoint, in the way that a follower applies the
+ * records of its leader. The import writes no record of its own, and neither expires nor prunes
+ * anything based on the clock. Used by one thread.
  */
 public final class LogImport implements AutoCloseable {
-  /** Small, because the store that is to be replaced may run in the same heap. */
+  /**
+   * The memtable limits, which are small because the store that is to be replaced may run in the
+   * same heap.
+   */
   private static final MemTableLimits LIMITS = new MemTableLimits(16 << 20, 1_000_000, 32 << 20);
 
   private static final long CACHE_BYTES = 1 << 20;
@@ -27,7 +30,8 @@ public final class LogImport implements AutoCloseable {
   private final Replica replica;
 
   /**
-   * Opens {@code copy}, which is closed with this object, or if this throws.
+   * Opens {@code copy}. The copy is closed when this object is closed, or if this constructor
+   * throws.
    *
    * @param scratch a directory for files that are of no use afterwards
    */
@@ -50,14 +54,14 @@ public final class LogImport implements AutoCloseable {
     replica = store.replica();
   }
 
-  /** Applies the record that follows the last one. */
+  /** Applies the record that follows the last applied record. */
   public void apply(LogRecord logged) {
     replica.apply(List.of(logged));
   }
 
   /**
-   * Removes the versions that erasures among the records name, so that the restored store never
-   * serves them.
+   * Removes the versions that the imported erasure records cover, so that the restored store never
+   * serves these versions.
    */
   public void removeErasedVersions() {
     store.eraser().removePendingVersions();

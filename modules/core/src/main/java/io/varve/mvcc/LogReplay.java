@@ -14,9 +14,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the records above the flushed revision when a store is opened: those of the log, then
- * those that are only in the heap of the previous store. With the log off, visible commits that
- * were not flushed are nowhere else. Used once, by one thread.
+ * Applies the records above the flushed revision when a store is opened: first the records of the
+ * log, and then the records that are only in the heap of the previous instance of the store. With
+ * the log turned off, that heap is the only place that has the visible commits that were not
+ * flushed. Used once, by one thread.
  */
 final class LogReplay {
   private final CommitLog log;
@@ -72,8 +73,8 @@ final class LogReplay {
   }
 
   /**
-   * Flushes the memtables only if they are large: no request waits for the first flush after the
-   * start.
+   * Flushes the memtables only if they are large, so that requests need not wait for a flush at
+   * startup.
    */
   private void flushIfLarge() {
     if (state.isLive() && memTables.view().bytes() >= flushThresholdBytes) {
@@ -81,7 +82,10 @@ final class LogReplay {
     }
   }
 
-  /** Writes a record that was carried over to the log, and then applies it. */
+  /**
+   * Writes a record from the previous instance of the store to the log, and then applies the
+   * record.
+   */
   private void takeOver(LogRecord carried) {
     if (carried.previous() != watermarks.visible()) {
       throw StoreErrors.corrupted(

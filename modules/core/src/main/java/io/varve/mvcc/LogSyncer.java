@@ -21,8 +21,8 @@ record LogSyncer(
   }
 
   /**
-   * Puts every record up to {@code revision} on stable storage here, even if other stores of the
-   * cluster have it on theirs: a flush must not outrun the log of its own store.
+   * Syncs every record up to {@code revision} on this node, even if other nodes of the cluster have
+   * already synced the record, because a flush must not get ahead of the local log.
    */
   void syncLocally(long revision) {
     if (revision > log.bounds().durable()) {
@@ -35,7 +35,10 @@ record LogSyncer(
     }
   }
 
-  /** Notes the durable revision in the file SYNCED, if it moved. One thread at a time. */
+  /**
+   * Notes the durable revision in the file SYNCED, if the revision has risen. Called by one thread
+   * at a time.
+   */
   void recordSyncedRevision() {
     state.requireLive();
     try {

@@ -12,11 +12,13 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The state of retention that the log has led to. Thread-safe. */
+/** Tracks the state of retention that results from the records of the log. Thread-safe. */
 final class LoggedRetention {
   private final Watermarks watermarks;
 
-  /** By the revisions of their records: the state in force, and those that are not visible yet. */
+  /**
+   * The state in force and the states that are not visible yet, by the revisions of their records.
+   */
   private final NavigableMap<Long, RetentionState> states = new TreeMap<>();
 
   private volatile long lastCommit;

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs flush and prune, and keeps them from running at the same time as each other, a checkpoint,
- * or the closing of the store. Thread-safe. Lock order: prune lock, step lock, commit lock.
+ * Runs flushes and prunes, and ensures that a flush or a step of a prune does not overlap with
+ * another flush or step, with a checkpoint, or with the closing of the store. Thread-safe. Lock
+ * order: prune lock, step lock, commit lock.
  */
 final class MaintenanceCoordinator {
   private static final Logger logger = LoggerFactory.getLogger(MaintenanceCoordinator.class);
@@ -85,8 +86,8 @@ final class MaintenanceCoordinator {
   }
 
   /**
-   * Waits until {@code revision} is visible and on stable storage in the log: ingested files are
-   * durable at once and must not outrun it.
+   * Waits until {@code revision} is visible and is on stable storage in the log. The wait is needed
+   * because ingested files are durable at once, and must not get ahead of the log.
    */
   private void prepareFlush(long revision) {
     awaitVisible(revision);
@@ -110,8 +111,8 @@ final class MaintenanceCoordinator {
   }
 
   /**
-   * Removes versions that are no longer needed, and old log records. Lets flushes go first between
-   * its steps.
+   * Removes versions that are no longer needed, and old log records. A waiting flush may run
+   * between two steps of the prune.
    */
   PruneResult prune(PruneRequest request) {
     state.requireLive();
@@ -128,13 +129,19 @@ final class MaintenanceCoordinator {
     }
   }
 
-  /** The newest file of the log is never trimmed, and a watch would get pruned values from it. */
+  /**
+   * Starts a new log file, because the newest file of the log is never trimmed, and a watch could
+   * otherwise read pruned values from that file.
+   */
   private void sealLog() {
     try {
       var _ = log.local().seal();
       var _ = flush();
     } catch (StoreException e) { // a prune must work on a full disk; it is then not complete
-      logger.warn("Cannot trim the newest file of the commit log, so a watch may still replay pruned" + " values. {}", e.getMessage());
+      logger.warn(
+          "Cannot trim the newest file of the commit log, so a watch may still replay pruned"
+              + " values. {}",
+          e.getMessage());
     }
   }
 
@@ -151,7 +158,8 @@ final class MaintenanceCoordinator {
   }
 
   /**
-   * Removes the versions that an erasure names, as a prune does. Returns false if some are held.
+   * Removes the versions that an erasure covers, in the same way as a prune. Returns false if open
+   * snapshots or holds still protect some versions.
    */
   boolean erase(Erasure erasure) {
     pruneLock.lock();

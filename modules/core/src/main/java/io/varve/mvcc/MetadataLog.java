@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the state that readers see besides keys: holds, the secret of page tokens, the mirrored
+ * Changes the metadata that is visible to readers: holds, the secret of page tokens, the mirrored
  * ranges, and the retention in force. Thread-safe.
  */
 final class MetadataLog {
@@ -71,7 +71,10 @@ final class MetadataLog {
     }
   }
 
-  /** Waits until a change survives a power failure. If this throws, that is not known. */
+  /**
+   * Waits until a change survives a power failure. If this throws, it is unknown whether the change
+   * is durable.
+   */
   void awaitDurable(CommitTicket change) {
     if (!change.await()) {
       throw TransactionErrors.unknownOutcome(change.cause());
@@ -80,9 +83,10 @@ final class MetadataLog {
   }
 
   /**
-   * Makes a change; durable when this returns. Before the first record it is written to {@code
-   * meta} directly, so that the first commit of a new store has revision 1. A store of a cluster
-   * always writes the record, since the others would miss the change.
+   * Makes a change, which is durable when this method returns. If the log has no record yet, the
+   * change is written directly to {@code meta}, so that the first commit of a new store has
+   * revision 1. A store of a cluster always writes a record, because the other nodes would
+   * otherwise miss the change.
    */
   void write(MetadataChange change) {
     if (commits.lastOrdered() == 0 && !isReplica) {

@@ -16,15 +16,15 @@ import java.time.Duration;
  * Settings of an {@link MvccStore}.
  *
  * @param directory where the file SYNCED lives; the parent of the engine's own directory
- * @param durability what an acknowledged commit has survived
+ * @param durability the durability level of acknowledged commits
  * @param memTableLimits how large unflushed data may grow
  * @param cacheMaxBytes heap bytes of the read cache
- * @param retention what is set about which superseded versions stay
+ * @param retention the settings that decide which superseded versions are kept
  * @param log how much of the log stays
  * @param acceptDataLoss open for writing although synced commits are missing
  * @param idempotencyLimits how many idempotency records may be stored
  * @param holds how many revisions may be held, and for how long
- * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
+ * @param revisionBlock revisions reserved at a time; a crash may skip up to this many revisions
  * @param logs the location and replication of the commit log
  * @param temporaryKeys the keys that keep-versions does not retain once they are deleted
  */
@@ -87,7 +87,7 @@ public record MvccSettings(
         REVISION_BLOCK);
   }
 
-  /** Whether the store is that of a node in a cluster. */
+  /** Whether the store belongs to a node of a cluster. */
   boolean isReplica() {
     return logs.replication() != null;
   }

@@ -34,9 +34,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A multi-version key-value store over one storage engine and one log: reads the state at any
- * retained revision, and flushes, prunes and copies itself. Commits go through {@link #commits()}.
- * {@link MvccStoreFactory} opens a store.
+ * A multi-version key-value store over one storage engine and one log. The store reads the state at
+ * any retained revision, and performs flushes, prunes and checkpoints. Commits go through {@link
+ * #commits()}. {@link MvccStoreFactory} opens a store.
  *
  * <p>Thread-safe. Lock order: pruning, maintenance, commit lock, the engine.
  */
@@ -58,7 +58,7 @@ public final class MvccStore implements AutoCloseable {
   private final KeyCounter keyCounter;
   private final Supplier<@Nullable ReopenState> reopenState;
 
-  /** Creates a store of parts that are recovered. */
+  /** Creates a store from parts that have already been recovered. */
   MvccStore(StoreParts parts, Supplier<@Nullable ReopenState> reopenState) {
     this.parts = parts;
     this.reopenState = reopenState;
@@ -101,24 +101,28 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * The state after every ordered commit, visible or not. Only for a transaction that will commit:
-   * what it reads may still be lost, but then so is the transaction. Nothing read here may be sent
-   * to a client before {@link #awaitVisible}. Once writes are refused, what is ordered and not
-   * visible never will be, so this is the newest visible state.
+   * Opens a snapshot of the state after every ordered commit, including commits that are not
+   * visible yet. Only a transaction that will commit may use such a snapshot: the data that it
+   * reads may still be lost, but then the transaction is lost too. Nothing read from the snapshot
+   * may be sent to a client before {@link #awaitVisible} has returned. Once the store refuses
+   * writes, the snapshot shows the newest visible state, because the remaining ordered commits will
+   * never become visible.
    */
   public Snapshot snapshotOfOrdered() {
     return snapshots.ofOrdered();
   }
 
   /**
-   * Like {@link #snapshotAt(Revision)}, but only the reads of the snapshot throw REVISION_PRUNED.
+   * Opens a snapshot like {@link #snapshotAt(Revision)}, even if the revision is pruned. The reads
+   * of the snapshot then throw REVISION_PRUNED.
    */
   public Snapshot snapshotEvenIfPruned(Revision revision) {
     return snapshots.at(revision);
   }
 
   /**
-   * Like {@link #snapshotAt(Instant)}, but only the reads of the snapshot throw REVISION_PRUNED.
+   * Opens a snapshot like {@link #snapshotAt(Instant)}, even if the time is pruned. The reads of
+   * the snapshot then throw REVISION_PRUNED.
    */
   public Snapshot snapshotEvenIfPruned(Instant time) {
     return snapshots.at(time);
@@ -134,7 +138,7 @@ public final class MvccStore implements AutoCloseable {
 
   /**
    * The state after the last commit at or before {@code time}. Throws REVISION_IN_FUTURE,
-   * REVISION_PRUNED, or REVISION_LOST if a crash or a restore took back what was visible then.
+   * REVISION_PRUNED, or REVISION_LOST if a crash or a restore has discarded the state of that time.
    */
   public Snapshot snapshotAt(Instant time) {
     return snapshots.at(time).requireAnyExact();
@@ -150,8 +154,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Computes the digest of what readers see at {@code revision}, which stays readable meanwhile.
-   * Throws what {@link #snapshotAt(Revision)} and a scan throw.
+   * Computes the digest of the state at {@code revision}, which stays readable during the
+   * computation. Throws the same errors as {@link #snapshotAt(Revision)} and as a scan.
    *
    * @param afterPage called after each page of keys; may throw to end the computation
    */
@@ -161,7 +165,7 @@ public final class MvccStore implements AutoCloseable {
     }
   }
 
-  /** The commits that survive any crash, in order. */
+  /** Returns the reader of the durable commits. */
   public CommitReader commitReader() {
     return parts.commitReader;
   }
@@ -182,8 +186,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Counts the visible revisions above {@code revision} that are not flushed. Their difference
-   * would be too large, since revisions have gaps.
+   * Counts the visible revisions above {@code revision} that are not flushed. Subtracting the two
+   * revisions would overstate the count, because revisions have gaps.
    */
   public long countUnflushedAbove(Revision revision) {
     return parts.memTables.view().countRecords(revision.value(), watermarks.visible());
@@ -202,7 +206,7 @@ public final class MvccStore implements AutoCloseable {
     return parts.applier;
   }
 
-  /** The clock that dates commits and decides what has expired. */
+  /** The clock that timestamps commits and decides what has expired. */
   public InstantSource clock() {
     return parts.clock;
   }
@@ -219,7 +223,7 @@ public final class MvccStore implements AutoCloseable {
     return parts.replica();
   }
 
-  /** What an acknowledged commit has survived. */
+  /** The durability level of acknowledged commits. */
   public Durability durability() {
     return parts.settings.durability();
   }
@@ -236,7 +240,7 @@ public final class MvccStore implements AutoCloseable {
     return commits;
   }
 
-  /** Learns which runs of keys were deleted. To be called when a commit is visible. */
+  /** Updates the cache of runs of deleted keys. Must be called when a commit has become visible. */
   public void afterVisible() {
     snapshots.afterVisible();
   }
@@ -247,7 +251,10 @@ public final class MvccStore implements AutoCloseable {
     parts.logSync.sync(watermarks.visible());
   }
 
-  /** Notes the durable revision in the file SYNCED, if it moved. One thread at a time. */
+  /**
+   * Writes the durable revision to the file SYNCED, if the revision has risen. Called by one thread
+   * at a time.
+   */
   public void recordSyncedRevision() {
     parts.logSync.recordSyncedRevision();
   }
@@ -281,8 +288,8 @@ public final class MvccStore implements AutoCloseable {
 
   /**
    * Creates a copy of the engine's files in {@code directory}, which must not exist yet. Flush and
-   * prune wait until it is complete, so everything up to its revision is in SST files, and it needs
-   * no log.
+   * prune wait until the copy is complete. All commits up to the revision of the copy are in its
+   * SST files, so the copy needs no log.
    */
   public CheckpointDescriptor checkpoint(Path directory) {
     return maintenance.betweenSteps(() -> flushAndCopy(directory));
@@ -299,44 +306,45 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Removes versions that are no longer needed, and old log records. Lets flushes go first. A
-   * follower throws STORE_UNAVAILABLE for a request with a rule of its own, unless it is a dry run.
+   * Removes versions that are no longer needed, and old log records. A waiting flush runs between
+   * the steps of the prune. A follower throws STORE_UNAVAILABLE for a request with a rule of its
+   * own, unless the request is a dry run.
    */
   public PruneResult prune(PruneRequest request) {
     return maintenance.prune(request);
   }
 
-  /** Its retention policy, and how far its history reaches. */
+  /** Returns the retention policy of this store, and how far its history reaches. */
   public StoreRetention retention() {
     return retention;
   }
 
-  /** Compacts its SST files. */
+  /** Returns the component that compacts the SST files of this store. */
   public StoreCompaction compaction() {
     return compaction;
   }
 
-  /** What has expired in it. */
+  /** Returns the component that tracks the expired keys and records of this store. */
   public StoreExpiries expiries() {
     return expiries;
   }
 
-  /** Verifies its files. */
+  /** Returns the component that verifies the files of this store. */
   public StoreIntegrity integrity() {
     return integrity;
   }
 
-  /** Its state other than keys. */
+  /** Returns the metadata of this store. */
   public StoreMetadata metadata() {
     return metadata;
   }
 
-  /** Removes old versions from every file. */
+  /** Returns the component that erases old versions from every file of this store. */
   public Eraser eraser() {
     return eraser;
   }
 
-  /** Counts its keys in the background. */
+  /** Returns the component that counts the keys of this store in the background. */
   public KeyCounter keyCounter() {
     return keyCounter;
   }
@@ -359,12 +367,17 @@ public final class MvccStore implements AutoCloseable {
     return state.reason();
   }
 
-  /** Tells clients why the reopening has to wait. Returns whether that is news. */
+  /**
+   * Sets the message that tells clients why the reopening has to wait. Returns whether the message
+   * has changed.
+   */
   public boolean updateReopenReason(String reason) {
     return state.updateReopenReason(reason);
   }
 
-  /** Whether an error has made the store read-only, and opening it again may cure that. */
+  /**
+   * Whether an error has made the store read-only, and reopening the store may allow writes again.
+   */
   public boolean needsReopening() {
     return state.needsReopening();
   }
@@ -379,8 +392,9 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * What a store that was closed or abandoned leaves to the one that replaces it. A store that was
-   * opened read-only passes on what it got, which may be null.
+   * Returns the state that this store, once closed or abandoned, passes on to the store that
+   * replaces it. A store that was opened read-only passes on the state that it received, which may
+   * be null.
    */
   public @Nullable ReopenState reopenState() {
     return reopenState.get();

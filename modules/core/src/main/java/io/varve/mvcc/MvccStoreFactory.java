@@ -15,13 +15,16 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a store: checks its files for lost writes, opens its log, creates it, and recovers it. */
+/**
+ * Opens a store: checks its files for lost writes, opens its log, creates the store object, and
+ * recovers the store.
+ */
 public final class MvccStoreFactory {
   private MvccStoreFactory() {}
 
   /**
-   * Opens a store over {@code storage}, creates it if there is none, and replays its log. On
-   * failure the storage is closed.
+   * Opens a store over {@code storage}, creates the store if it does not exist, and replays its
+   * log. On failure the storage is closed.
    *
    * @param idOfNewStore the id that a new store gets
    */
@@ -36,9 +39,10 @@ public final class MvccStoreFactory {
 
   /**
    * Opens a store like {@link #open(StorageService, MvccSettings, InstantSource, StoreId,
-   * MvccListener)}, in place of one that failed or was closed in this process.
+   * MvccListener)}, in place of a store that failed or was closed in this process.
    *
-   * @param before what the earlier store left; ignored if it has another id
+   * @param before the state that the earlier store has passed on; ignored if that store has another
+   *     id
    */
   public static MvccStore open(
       StorageService storage,
@@ -58,12 +62,13 @@ public final class MvccStoreFactory {
   }
 
   /**
-   * Opens an existing store, and changes no file. A node of a cluster comes here only to be refused
-   * for {@link #hasLostWrites lost writes}. The store is read-only. If it has lost commits, its
-   * {@link MvccStore#stateReason} says so; otherwise it {@link MvccStore#needsReopening}. On
-   * failure the storage is closed.
+   * Opens an existing store, and changes no file. A node of a cluster calls this method only if it
+   * has {@link #hasLostWrites lost writes}, and is then refused. The store is read-only. If it has
+   * lost commits, its {@link MvccStore#stateReason} says so; otherwise it {@link
+   * MvccStore#needsReopening}. On failure the storage is closed.
    *
-   * @param before what an earlier store left, with no commits that are only in its heap; or null
+   * @param before the state that an earlier store has passed on, which must have no commits that
+   *     are only in the heap; or null
    * @param reason why the store cannot be opened for writing
    */
   public static MvccStore openReadOnly(
@@ -86,8 +91,9 @@ public final class MvccStoreFactory {
   }
 
   /**
-   * Whether the engine has lost synced writes that the log does not replay. It must then not be
-   * opened for writing, which deletes the SST files that it has lost track of. Only reads.
+   * Whether the engine has lost synced writes that the log does not replay. Such an engine must not
+   * be opened for writing, because that would delete the SST files that the engine has lost track
+   * of. This method changes nothing.
    */
   public static boolean hasLostWrites(StorageService storage, MvccSettings settings) {
     return new LostWriteDetector(storage, settings.logs(), settings.directory()).hasLoss();
@@ -96,7 +102,7 @@ public final class MvccStoreFactory {
   /**
    * Opens a store; {@code storage} stays open on failure.
    *
-   * @param unwritable why no file may be changed, or null if files may
+   * @param unwritable why no file may be changed, or null if files may be changed
    */
   private static MvccStore load(
       StorageService storage,

@@ -15,10 +15,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in its role as a replica in a cluster. It follows a leader, whose records it applies,
- * until it is told to lead. A store that has led is opened again before it follows, since it may
- * hold commits that the cluster never agreed on. Used by one thread at a time unless a method says
- * otherwise.
+ * A store in its role as a replica in a cluster. The store follows a leader and applies the
+ * leader's records, until the store is told to lead. A store that has led is reopened before it
+ * follows again, because it may hold commits that the cluster never agreed on. Used by one thread
+ * at a time unless a method says otherwise.
  */
 public final class Replica {
   private final MvccSettings settings;
@@ -83,7 +83,7 @@ public final class Replica {
   }
 
   /**
-   * Writes records that follow those applied before to the local log, and applies them. If either
+   * Writes the next records to the local log, and applies them. If the write or the application
    * fails, the store becomes read-only and asks to be reopened, as after a failed commit.
    *
    * @throws io.varve.model.StoreException {@code STORAGE_IO} if the disk fails, and {@code
@@ -117,8 +117,8 @@ public final class Replica {
   }
 
   /**
-   * Begins to lead, with commits of its own after the last one applied. Returns false if the store
-   * does not follow.
+   * Makes this store the leader, whose own commits follow the last applied commit. Returns false if
+   * the store is not a follower.
    */
   public boolean lead() {
     commitLock.lock();
@@ -143,8 +143,9 @@ public final class Replica {
   }
 
   /**
-   * Lets the stores of the cluster drop what the retention does not keep, if that is more than they
-   * may drop already. Waits for the cluster; used while the store leads.
+   * Allows the stores of the cluster to prune the versions that the retention no longer keeps,
+   * unless they are already allowed to prune that far. Waits for the cluster. Used while this store
+   * leads.
    *
    * @param atMost the {@link #oldestRead} of the other stores
    */
@@ -152,7 +153,10 @@ public final class Replica {
     retention.raiseCutoffs(Math.min(registry.oldestReader(), atMost), maintenance.flushed());
   }
 
-  /** The oldest revision that is being read, or the newest one if that is older. Thread-safe. */
+  /**
+   * The oldest revision that is being read, or the newest revision of the store if that is lower.
+   * Thread-safe.
+   */
   public long oldestRead() {
     long newest = watermarks.visible(); // first: a reader that comes later has at least this
     return Math.min(newest, registry.oldestReader());
@@ -164,14 +168,14 @@ public final class Replica {
   }
 
   /**
-   * Stores the position of this store in the Raft log, on stable storage; every copy of the store
-   * includes it. The store must have flushed everything before the position. Thread-safe.
+   * Stores the position of this store in the Raft log, on stable storage. Every copy of the store
+   * includes the position. The store must have flushed everything before the position. Thread-safe.
    */
   public void storePosition(byte[] position) {
     meta.writePosition(position);
   }
 
-  /** Deletes the position, on stable storage: the store is no longer part of a cluster. */
+  /** Deletes the position, on stable storage, because the store is no longer part of a cluster. */
   public void deletePosition() {
     meta.deletePosition();
   }

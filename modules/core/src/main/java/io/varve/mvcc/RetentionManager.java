@@ -43,7 +43,7 @@ final class RetentionManager {
    * keys instead, under the policy that was logged last.
    */
 
-  /** A prune on request leaves this much of the log to watchers, unless keep-age is shorter. */
+  /** How much recent log a requested prune keeps for watchers, unless keep-age is shorter. */
   private static final Duration LOG_AGE_ON_REQUEST = Duration.ofMinutes(5);
 
   private final MvccSettings settings;
@@ -60,7 +60,8 @@ final class RetentionManager {
   private volatile long defaultMaxBytes = RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES;
 
   /**
-   * The cutoffs by size of a standalone store, whose policy does not change; null until it is open.
+   * The cutoffs by size of a standalone store, whose policy does not change; null until the store
+   * is open.
    */
   private volatile @Nullable List<Cutoff> ownCutoffs;
 
@@ -84,7 +85,8 @@ final class RetentionManager {
   }
 
   /**
-   * Lets versions go. Until the log is replayed, a later record may bring a hold or a longer rule.
+   * Allows versions to be pruned from now on. Nothing may be pruned until the log is replayed,
+   * because a later record may add a hold or a longer retention rule.
    */
   void start() {
     ownCutoffs =
@@ -168,7 +170,7 @@ final class RetentionManager {
         : state.cutoffs();
   }
 
-  /** Returns the cutoffs by age of now, with the cutoffs by size of {@code before}. */
+  /** Returns the current cutoffs by age, combined with the cutoffs by size of {@code before}. */
   private List<Cutoff> aged(RangeMap<RetentionPolicy.Applied> byKey, List<Cutoff> before) {
     List<Long> byAge = values(byKey, rule -> olderThan(rule.retention().keepAge()));
     return IntStream.range(0, byAge.size())
@@ -191,8 +193,9 @@ final class RetentionManager {
   }
 
   /**
-   * Returns the order of a request, or null if it has no rule of its own. In a cluster, logs it and
-   * waits for that; throws {@code STORE_UNAVAILABLE} on a follower.
+   * Returns the prune order of a request, or null if the request has no rule of its own. In a
+   * cluster, this method logs the order and waits until it is durable, and throws {@code
+   * STORE_UNAVAILABLE} on a follower.
    */
   @Nullable PruneOrder order(PruneRequest request, long flushed) {
     Retention rule = request.retention();
@@ -224,8 +227,9 @@ final class RetentionManager {
   }
 
   /**
-   * Logs an erasure of what is superseded in {@code range} up to {@code upTo}, and returns its
-   * revision once it is durable. A cluster first learns that no later hold can keep these versions.
+   * Logs an erasure of the versions in {@code range} that were superseded up to {@code upTo}, and
+   * returns the revision of the erasure once it is durable. A cluster first logs that no later hold
+   * may keep these versions.
    */
   long orderErasure(KeyRange range, long upTo) {
     AtomicLong ordered = new AtomicLong();
@@ -245,7 +249,10 @@ final class RetentionManager {
     return ordered.get();
   }
 
-  /** Decides what a prune applies. One thread at a time; {@code order} is that of the request. */
+  /**
+   * Decides which rules and orders a prune applies. {@code order} is the order of the request.
+   * Called by one thread at a time.
+   */
   GarbageCollector.Work plan(PruneRequest request, @Nullable PruneOrder order, long flushed) {
     RetentionState state = logged.inForce();
     if (!settings.isReplica() && !request.dryRun()) {
@@ -286,8 +293,9 @@ final class RetentionManager {
   }
 
   /**
-   * A reader holds back the ranges that it can still read. Records such as this one hold no
-   * history.
+   * Returns the raised cutoff of one range. The cutoff does not pass the oldest reader, if that
+   * reader can still read the range. The cutoff also does not pass the last commit, because
+   * metadata records create no history.
    */
   private Cutoff raise(Cutoff before, Cutoff wanted, long oldestRead) {
     Cutoff allowed =

@@ -67,7 +67,7 @@ public final class RevisionHolds {
   private final InstantSource clock;
   private final HoldLimits limits;
 
-  /** Held while holds change. Nothing but the log is waited for under it. */
+  /** Held while holds change. A thread that holds this lock waits for nothing but the log. */
   private final ReentrantLock writing = new ReentrantLock();
 
   /** The holds by id. Written under {@link #writing}, read without it. */
@@ -143,8 +143,9 @@ public final class RevisionHolds {
   }
 
   /**
-   * Ends the holds that a start cannot keep: expired ones, those of revisions above {@code
-   * recovered}, which were lost, and those below {@code exactFrom}, whose release may be missing.
+   * Ends the holds that cannot be kept at startup: expired holds; holds of revisions above {@code
+   * recovered}, which were lost; and holds of revisions below {@code exactFrom}, whose release
+   * record may be missing.
    */
   void releaseInvalid(long recovered, long exactFrom) {
     writing.lock();
@@ -169,10 +170,10 @@ public final class RevisionHolds {
   }
 
   /**
-   * Keeps {@code revision}, or the newest visible one if it is null, readable for {@code ttl},
-   * across restarts. Throws as {@link MvccStore#snapshotAt(Revision)} does, MALFORMED_REQUEST for a
-   * ttl that is too long or not positive, TOO_MANY_REQUESTS at the limit of holds, and what any
-   * write to a read-only store throws.
+   * Keeps a revision readable for {@code ttl}, across restarts. If {@code revision} is null, the
+   * newest visible revision is held. Throws as {@link MvccStore#snapshotAt(Revision)} does,
+   * MALFORMED_REQUEST for a ttl that is too long or not positive, TOO_MANY_REQUESTS at the limit of
+   * holds, and the error of any write if the store is read-only.
    *
    * @param id 16 hexadecimal digits that no other hold has
    */
@@ -222,8 +223,8 @@ public final class RevisionHolds {
   }
 
   /**
-   * Runs {@code work} while no hold changes. Cutoffs are logged this way, since the cluster cannot
-   * keep an older revision for a later hold.
+   * Runs {@code work} while no hold changes. Cutoffs are logged through this method, because a hold
+   * that is created after a cutoff cannot keep a revision below that cutoff.
    */
   void betweenChanges(Runnable work) {
     writing.lock();
@@ -284,7 +285,7 @@ public final class RevisionHolds {
     return clock.instant().truncatedTo(ChronoUnit.MILLIS);
   }
 
-  /** The holds in force, those of the oldest revision first. */
+  /** Returns the holds in force, ordered by revision, oldest first. */
   public List<Hold> list() {
     storeState.requireNotClosed();
     Instant now = clock.instant();
@@ -375,7 +376,7 @@ public final class RevisionHolds {
     return new TableUsage("holds", count(), limits.maxCount(), null);
   }
 
-  /** The number of holds that are not released yet, expired ones included. */
+  /** The number of holds that are not released yet, including expired holds. */
   int count() {
     return entries.size();
   }

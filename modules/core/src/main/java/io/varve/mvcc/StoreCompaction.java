@@ -34,7 +34,7 @@ public final class StoreCompaction {
   }
 
   /**
-   * Sets whether heavy writes may postpone the compaction of level 0, as they may by default.
+   * Sets whether heavy writes may postpone the compaction of level 0, which is allowed by default.
    * Called by one thread at a time.
    */
   public void allowPostponedCompaction(boolean allowed) {
@@ -47,8 +47,9 @@ public final class StoreCompaction {
   }
 
   /**
-   * Compacts like {@link #compact}, but rewrites only files of which at least a quarter is removed
-   * rows, if they fit into {@code freeBytes}. Returns the bytes of all SST files afterwards.
+   * Compacts like {@link #compact}, but rewrites files only if at least a quarter of their content
+   * is removed rows, and if the files fit into {@code freeBytes}. Returns the bytes of all SST
+   * files afterwards.
    */
   public long compactGarbage(long freeBytes) {
     compacting(() -> garbage.compact(freeBytes));

@@ -11,7 +11,7 @@ import io.varve.mvcc.schema.IdempotencyTable;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Lists and forgets what has expired in one open store. Thread-safe. */
+/** Lists and removes the expired items of one open store. Thread-safe. */
 public final class StoreExpiries {
   private final StoreStateMachine state;
   private final IdempotencyTable idempotency;
@@ -28,20 +28,25 @@ public final class StoreExpiries {
   }
 
   /**
-   * Removes expired idempotency records and returns how many; none while the store takes no writes.
+   * Removes expired idempotency records and returns their number. Removes nothing while the store
+   * accepts no writes.
    */
   public int expireIdempotencyRecords() {
     return state.isLive() ? idempotency.expireOverdue() : 0;
   }
 
-  /** Returns up to {@code limit} wanted expired versions; none while the store takes no writes. */
+  /**
+   * Returns up to {@code limit} expired versions that the given filter accepts. Returns no versions
+   * while the store accepts no writes.
+   */
   public List<Expiry> expired(int limit, Predicate<Expiry> wanted) {
     return state.isOpen() ? expiries.due(limit, wanted) : List.of();
   }
 
   /**
-   * Forgets wanted expired versions that a leader or a mirror has deleted or replaced. Returns how
-   * many of the first {@code limit} it forgot.
+   * Forgets the expired versions that the given filter accepts and that a leader or a mirror has
+   * deleted or replaced. Examines the first {@code limit} expired versions, and returns how many
+   * were forgotten.
    */
   public int forgetReplaced(int limit, Predicate<Expiry> wanted) {
     List<Expiry> due = state.isLive() ? expiries.due(limit, wanted) : List.of();

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds damage in the files of one open store, and stops the store if it has some. Thread-safe. */
+/**
+ * Finds damage in the files of one open store, and makes the store read-only if a file is damaged.
+ * Thread-safe.
+ */
 public final class StoreIntegrity {
   private static final Logger log = LoggerFactory.getLogger(StoreIntegrity.class);
 
@@ -55,7 +58,7 @@ public final class StoreIntegrity {
 
   /**
    * Reads every block of the engine's files at full speed. Throws {@code STORAGE_CORRUPTED} at the
-   * first damaged one, which {@link #damage} returns from then on.
+   * first damaged block. {@link #damage} returns that error from then on.
    */
   public void verifyFiles() {
     storage.files().forEach(storage::verify);
@@ -67,9 +70,10 @@ public final class StoreIntegrity {
   }
 
   /**
-   * Makes a standalone store read-only for good if its engine has met a damaged file, and returns
-   * whether it has. Reopening would not cure that. A node of a cluster continues until it is
-   * repaired, and damage to the log does not count, since flushed records are redundant.
+   * Makes a standalone store permanently read-only if its engine has found a damaged file, and
+   * returns whether the engine has found such a file. The state is permanent because a reopening
+   * would not repair the file. A node of a cluster continues until it is repaired. Damage to the
+   * log does not count, because flushed records are redundant.
    */
   public boolean stopIfDamaged() {
     StoreException damage = storage.damage();

@@ -33,8 +33,8 @@ public final class StoreMetadata {
   }
 
   /**
-   * The first id of this store: a restore gives it another {@link MvccStore#storeId}, and keeps
-   * this.
+   * The first id of this store. A restore changes the {@link MvccStore#storeId}, but keeps the
+   * lineage id.
    */
   public StoreId lineageId() {
     return meta.lineageId();
@@ -46,8 +46,8 @@ public final class StoreMetadata {
   }
 
   /**
-   * Returns the secret of this store, for instance to sign with. If there is none yet, {@code
-   * ifNone} becomes it.
+   * Returns the secret of this store, which is used for signing, for instance. If the store has no
+   * secret yet, {@code ifNone} becomes the secret.
    */
   public byte[] secret(byte[] ifNone) {
     byte[] secret = metadataLog.secret();

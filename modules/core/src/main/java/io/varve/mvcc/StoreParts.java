@@ -238,10 +238,11 @@ final class StoreParts {
   }
 
   /**
-   * Recovers the state from the files, and from what the previous store has left.
+   * Recovers the state from the files, and from the state that the previous instance of the store
+   * has passed on.
    *
    * @param synced the revision in the file SYNCED
-   * @param unwritable why no file may be changed, or null if files may
+   * @param unwritable why no file may be changed, or null if files may be changed
    */
   void recover(
       long synced,
@@ -293,7 +294,7 @@ final class StoreParts {
     }
   }
 
-  /** Returns what this store leaves to the store that replaces it. */
+  /** Returns the state that this store passes on to the store that replaces it. */
   ReopenState reopenState() {
     List<MemTable> unflushed =
         settings.durability() == Durability.FLUSH_ONLY

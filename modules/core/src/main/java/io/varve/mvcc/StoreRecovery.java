@@ -45,7 +45,10 @@ record StoreRecovery(
     RetentionManager retention,
     ExpiryTable expiries,
     IdempotencyTable idempotency) {
-  /** Unless the operator has to decide on a loss, asks for a reopening, which may write again. */
+  /**
+   * Recovers the store for reading only. Requests a reopening, which may allow writes again, unless
+   * the operator must first decide on a loss of data.
+   */
   void recoverReadOnly(StoreException unwritable, MvccListener listener) {
     boolean isTransient = plan.readOnlyReason() == null && state.failed(unwritable.detail());
     recover();
@@ -102,13 +105,19 @@ record StoreRecovery(
     retention.start();
   }
 
-  /** Rebuilds what the store cannot do without of the rows above {@code end}, which are lost. */
+  /**
+   * Rebuilds the essential metadata for the revisions above {@code end}, whose metadata rows are
+   * lost.
+   */
   private void rebuildMetadata(long end, SafePoints safePoints) {
     meta().writeSafePoints(safePoints);
     expiries.rebuildAbove(end);
   }
 
-  /** Marks the loss of rows as accepted. Must come last: the next start will not see it. */
+  /**
+   * Extends the time index to the flushed revision, which marks the loss of rows as accepted. This
+   * must be the last step of recovery, because the next start no longer detects the loss.
+   */
   private void extendTimeIndex() {
     if (new TimeIndex(storage).lastRevision() >= flushed) {
       return;

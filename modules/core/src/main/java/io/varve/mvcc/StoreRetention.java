@@ -31,7 +31,10 @@ public final class StoreRetention {
     return retention.status();
   }
 
-  /** Whether the last {@link #status} has found history shortened for its size. Reads nothing. */
+  /**
+   * Whether the last {@link #status} has found history shortened because of its size limit. Reads
+   * nothing.
+   */
   public boolean wasHistoryShortened() {
     return retention.wasShortened();
   }
@@ -41,20 +44,23 @@ public final class StoreRetention {
     return registry.safePoints();
   }
 
-  /** The bound on the bytes of history that is in force: that of the policy, or the default. */
+  /**
+   * The limit on the bytes of history that is in force, which is the limit of the policy or else
+   * the default.
+   */
   public long maxHistoryBytes() {
     return retention.maxBytes(policy());
   }
 
-  /** Sets the bound on the bytes of history that applies if the policy has none. */
+  /** Sets the bound on the bytes of history that applies if the policy sets no limit. */
   public void setDefaultMaxHistoryBytes(long bytes) {
     retention.setDefaultMaxBytes(bytes);
   }
 
   /**
-   * Lets the next prune remove about so many bytes of the oldest history under the default rule, as
-   * far as a bound on its size could. In a cluster this works on the leader only, with its next
-   * cutoffs.
+   * Lets the next prune remove about the given number of bytes of the oldest history under the
+   * default rule, but no more than a size limit could remove. In a cluster, this call has an effect
+   * only on the leader, when the leader logs its next cutoffs.
    */
   public void giveUpHistory(long bytes) {
     retention.giveUp(bytes);

@@ -76,7 +76,7 @@ public final class DelegatingStorageService implements StorageService {
     return current.get().damage();
   }
 
-  /** Does nothing: the bean is shared, and the service closes the store when it stops. */
+  /** Does nothing, because the bean is shared, and the service closes the store when it stops. */
   @Override
   public void close() {}
 }

@@ -2,12 +2,13 @@ package io.varve.storage;
 
 /**
  * An iterator that adds up the sizes of the values that it moves to, and of the keys that it
- * returns. The engine reads a value from the disk with its key, whether or not a caller reads it;
- * so this total, not the number of rows, tells how long a pass takes. It also bounds the heap of
- * the keys that a caller collects. Closes the iterator that it wraps. Used by one thread.
+ * returns. This total, and not the number of rows, determines how long a pass takes, because the
+ * engine reads each value from the disk with its key, whether or not the caller asks for the value.
+ * The total also bounds the heap of the keys that a caller collects. Closes the iterator that it
+ * wraps. Used by one thread.
  */
 public final class MeteredIterator implements StorageIterator {
-  /** Bytes of rows after which maintenance ends a step, so that a flush may go first. */
+  /** Bytes of rows after which maintenance ends a step, so that a flush can run. */
   public static final long MAX_STEP_BYTES = 32 << 20;
 
   private final StorageIterator rows;

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A view of an engine for code that does not own it. Thread-safe.
  *
- * <p>Calls that write throw {@link UnsupportedOperationException}: they would bypass versions, the
- * commit log and replication. {@link #close()} closes the view and its cursors, and leaves the
- * engine open. The owner calls it before closing the engine, which would otherwise wait for a
- * forgotten cursor forever.
+ * <p>Calls that write throw {@link UnsupportedOperationException}, because they would bypass
+ * versions, the commit log and replication. {@link #close()} closes the view and its cursors, and
+ * leaves the engine open. The owner of the engine closes the view first, because the engine would
+ * otherwise wait for a forgotten cursor forever.
  */
 public final class ReadOnlyStorage implements StorageService {
   /*
@@ -26,7 +26,7 @@ public final class ReadOnlyStorage implements StorageService {
   private final StorageService engine;
   private final Set<Cursor> cursors = ConcurrentHashMap.newKeySet();
 
-  /** Written under the lock of this. */
+  /** Written under the lock of this object. */
   private volatile boolean closed;
 
   public ReadOnlyStorage(StorageService engine) {

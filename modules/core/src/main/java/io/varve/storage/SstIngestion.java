@@ -7,9 +7,9 @@ package io.varve.storage;
  */
 public interface SstIngestion extends SortedRowWriter, AutoCloseable {
   /**
-   * Returns the second part of this ingestion, for rows above all that are added here. Another
-   * thread can write it at the same time. Commit and close apply to both parts. Returns the same
-   * object on every call.
+   * Returns the second part of this ingestion, for rows above all rows of this part. Another thread
+   * can write the second part at the same time. Commit and close apply to both parts. Returns the
+   * same object on every call.
    */
   SortedRowWriter rest();
 
@@ -20,7 +20,7 @@ public interface SstIngestion extends SortedRowWriter, AutoCloseable {
   /**
    * Makes all rows visible in one step; they are durable when this returns. No rows may be added
    * afterwards. Throws IllegalArgumentException if a row of {@link #rest()} is not above all rows
-   * here.
+   * of the first part.
    */
   void commit();
 

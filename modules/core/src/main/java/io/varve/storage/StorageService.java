@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * {@code STORAGE_IO} if the file system fails and {@code STORAGE_CORRUPTED} if a file is damaged.
  * Keys are ordered as unsigned bytes.
  *
- * <p>{@link ColumnFamily#VERSIONS} changes only through {@link #ingest}: an ingestion that overlaps
- * a memtable would stall all writers while that is flushed. {@link ColumnFamily#META} changes only
- * through {@link #write}.
+ * <p>{@link ColumnFamily#VERSIONS} changes only through {@link #ingest}, because an ingestion that
+ * overlaps a memtable would stall all writers while the memtable is flushed. {@link
+ * ColumnFamily#META} changes only through {@link #write}.
  *
  * <p>The bean of this type is a {@link ReadOnlyStorage} of the store that is open now, whose {@link
  * #close()} does nothing.
@@ -57,22 +57,23 @@ public interface StorageService extends AutoCloseable {
   }
 
   /**
-   * Compacts like {@link #compact(ColumnFamily)}, but only the files with rows in a range; null is
-   * no bound.
+   * Compacts like {@link #compact(ColumnFamily)}, but only the files with rows in a range; a null
+   * bound means that the range is unbounded on that side.
    */
   void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last);
 
   /**
-   * Lets more ingestions into {@code VERSIONS} pile up before they are compacted, or ends that. It
-   * saves writes, and slows down seeks. A hint, which is forgotten at the next opening.
+   * Starts or stops letting more ingestions into {@code VERSIONS} accumulate before they are
+   * compacted. Postponing saves writes, but slows down seeks. The setting is a hint, which is
+   * forgotten when the engine is reopened.
    */
   default void postponeCompaction(boolean postpone) {}
 
   /**
    * Copies the database, as of one moment during the call, to {@code directory}, which must not
-   * exist yet. Files that never change are linked, or copied if it is on another file system. The
-   * copy is a complete database; to make it survive a power failure, the caller must sync its
-   * files.
+   * exist yet. Files that never change are linked, or copied if the directory is on another file
+   * system. The copy is a complete database; to make it survive a power failure, the caller must
+   * sync its files.
    */
   void checkpoint(Path directory);
 
@@ -82,8 +83,8 @@ public interface StorageService extends AutoCloseable {
   }
 
   /**
-   * Returns the names of the files with rows that are on the disk but not part of the database:
-   * those that a cursor keeps after they were replaced, and those that are being written.
+   * Returns the names of the files with rows that are on the disk but not part of the database.
+   * These are replaced files that a cursor still uses, and files that are being written.
    */
   default Set<String> unlistedFiles() {
     return Set.of();
@@ -101,8 +102,9 @@ public interface StorageService extends AutoCloseable {
 
   /**
    * Returns the first {@code STORAGE_CORRUPTED} that a call or a background compaction has met
-   * since the engine was opened, or null. Once this has reported a damaged SST file, later openings
-   * report it too, and compact nothing, until that file is intact or gone.
+   * since the engine was opened, or null. Once this method has reported a damaged SST file, the
+   * engine also reports the file after each later opening, and compacts nothing, until the file is
+   * intact or deleted.
    */
   default @Nullable StoreException damage() {
     return null;

@@ -23,14 +23,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the data directory, and rejects one that belongs to something else. */
+/** Creates the data directory, and rejects a directory that belongs to something else. */
 public final class DataDirectory {
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
   private static final Set<String> STORE_NAMES =
       Set.of("db", "log", "SYNCED", "checkpoints", "raft");
 
-  /** Left behind if a restore, or a copy from another node, was interrupted. */
+  /**
+   * The names of the directories that remain if a restore, or a copy from another node, was
+   * interrupted.
+   */
   private static final Set<String> TEMPORARY_NAMES =
       Set.of(
           "db.old",
@@ -41,7 +44,7 @@ public final class DataDirectory {
           "group-copy.tmp",
           "repair");
 
-  /** Exists at the root of a dedicated file system. */
+  /** The name of a directory that exists at the root of a dedicated file system. */
   private static final String LOST_AND_FOUND = "lost+found";
 
   private static final int PROBE_BYTES = 4096;
@@ -73,8 +76,8 @@ public final class DataDirectory {
   }
 
   /**
-   * Whether the directory has a store, even an empty or a damaged one. A restore that has failed
-   * leaves none. Throws {@code STORAGE_IO}.
+   * Whether the directory has a store, even if the store is empty or damaged. A failed restore
+   * leaves no store. Throws {@code STORAGE_IO}.
    */
   public static boolean hasStore(Path directory) {
     Path database = DataDirectoryRestore.nextDatabase(directory);
@@ -86,8 +89,8 @@ public final class DataDirectory {
   }
 
   /**
-   * Refuses a store of another format while its directory is still untouched. Opening it would
-   * refuse it too, but only after RocksDB has rewritten files.
+   * Refuses a store of another format while its directory is still untouched. Opening the store
+   * would fail too, but only after RocksDB has rewritten files.
    */
   public static void requireKnownFormat(Path directory) {
     Path database = DataDirectoryRestore.nextDatabase(directory);

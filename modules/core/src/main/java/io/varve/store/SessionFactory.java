@@ -29,7 +29,10 @@ public record SessionFactory(
     TransactionListener listener) {
   private static final int SECRET_BYTES = 32;
 
-  /** Revisions that stay readable for further pages; above this the oldest is released early. */
+  /**
+   * The maximum number of revisions that are kept readable for further pages. Above this number,
+   * the oldest revision is released early.
+   */
   private static final int MAX_PAGE_SNAPSHOTS = 10_000;
 
   private static final SecureRandom RANDOM = new SecureRandom();

@@ -55,7 +55,8 @@ public final class StoreManager implements AutoCloseable {
 
   private static final String REOPENING =
       "The store is being reopened after an error. Try again later.";
-  private static final String WAITING = "The store is reopened once its disk accepts writes again. ";
+  private static final String WAITING =
+      "The store is reopened once its disk accepts writes again. ";
   private static final String RESTORING = "The store is being replaced by a copy. Try again later.";
 
   private final BiFunction<MvccListener, @Nullable ReopenState, MvccStore> opening;
@@ -76,7 +77,10 @@ public final class StoreManager implements AutoCloseable {
   @GuardedBy("this")
   private boolean isSuspended;
 
-  /** Consecutive failures. A reopening after one counts too, until it has lasted for a while. */
+  /**
+   * The number of consecutive failures. A reopening after a failure counts as a failure too, until
+   * the store has stayed open for a while.
+   */
   private final AtomicInteger failures = new AtomicInteger();
 
   private final AtomicLong reopenings = new AtomicLong();
@@ -87,7 +91,7 @@ public final class StoreManager implements AutoCloseable {
   /**
    * The pauses between attempts to reopen the store.
    *
-   * @param firstPause the pause before the first attempt; each further one is twice as long
+   * @param firstPause the pause before the first attempt; each further pause is twice as long
    * @param longestPause the upper bound of a pause
    */
   public record ReopenSettings(Duration firstPause, Duration longestPause) {
@@ -106,13 +110,14 @@ public final class StoreManager implements AutoCloseable {
   private record Outage(StoreState state, String reason) {}
 
   /**
-   * Opens a store; throws what {@code opening} throws.
+   * Opens a store; passes on the exceptions of {@code opening}.
    *
-   * @param opening opens the engine and the store over it; receives what remains of the previous
-   *     store, or null
+   * @param opening opens the engine and the store over it; receives the state that the previous
+   *     store has passed on, or null
    * @param factory creates the session of a store that was just opened
-   * @param mayReopen whether it makes sense to reopen a failed store now, which it does not on a
-   *     full disk; may throw a {@link StoreException} that tells clients why it does not
+   * @param mayReopen returns whether a failed store should be reopened now, which is not the case
+   *     on a full disk; may throw a {@link StoreException} that tells clients why the store is not
+   *     reopened
    */
   public StoreManager(
       BiFunction<MvccListener, @Nullable ReopenState, MvccStore> opening,
@@ -181,8 +186,8 @@ public final class StoreManager implements AutoCloseable {
   }
 
   /**
-   * Returns the session in use, or the last one: for status and metrics, which stay valid after it
-   * ends.
+   * Returns the session in use, or else the last session. The result is meant for status and
+   * metrics, which stay valid after a session has ended.
    */
   public StoreSession latest() {
     return current.session();
@@ -208,17 +213,17 @@ public final class StoreManager implements AutoCloseable {
     return current().pageSnapshots();
   }
 
-  /** The id of the store in use, or of the last one. */
+  /** The id of the store in use, or of the last store. */
   public StoreId storeId() {
     return latest().store().storeId();
   }
 
-  /** The newest visible revision of the store in use, or of the last one. */
+  /** The newest visible revision of the store in use, or of the last store. */
   public Revision visible() {
     return latest().store().visible();
   }
 
-  /** The newest revision that survives a power failure, in the store in use or the last one. */
+  /** The newest revision that survives a power failure, in the store in use or the last store. */
   public Revision durable() {
     return latest().store().durable();
   }
@@ -268,7 +273,10 @@ public final class StoreManager implements AutoCloseable {
     openNext(StoreState.REOPENING, true);
   }
 
-  /** Checks for corruption that would make the reopening fail, or the store after it. */
+  /**
+   * Checks for corruption that would make the reopening fail, or would make the reopened store
+   * fail.
+   */
   private boolean isCorrupt(MvccStore store) {
     try {
       store.integrity().verifyManifest();
@@ -298,8 +306,9 @@ public final class StoreManager implements AutoCloseable {
   }
 
   /**
-   * Ends the session without writing anything, and reopens the store: it may hold commits that its
-   * cluster never agreed on. Does nothing if a reopening is in progress or the store is closed.
+   * Ends the session without writing anything, and reopens the store, because the store may hold
+   * commits that its cluster never agreed on. Does nothing if a reopening is in progress or the
+   * store is closed.
    */
   public synchronized void forceReopen(String reason) {
     if (!closed && current.outage() == null) {
@@ -343,7 +352,10 @@ public final class StoreManager implements AutoCloseable {
     }
   }
 
-  /** Opens a store with its session, or neither: an open store would lock out the next one. */
+  /**
+   * Opens a store together with its session. If creating the session fails, the store is closed
+   * again, because an open store would prevent the next attempt from taking the lock.
+   */
   private StoreSession openSession(@Nullable ReopenState before) {
     MvccStore store = opening.apply(new ReopenTrigger(), before);
     try {
@@ -400,11 +412,12 @@ public final class StoreManager implements AutoCloseable {
 
   /**
    * Closes the store, lets {@code work} change its directory, and opens the store that is there
-   * afterwards. All calls are refused meanwhile. Throws what {@code work} throws, once the store is
-   * open again. Throws STORE_UNAVAILABLE if the store does not open; opening is then retried in the
-   * background. That error and STORAGE_IO have an unknown outcome: the store may be replaced.
+   * afterwards. All calls are refused meanwhile. Rethrows an exception of {@code work}, once the
+   * store is open again. Throws STORE_UNAVAILABLE if the store does not open; opening is then
+   * retried in the background. That error and STORAGE_IO have an unknown outcome, because the store
+   * may have been replaced.
    *
-   * @param work receives the highest revision that was given out
+   * @param work receives the highest revision that was assigned
    */
   public synchronized <T> T whileClosed(LongFunction<T> work) {
     if (closed) {
@@ -428,9 +441,9 @@ public final class StoreManager implements AutoCloseable {
   }
 
   /**
-   * Closes the store cleanly and for good. A failed store is reopened once before, since its heap
-   * may hold commits that are stored nowhere else. Idempotent. Throws STORE_UNAVAILABLE if that
-   * fails.
+   * Closes the store cleanly and permanently. A failed store is first reopened once, because its
+   * heap may hold commits that are stored nowhere else. Idempotent. Throws STORE_UNAVAILABLE if
+   * that reopening fails.
    */
   @Override
   public void close() {

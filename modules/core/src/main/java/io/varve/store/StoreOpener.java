@@ -23,14 +23,15 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the store in a data directory. RocksDB deletes files when it is opened for writing, so it
- * is first opened read-only and checked. The store stays on a read-only engine if that has lost
- * writes, or if the disk has no space for a start.
+ * Opens the store in a data directory. Because RocksDB deletes files when it is opened for writing,
+ * the engine is first opened read-only and checked. The engine stays read-only if it has lost
+ * writes, or if the disk has too little space for a start.
  */
 public record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource clock) {
   /**
    * Opens the store with its session, and keeps it open: the manager reopens the store after a
-   * failure. This is how the server and the library open a store. Throws what {@link #open} throws.
+   * failure. This is how the server and the library open a store. Throws the same errors as {@link
+   * #open}.
    *
    * @param logDirectory the directory of the commit log, whose disk is tested before a reopening
    */
@@ -48,8 +49,9 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
   }
 
   /**
-   * Returns false if the disk is full, and throws if it fails a test write. Without a disk that
-   * takes the writes of a recovery, reopening would fail and end the reads.
+   * Returns false if the disk is full, and throws if a test write to the disk fails. If the disk
+   * does not accept the writes of a recovery, a reopening would fail, and the store could then no
+   * longer serve reads.
    */
   public static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
     if (admission.policy().isDiskFull()) {
@@ -91,7 +93,10 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     }
   }
 
-  /** Opens the store; a node of a cluster that finds it corrupt opens an empty one instead. */
+  /**
+   * Opens the store. If the store of a cluster node is corrupt, opens an empty placeholder store
+   * instead.
+   */
   public MvccStore openOrPlaceholder(MvccListener listener, @Nullable ReopenState before) {
     try {
       return open(listener, before);
@@ -110,7 +115,10 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     }
   }
 
-  /** Returns an opener of the same store as a member of a cluster, or standalone for null. */
+  /**
+   * Returns an opener of the same store as a member of a cluster, or as a standalone store if the
+   * argument is null.
+   */
   public StoreOpener with(@Nullable LogReplication replication) {
     return new StoreOpener(engine, settings.with(settings.logs().with(replication)), clock);
   }
@@ -121,7 +129,10 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     }
   }
 
-  /** Throws {@code reason} if there is no store yet, or if commits in the heap would be lost. */
+  /**
+   * Opens the store read-only. Throws {@code reason} if there is no store yet, or if commits in the
+   * heap would be lost.
+   */
   private MvccStore openReadOnly(
       MvccListener listener, @Nullable ReopenState before, StoreException reason) {
     boolean mustWrite = before != null && before.hasCommits();
@@ -132,7 +143,10 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     return MvccStoreFactory.openReadOnly(unchanged, settings, clock, listener, before, reason);
   }
 
-  /** Neither RocksDB nor the JDK has a type for ENOSPC and EDQUOT; both quote the C library. */
+  /**
+   * Recognizes a full disk by the text of the error. Neither RocksDB nor the JDK has an exception
+   * type for ENOSPC and EDQUOT, but both quote the message of the C library.
+   */
   private static boolean isDiskFull(StoreException failure) {
     String text = failure.detail() + failure.getCause();
     return failure.code() != ErrorCode.STORAGE_CORRUPTED

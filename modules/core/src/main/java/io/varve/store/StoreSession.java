@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * An open store and the services on top of it. When the store is reopened or replaced, a new
- * session takes over, and the parts of this one refuse all calls.
+ * session takes over, and the components of the old session refuse all calls.
  *
  * @param newSecret the secret to sign page tokens with if the store has none yet
  */
@@ -29,7 +29,7 @@ public record StoreSession(
     byte[] newSecret) {
   /**
    * Gives a writable store its secret now. The change takes a revision, which would otherwise fall
-   * between those of commits.
+   * between the revisions of two commits.
    */
   public StoreSession {
     if (store.state() == StoreState.OPEN) {
@@ -37,7 +37,10 @@ public record StoreSession(
     }
   }
 
-  /** The secret that signs page tokens. It may change later in a store that follows a leader. */
+  /**
+   * The secret that signs page tokens. The secret may change later in a store that follows a
+   * leader.
+   */
   public byte[] pageSecret() {
     return store.metadata().secret(newSecret);
   }
@@ -56,7 +59,7 @@ public record StoreSession(
     transactions.close();
   }
 
-  /** Closes the session for a successor; later callers fail with {@code reason}. */
+  /** Closes the session because a new session replaces it. Later calls fail with {@code reason}. */
   void closeToBeReplaced(String reason) {
     feed.end(FeedEndReason.STORE_REPLACED);
     pageSnapshots.close();

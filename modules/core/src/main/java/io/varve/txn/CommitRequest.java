@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param idempotencyRecords stored if and only if the writes are committed
  * @param transactionId the id of the transaction, or null if clients cannot ask for it
- * @param attribution who commits and why, or null
+ * @param attribution the author and the message of the commit, or null
  * @param buffer the reads and writes to check for conflicts; null if the writes depend on no read
- * @param snapshot the state that was read; null exactly if {@code buffer} is
+ * @param snapshot the state that was read; null if and only if {@code buffer} is null
  * @param owner the {@linkplain OwnedRange#owner owner of a range} that commits, or null
  * @param precondition runs last under the commit lock, and throws to refuse the commit; or null
  * @param phases receives the times of the phases
- * @param reservation the priority of the transaction, released once it is ordered; or null
+ * @param reservation the priority of the transaction, released once the commit is ordered; or null
  */
 record CommitRequest(
     WriteSet writes,
@@ -70,7 +70,8 @@ record CommitRequest(
   }
 
   /**
-   * Returns this commit as one that conflicts if {@code reads} have changed since {@code state}.
+   * Returns a copy of this request that conflicts if {@code reads} have changed since {@code
+   * state}.
    */
   CommitRequest dependingOn(TransactionBuffer reads, Snapshot state) {
     return new CommitRequest(
@@ -103,7 +104,10 @@ record CommitRequest(
         reservation);
   }
 
-  /** Returns this commit as one of a range's owner, with an optional precondition. */
+  /**
+   * Returns a copy of this request that commits as the owner of a range, with an optional
+   * precondition.
+   */
   CommitRequest byOwner(String name, @Nullable Runnable check) {
     return new CommitRequest(
         writes,
@@ -119,7 +123,10 @@ record CommitRequest(
         reservation);
   }
 
-  /** Whether it competes with other writers for its keys, so that a conflict is to be expected. */
+  /**
+   * Whether this commit competes with other writers for its keys, so that a conflict is to be
+   * expected.
+   */
   boolean isContended() {
     return buffer != null && owner == null;
   }

@@ -8,7 +8,7 @@ import java.util.List;
 /** The outcome of a commit. */
 public sealed interface CommitResult {
   /**
-   * Everything is visible and as durable as the settings promise.
+   * All writes are visible and as durable as the settings promise.
    *
    * @param revision the revision of the commit, or of the snapshot if nothing was written
    * @param generatedKeys the keys of {@link WriteView#append}, in order

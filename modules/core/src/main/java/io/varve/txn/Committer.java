@@ -100,7 +100,10 @@ final class Committer implements AutoCloseable {
     return readClock;
   }
 
-  /** Opens the state at {@code point}. If that is pruned, each read says so for its own range. */
+  /**
+   * Opens the state at {@code point}. If that state is pruned, the error is thrown by each read of
+   * a pruned range, and not by this method.
+   */
   Snapshot snapshot(ReadPoint point) {
     return switch (point) {
       case ReadPoint.Latest _ -> readClock.snapshotNow(store::snapshot);
@@ -144,7 +147,10 @@ final class Committer implements AutoCloseable {
             commits::endRound, roundNanos, roundNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Runs {@code work} periodically until it throws; the store refuses writes from then on. */
+  /**
+   * Runs {@code work} periodically until {@code work} throws an exception, after which the store
+   * refuses writes.
+   */
   private void every(long periodMs, Runnable work) {
     var _ = timer.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS);
   }
@@ -154,7 +160,10 @@ final class Committer implements AutoCloseable {
     return commit(request, null);
   }
 
-  /** With a {@linkplain CommitCallbacks#standIn stand-in}, the caller must wait at once. */
+  /**
+   * Commits with an optional {@linkplain CommitCallbacks#standIn stand-in}. If there is a stand-in,
+   * the caller must wait for the commit immediately.
+   */
   PendingCommit commit(CommitRequest request, @Nullable Runnable standIn) {
     Attempt attempt = new Attempt(request, standIn);
     try {
@@ -195,15 +204,15 @@ final class Committer implements AutoCloseable {
     private final long snapshot;
 
     /**
-     * Whether it holds the turn of large commits. Once it is ordered, only {@link #settled} uses
-     * this.
+     * Whether this attempt holds the turn that a large commit needs. Once the commit is ordered,
+     * only {@link #settled} uses this field.
      */
     private boolean hasTurn;
 
-    /** The reservation for which the last check refused it, or null. */
+    /** The reservation because of which the last check refused this attempt, or null. */
     private @Nullable Reservation blocker;
 
-    /** How long it has waited for reservations. */
+    /** How long this attempt has waited for reservations. */
     private long waitedNanos;
 
     /** All commits up to this revision were checked for conflicts. */
@@ -218,7 +227,7 @@ final class Committer implements AutoCloseable {
     /** Set under the commit lock if the commit depends on a key that expires. */
     private volatile ReadTimeClock.@Nullable Limit readTimeLimit;
 
-    /** Null unless it is ordered. */
+    /** The ticket of the commit; null unless the commit is ordered. */
     private @Nullable CommitTicket ticket;
 
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
@@ -325,7 +334,10 @@ final class Committer implements AutoCloseable {
       return settings.stallTimeout().toNanos() - waitedNanos;
     }
 
-    /** Waits for the reservation that kept it from being ordered; returns false if none did. */
+    /**
+     * Waits for the reservation that prevented this attempt from being ordered. Returns false if no
+     * reservation prevented it.
+     */
     private boolean awaitBlocker() throws InterruptedException {
       Reservation other = blocker;
       if (other == null) {
@@ -442,8 +454,8 @@ final class Committer implements AutoCloseable {
   }
 
   /**
-   * Waits for admission and for capacity in the memtables. Comes first: in a read-only store there
-   * will never be capacity, and conflicts mean nothing.
+   * Waits for admission and for capacity in the memtables. This check comes first, because a
+   * read-only store will never have capacity, and conflicts are irrelevant in such a store.
    */
   private void admit(WriteSet writes) throws InterruptedException {
     requireNotClosing();
@@ -484,13 +496,16 @@ final class Committer implements AutoCloseable {
     return listener;
   }
 
-  /** Refuses new commits and waits for the ordered ones. */
+  /** Refuses new commits and waits for the commits that are already ordered. */
   @Override
   public void close() {
     close(StoreErrors::shuttingDown);
   }
 
-  /** Closes for a successor; commits that arrive too late fail with {@code reason}. */
+  /**
+   * Closes this committer because another store replaces this store. Commits that arrive afterward
+   * fail with {@code reason}.
+   */
   void closeToBeReplaced(String reason) {
     close(() -> StoreErrors.unavailable(reason));
   }

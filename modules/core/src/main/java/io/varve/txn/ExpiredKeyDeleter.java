@@ -19,25 +19,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes expired keys in ordinary transactions, so that watchers, mirrors and other nodes learn of
- * it. Until then, {@link ReadTimeClock} hides them from readers. Used by one thread at a time.
+ * the expiry. Until an expired key is deleted, {@link ReadTimeClock} hides the key from readers.
+ * Used by one thread at a time.
  */
 public final class ExpiredKeyDeleter {
-  /** The label of its commits. Clients cannot use labels that begin with {@code varve.}. */
+  /**
+   * The label of the commits that delete expired keys. Clients cannot use labels that begin with
+   * {@code varve.}.
+   */
   public static final String LABEL = "varve.expiry";
 
   /** Returned by {@link #expireStep} if no key has expired. */
   static final int NOTHING_DUE = -1;
 
-  /** The most keys of one commit. */
+  /** The maximum number of keys that one commit deletes. */
   private static final int STEP_KEYS = 5_000;
 
-  /** How long a step looks up keys. The engine reads the block of each, however large. */
+  /**
+   * The maximum time that a step spends on looking up keys. The time is limited because the engine
+   * reads the block of each key, however large the block is.
+   */
   private static final Duration STEP_TIME = Duration.ofMillis(250);
 
   /** After this time a run begins no further step. */
   private static final Duration RUN_TIME = Duration.ofSeconds(1);
 
-  /** A smaller commit may succeed, and one key that cannot be deleted must not keep the others. */
+  /**
+   * The errors after which a smaller commit is tried, because one key that cannot be deleted must
+   * not prevent the deletion of the other keys.
+   */
   private static final Set<ErrorCode> KEY_SPECIFIC_ERRORS =
       Set.of(
           ErrorCode.TRANSACTION_TOO_LARGE,
@@ -62,9 +72,10 @@ public final class ExpiredKeyDeleter {
   }
 
   /**
-   * Deletes expired keys for about a second, and returns how many. Throws if the store takes no
-   * commit now, as on a full disk. A step that fails otherwise is halved: see {@link #failure}. A
-   * store that follows a leader deletes no key, and forgets those that its leader has deleted.
+   * Deletes expired keys for about a second, and returns their number. Throws if the store accepts
+   * no commit at present, for instance because the disk is full. A step that fails for another
+   * reason is retried with half as many keys; see {@link #failure}. A store that follows a leader
+   * deletes no key, and only forgets the keys that the leader has deleted.
    */
   public int expireOverdue() {
     long deadlineNanos = System.nanoTime() + RUN_TIME.toNanos();
@@ -92,12 +103,18 @@ public final class ExpiredKeyDeleter {
     return isBehind;
   }
 
-  /** Returns why the first step failed, or null. One that was merely too large does not count. */
+  /**
+   * Returns why the first step failed, or null. A step that failed only because it was too large
+   * does not count.
+   */
   public @Nullable StoreException failure() {
     return failure;
   }
 
-  /** Makes a step, as large as succeeds. If a single key fails, it is left out from now on. */
+  /**
+   * Runs a step, and halves its size until the step succeeds. If a step with a single key fails,
+   * that key is skipped from then on.
+   */
   private int stepOrHalve() {
     while (true) {
       List<Expiry> due = next(stepKeys);
@@ -123,7 +140,7 @@ public final class ExpiredKeyDeleter {
 
   /**
    * Processes up to {@code keys} of the first expired versions in one commit. Returns how many keys
-   * it deleted, or {@link #NOTHING_DUE}. Throws what a commit throws.
+   * it deleted, or {@link #NOTHING_DUE}. Throws the same errors as a commit.
    */
   int expireStep(int keys) {
     return expire(next(keys));
@@ -156,7 +173,10 @@ public final class ExpiredKeyDeleter {
     return due;
   }
 
-  /** Only its mirror deletes such a key, when the source does: the source may have renewed it. */
+  /**
+   * Whether a key is in a mirrored range. Only the mirror deletes such a key, when the source
+   * deletes it, because the source may have renewed the key.
+   */
   private Predicate<Expiry> inMirroredRange() {
     List<MirroredRange> ranges = transactions.mirrors().ranges();
     return expiry ->

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes requests idempotent: each runs once, however often it is sent. Thread-safe.
+ * Makes requests idempotent, so that each request runs once, however often it is sent. Thread-safe.
  *
- * <p>Of several requests with one name, one at a time holds the claim. It either finds the
- * idempotency record of an earlier one, or runs and stores its own idempotency record with the
- * commit.
+ * <p>Of several requests with the same name, only one request at a time holds the claim. That
+ * request either finds the idempotency record of an earlier request, or runs and stores its own
+ * idempotency record with its commit.
  */
 public final class IdempotentRequests {
   /** The retry delay for a duplicate of a running request. */
@@ -69,8 +69,9 @@ public final class IdempotentRequests {
   }
 
   /**
-   * Waits until {@code stored} may be reported: it is found once its commit is ordered, which may
-   * not be visible yet. Throws with {@code stored: unknown}.
+   * Waits until the commit of {@code stored} is visible, so that the record may be reported. The
+   * wait is needed because a record is found as soon as its commit is ordered. If the commit does
+   * not become visible, throws an error with an unknown outcome.
    */
   public static void awaitVisible(
       MvccStore store, CommittedIdempotencyRecord stored, Duration limit) {

@@ -39,7 +39,10 @@ final class KeyReservations {
     this.lifetime = lifetime;
   }
 
-  /** Returns a reservation without keys, which takes its place in the queue with its first ones. */
+  /**
+   * Returns a reservation without keys. The reservation takes its place in the queue when it
+   * reserves its first keys.
+   */
   Reservation create() {
     return new Reservation();
   }
@@ -49,7 +52,10 @@ final class KeyReservations {
     return open.isEmpty() ? null : youngestBefore(own, other -> other.overlaps(writes));
   }
 
-  /** The youngest one is released last, so its waiters are woken once. */
+  /**
+   * Returns the youngest blocking reservation. Waiting for the youngest reservation wakes the
+   * waiter only once, because that reservation is released last.
+   */
   private @Nullable Reservation youngestBefore(
       @Nullable Reservation own, Predicate<Reservation> wanted) {
     Reservation found = null;
@@ -64,7 +70,10 @@ final class KeyReservations {
     return found;
   }
 
-  /** The priority of one transaction. Its thread changes and closes it; any thread may wait. */
+  /**
+   * The priority of one transaction. Only the thread of the transaction changes and closes the
+   * reservation, but any thread may wait for it.
+   */
   final class Reservation implements AutoCloseable {
     private final CountDownLatch released = new CountDownLatch(1);
     private final long lapseNanos = System.nanoTime() + lifetime.toNanos();
@@ -95,7 +104,7 @@ final class KeyReservations {
       }
     }
 
-    /** Waits until this is released or lapses, and at most {@code maxNanos}. */
+    /** Waits until this reservation is released or lapses, but for at most {@code maxNanos}. */
     void await(long maxNanos) throws InterruptedException {
       var _ = released.await(Math.min(maxNanos, nanosLeft()), TimeUnit.NANOSECONDS);
     }

@@ -50,11 +50,11 @@ public final class MirroredRangeManager {
   }
 
   /**
-   * Gives a range to its mirror, the only writer there until {@link #detach}. Does nothing if the
-   * mirror has it already; if the source prefix has changed, the mirror starts over. Throws
-   * RANGE_IS_MIRRORED if the mirror has another range, or if this one overlaps with the range of
-   * another mirror. Also throws it if the range has keys, unless {@code overwrite} allows the
-   * mirror to delete them.
+   * Gives a range to a mirror, which is the only writer of the range until {@link #detach}. If the
+   * mirror already has the range, nothing changes, except that the mirror starts over if the source
+   * prefix has changed. Throws RANGE_IS_MIRRORED if the mirror has another range, or if this range
+   * overlaps with the range of another mirror. Also throws RANGE_IS_MIRRORED if the range has keys,
+   * unless {@code overwrite} allows the mirror to delete those keys.
    */
   public synchronized void attach(MirroredRange range, boolean overwrite) {
     List<MirroredRange> before = ranges();
@@ -84,8 +84,8 @@ public final class MirroredRangeManager {
   }
 
   /**
-   * Throws RANGE_IS_MIRRORED if the mirror was detached and the range has keys. They may have been
-   * written since, so a setting from before is no consent to overwrite them.
+   * Throws RANGE_IS_MIRRORED if the mirror was detached and the range has keys. The keys may have
+   * been written since the detach, so an older setting does not count as consent to overwrite them.
    */
   public void requireNotDetached(MirroredRange range) {
 
@@ -138,8 +138,8 @@ public final class MirroredRangeManager {
   /**
    * Returns the stores that the keys of {@code range} have passed through, as lineage ids, this
    * store last. {@code mirror} is the store that wants to mirror the range. Throws
-   * RANGE_IS_MIRRORED if it is one of the origins, and RANGE_NOT_WHOLE while the range is still
-   * being copied to this store.
+   * RANGE_IS_MIRRORED if that store is one of the origins, and RANGE_NOT_WHOLE while the range is
+   * still being copied to this store.
    */
   public List<StoreId> origins(KeyRange range, StoreId mirror) {
     Set<StoreId> origins = new LinkedHashSet<>();
@@ -169,7 +169,8 @@ public final class MirroredRangeManager {
 
   /**
    * Throws RANGE_NOT_WHOLE while a mirror is copying keys of {@code range}. Throws REVISION_PRUNED
-   * if {@code read} is older than the end of the last copy, since it may show a partial one.
+   * if {@code read} is older than the end of the last copy, because that revision may show a
+   * partial copy.
    */
   public void requireWhole(KeyRange range, Revision read) {
     for (MirroredRange mirrored : overlapping(range)) {
@@ -190,8 +191,9 @@ public final class MirroredRangeManager {
   }
 
   /**
-   * Whether this store was restored and the mirror has not been resumed since. This holds for every
-   * name, since the restored state may be older than a mirror that would overwrite it.
+   * Whether this store was restored and the mirror has not been resumed since. The pause applies to
+   * every mirror name, because the restored state may predate a mirror that would overwrite the
+   * restored keys.
    */
   public boolean isPausedByRestore(String mirror) {
     Revision restored = store.metadata().restoredRevision();
@@ -203,8 +205,9 @@ public final class MirroredRangeManager {
   }
 
   /**
-   * Ends the pause of {@link #isPausedByRestore} with a commit, so also for later starts and other
-   * leaders. Does nothing if there is no such pause; otherwise throws what any write throws.
+   * Ends the pause of {@link #isPausedByRestore}. The end of the pause is committed, so it also
+   * applies after a restart and on other leaders. Does nothing if the mirror is not paused;
+   * otherwise throws the same errors as any write.
    */
   public void resumeAfterRestore(String mirror) {
     if (isPausedByRestore(mirror)) {
@@ -220,7 +223,10 @@ public final class MirroredRangeManager {
     return IdempotencyId.of("varve", "resumed " + mirror);
   }
 
-  /** The position of a mirror, in commits that may not be visible yet; null if it has not begun. */
+  /**
+   * Returns the position of a mirror, including commits that are not visible yet, or null if the
+   * mirror has not started.
+   */
   public @Nullable MirrorPosition position(String mirror) {
     CommittedIdempotencyRecord stored = store.idempotency().find(MirrorPosition.idOf(mirror));
     return stored == null ? null : MirrorPosition.of(stored.record());
@@ -228,7 +234,8 @@ public final class MirroredRangeManager {
 
   /**
    * Returns the write that changes only the expiry of a mirrored key, or null if the key is missing
-   * after the commits that were begun so far. Must be passed to the next {@link #commit}.
+   * after the commits that were begun so far. The result must be passed to the next {@link
+   * #commit}.
    */
   public @Nullable Write renewal(Key key, long expiresAtMs) {
     Value renewed = store.renewNewest(key, expiresAtMs);
@@ -236,10 +243,11 @@ public final class MirroredRangeManager {
   }
 
   /**
-   * Orders a commit of a mirror together with its new position; the supplier returned waits until
-   * it is visible. Throws TRANSACTION_CONFLICT if the mirror is no longer at {@code before}, since
-   * another one runs under its name, or if it has lost its range. Throws KEY_TOO_LARGE for a key
-   * that could not be read here; no other limit applies to data from a source.
+   * Orders a commit of a mirror together with its new position; the returned supplier waits until
+   * the commit is visible. Throws TRANSACTION_CONFLICT if the mirror is no longer at {@code
+   * before}, because another instance of the mirror runs under the same name, or if the mirror has
+   * lost its range. Throws KEY_TOO_LARGE for a key that could not be read here; no other limit
+   * applies to data from a source.
    *
    * @param changes the changes in its range; empty to move only the position
    * @param attribution the author and message of the commit in the source, or null

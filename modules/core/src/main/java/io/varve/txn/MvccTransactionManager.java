@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The bean of this type always uses the store that is open now. Every call throws {@code
  * STORE_UNAVAILABLE} while the store is restored or reopened, and {@code SHUTTING_DOWN} once it is
- * closed. A transaction or a bulk writer stays with the store on which it began: once that is
- * replaced, its writes fail with {@code STORE_UNAVAILABLE}.
+ * closed. A transaction or a bulk writer stays with the store on which it began: once that store is
+ * replaced, the writes fail with {@code STORE_UNAVAILABLE}.
  *
  * <p>In a cluster, only the leader commits; other nodes throw {@code STORE_UNAVAILABLE}. Reads see
  * the state of this node, which may lag.
@@ -40,10 +40,11 @@ public interface MvccTransactionManager {
   Transaction begin(TransactionOptions options, ReadPoint point);
 
   /**
-   * Runs {@code work} in a transaction and commits it; retries after a conflict, up to the
-   * configured number of attempts. So {@code work} must have no other effects. Its result or
-   * exception is passed on only once everything that it read is visible. Throws
-   * TRANSACTION_CONFLICT when the attempts run out, and what {@link Transaction#commit} throws.
+   * Runs {@code work} in a transaction, and commits the transaction. After a conflict, {@code work}
+   * runs again, up to the configured number of attempts, so {@code work} must have no other
+   * effects. The result or exception of {@code work} is passed on only after all commits that
+   * {@code work} has read are visible. Throws TRANSACTION_CONFLICT when the attempts run out, and
+   * otherwise the same errors as {@link Transaction#commit}.
    */
   <T> Executed<T> execute(TransactionOptions options, Function<WriteView, T> work);
 
@@ -59,7 +60,7 @@ public interface MvccTransactionManager {
   /**
    * Passes {@code work} the changes after {@code since} in a part of {@code range}, as of {@code
    * point}, with the revision of that state. Throws as {@link #read} does, for both revisions, and
-   * REVISION_PRUNED if deletes since then are forgotten.
+   * REVISION_PRUNED if the tombstones of deletes after that revision are pruned.
    */
   <T> T changes(
       ReadPoint point,
@@ -72,8 +73,8 @@ public interface MvccTransactionManager {
    * Returns a writer that loads many entries in chunks and overwrites existing values.
    *
    * @param expected number of entries to come, or 0 if unknown
-   * @param listener receives each chunk, in order and on the thread of the writer, once it is on
-   *     its way; all earlier chunks are committed by then
+   * @param listener receives each chunk, in order and on the thread of the writer, once the chunk
+   *     is submitted; all earlier chunks are committed by then
    */
   AdaptiveBatchWriter bulkWriter(
       long expected,

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A serializable transaction of the part of Varve that owns a range, such as a block of a chain.
  *
- * <p>It counts as having read the whole range. So its reads need no tracking, and several threads
- * may read at once. It may write the keys of its owner, and its owner bounds its size. It must be
- * closed.
+ * <p>Because the transaction counts as having read the whole range, its reads need no tracking, and
+ * several threads may read at once. The transaction may write the keys of its owner, and the owner
+ * is responsible for limiting its size. The transaction must be closed.
  */
 public final class OwnedRangeTransaction implements AutoCloseable {
   private final StoreTransactionManager transactions;
@@ -44,7 +44,10 @@ public final class OwnedRangeTransaction implements AutoCloseable {
     return new SnapshotReadView(snapshot, transactions.limits());
   }
 
-  /** Returns that state without the limits on keys. It is closed with this transaction. */
+  /**
+   * Returns the state that the transaction reads, as a snapshot without the limits on keys. The
+   * snapshot is closed with this transaction.
+   */
   public Snapshot snapshot() {
     return snapshot;
   }
@@ -64,12 +67,12 @@ public final class OwnedRangeTransaction implements AutoCloseable {
 
   /**
    * Orders {@code writes}, which lie in the range. The next transaction sees them at once, so both
-   * can share a sync. Throws TRANSACTION_CONFLICT if the range has changed meanwhile, and what
-   * {@link Transaction#commit} throws.
+   * transactions can share a sync. Throws TRANSACTION_CONFLICT if the range has changed meanwhile,
+   * and the errors of {@link Transaction#commit}.
    *
-   * @return a wait that ends when the writes, and all that was read, are visible. It returns the
-   *     revision of the commit, or the one that was read if there are no writes. It throws
-   *     STORE_UNAVAILABLE if their outcome is unknown
+   * @return a task that waits until the writes, and all commits that were read, are visible. The
+   *     task returns the revision of the commit, or the revision that was read if there are no
+   *     writes. The task throws STORE_UNAVAILABLE if the outcome is unknown
    */
   public Supplier<Revision> commit(
       WriteSet writes, String label, @Nullable Attribution attribution) {

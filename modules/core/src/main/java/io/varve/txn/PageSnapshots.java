@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
  * Keeps revisions readable for a while after a read, so that paginated reads see one consistent
  * state. Thread-safe.
  *
- * <p>All readers of a revision share one lease. Above the bound the oldest lease ends early; its
- * revision can still be read until prune passes it.
+ * <p>All readers of a revision share one lease. If there are too many leases, the oldest lease ends
+ * early. The revision of that lease can still be read until it is pruned.
  */
 public final class PageSnapshots implements AutoCloseable {
   private final MvccStore store;
@@ -32,8 +32,8 @@ public final class PageSnapshots implements AutoCloseable {
   private record Lease(Snapshot snapshot, long sinceNanos, long deadlineNanos) {}
 
   /**
-   * Creates leases on revisions of {@code store}: each lasts {@code lease}, {@code maxLeases} at
-   * most.
+   * Creates the leases on revisions of {@code store}. Each lease lasts for {@code lease}, and there
+   * are at most {@code maxLeases} leases.
    */
   public PageSnapshots(MvccStore store, Duration lease, int maxLeases, LongSupplier nanoTime) {
     this.store = store;
@@ -43,8 +43,8 @@ public final class PageSnapshots implements AutoCloseable {
   }
 
   /**
-   * Keeps {@code revision} readable for the duration of a lease from now on. Throws as a read of it
-   * does if it cannot be read now.
+   * Keeps {@code revision} readable for the duration of a lease from now on. If the revision cannot
+   * be read now, throws the same error as a read of that revision.
    */
   public synchronized void renew(Revision revision) {
     Lease old = leases.remove(revision);

@@ -3,7 +3,9 @@ package io.varve.txn;
 import io.varve.model.Revision;
 import java.util.function.Supplier;
 
-/** A commit that has been ordered, or refused for its conflicts. One thread at a time may wait. */
+/**
+ * A commit that has been ordered, or refused because of conflicts. One thread at a time may wait.
+ */
 interface PendingCommit {
   /**
    * Waits until the commit is visible, or returns its conflicts at once. Throws STORE_UNAVAILABLE

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses writes to a range that has another owner. A range is owned by configuration, as that of a
- * chain is, or by a record in the log, as that of a mirror is. Thread-safe.
+ * Refuses writes to a range that has another owner. The range of a chain is owned by configuration,
+ * and the range of a mirror is owned through a record in the log. Thread-safe.
  */
 final class RangeOwners {
   private final MvccStore store;
@@ -36,11 +36,11 @@ final class RangeOwners {
   }
 
   /**
-   * Throws the refusal of a range that {@code writes} touch and {@code writer} does not own. Exact
-   * only under the commit lock.
+   * Throws the refusal of a range that {@code writes} touch and {@code writer} does not own. The
+   * result is reliable only under the commit lock.
    *
    * @param writer the owner that commits, or null for any other writer
-   * @param checked what an earlier call returned for these writes, or an empty list; the keys are
+   * @param checked the result of an earlier call for these writes, or an empty list; the keys are
    *     compared again only if the ranges have changed since
    * @return the ranges that were checked
    */
@@ -57,7 +57,7 @@ final class RangeOwners {
     return ranges;
   }
 
-  /** Throws the refusal of the first owner in {@code range} that takes no reverts. */
+  /** Throws the refusal of the first owner in {@code range} that does not accept reverts. */
   void requireRevertible(KeyRange range) {
     for (OwnedRange owned : current()) {
       if (owned.revertRule() == null && KeyRange.prefix(owned.prefix()).overlaps(range)) {
@@ -67,7 +67,8 @@ final class RangeOwners {
   }
 
   /**
-   * Returns the range that takes reverts, or null. A commit has one owner, so there is no other.
+   * Returns the owned range that accepts reverts, or null. There is at most one such range, because
+   * a commit has only one owner.
    */
   @Nullable OwnedRange revertible() {
     return current().stream().filter(owned -> owned.revertRule() != null).findAny().orElse(null);

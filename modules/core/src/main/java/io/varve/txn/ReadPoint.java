@@ -20,7 +20,10 @@ public sealed interface ReadPoint {
 
   /** The state at a revision, without the keys that have expired at {@code readTimeMs}. */
   record AtRevision(Revision revision, long readTimeMs) implements ReadPoint {
-    /** Names all that is stored at {@code revision}, expired or not. */
+    /**
+     * Creates a read point for all keys that are stored at {@code revision}, including expired
+     * keys.
+     */
     public AtRevision(Revision revision) {
       this(revision, Value.NEVER);
     }

@@ -11,7 +11,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives snapshots of the present their read time, which hides expired keys. Thread-safe. */
+/**
+ * Assigns a read time to snapshots of the current state. Keys that have expired at the read time
+ * are hidden. Thread-safe.
+ */
 final class ReadTimeClock {
   /*
    * A renewal may be ordered just before its key expires, and become visible just after. A reader
@@ -24,8 +27,8 @@ final class ReadTimeClock {
    */
 
   /**
-   * The latest read time of the snapshots up to {@code revision}, until the clock passes {@code
-   * lapseMs}.
+   * An upper limit on the read time of the snapshots up to {@code revision}. The limit applies
+   * until the clock passes {@code lapseMs}.
    */
   record Limit(long timeMs, long revision, long lapseMs, long number) {}
 
@@ -44,7 +47,9 @@ final class ReadTimeClock {
   /** The time of the first limit. Written under the lock, read without it. */
   private volatile long earliestMs = Long.MAX_VALUE;
 
-  /** A limit delays expiries by at most {@code maxDelay}, even if the log hangs. */
+  /**
+   * Creates the clock. A limit delays expiries by at most {@code maxDelay}, even if the log hangs.
+   */
   ReadTimeClock(InstantSource clock, Duration maxDelay) {
     this.clock = clock;
     this.maxDelayMs = maxDelay.toMillis();
@@ -72,8 +77,8 @@ final class ReadTimeClock {
 
   /**
    * Keeps the read time of snapshots up to {@code revision} before {@code expiryMs}, until {@link
-   * #release}. Returns null if that time has come, unless a {@link #stop} has kept all readers
-   * before it.
+   * #release}. Returns null if that time has already been reached, unless a {@link #stop} has kept
+   * the read time of all readers earlier.
    */
   synchronized @Nullable Limit keepBefore(long expiryMs, long revision) {
     long nowMs = readExclusively();
@@ -84,7 +89,10 @@ final class ReadTimeClock {
     return add(expiryMs - 1, revision, maxDelayMs);
   }
 
-  /** The limits of other commits do not count: a stream of commits could prolong them forever. */
+  /**
+   * Whether a stop keeps all readers before the given time. The limits of other commits do not
+   * count, because a stream of commits could prolong those limits forever.
+   */
   private boolean isStoppedBefore(long expiryMs, long nowMs) {
     return passedAt(nowMs).stream()
         .anyMatch(limit -> limit.revision() == ALL_REVISIONS && limit.timeMs() < expiryMs);

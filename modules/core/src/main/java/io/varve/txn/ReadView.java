@@ -9,18 +9,22 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import org.jspecify.annotations.Nullable;
 
-/** The store as of one revision, with the writes of this transaction over it. */
+/** A view of the store at one revision, which also shows the writes of this transaction. */
 public interface ReadView {
   Revision readRevision();
 
-  /** Returns the point at which another read finds the same state, own writes excluded. */
+  /**
+   * Returns the point at which another read finds the same state, without the writes of this
+   * transaction.
+   */
   default ReadPoint.AtRevision readPoint() {
     return new ReadPoint.AtRevision(readRevision());
   }
 
   /**
-   * Returns the entry of {@code key}, or null. An own write has {@link Revision#ZERO}, since its
-   * revision is not known before the commit. Throws {@code KEY_TOO_LARGE}.
+   * Returns the entry of {@code key}, or null. A write of this transaction has the revision {@link
+   * Revision#ZERO}, since its revision is not known before the commit. Throws {@code
+   * KEY_TOO_LARGE}.
    */
   @Nullable Entry get(Key key);
 
@@ -33,16 +37,22 @@ public interface ReadView {
     return entry == null ? null : new Entry(key, entry.value().expiryOnly(), entry.revision());
   }
 
-  /** Returns the first entries of {@code range}; own writes are included as in {@link #get}. */
+  /**
+   * Returns the first entries of {@code range}; the writes of this transaction are included as in
+   * {@link #get}.
+   */
   ScanPage scan(KeyRange range, ScanOptions options);
 
-  /** Counts the first keys of {@code range}, about {@code limit} of them, own writes included. */
+  /**
+   * Counts the first keys of {@code range}, about {@code limit} of them, including the writes of
+   * this transaction.
+   */
   KeyCount count(KeyRange range, long limit);
 
   /**
    * Whether a key of {@code range} was put or deleted after {@code since}, or by this transaction.
-   * Throws REVISION_PRUNED if none is found and {@code since} can no longer be read, REVISION_LOST
-   * and REVISION_IN_FUTURE.
+   * Throws REVISION_PRUNED if no change is found and {@code since} can no longer be read,
+   * REVISION_LOST and REVISION_IN_FUTURE.
    */
   boolean hasChanged(KeyRange range, Revision since);
 }

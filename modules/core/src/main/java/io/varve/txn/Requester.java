@@ -18,12 +18,14 @@ public interface Requester<T> {
   List<IdempotencyRecord> records(Executed<T> pending);
 
   /**
-   * Returns the stand-in of the calling thread, or null if there is none (ADR 25).
+   * Returns the stand-in of the calling thread, or null if there is none (ADR 25). A stand-in is a
+   * task that responds to the client while the calling thread is blocked.
    *
    * <p>With a stand-in, a lone commit writes and syncs the log on the calling thread, which is
-   * faster but waits for a disk that hangs. If that thread is still writing after the commit
-   * timeout, the stand-in runs once on another thread, to tell the client that the outcome is
-   * unknown. The commit throws the unknown outcome after the disk and the stand-in have returned.
+   * faster but blocks that thread if the disk hangs. If that thread is still writing after the
+   * commit timeout, the stand-in runs once on another thread, to tell the client that the outcome
+   * is unknown. The commit throws the unknown outcome after the disk and the stand-in have
+   * returned.
    */
   default @Nullable Runnable standIn() {
     return null;

@@ -26,9 +26,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that bring keys back to an earlier state. A revert changes data, not who holds what:
- * it leaves the keys of locks, claims and leases alone, and those that were only renewed. Once they
- * exceed the limits of a transaction, they are only counted. Used by one thread.
+ * The writes that set keys back to an earlier state. A revert changes data, but not the ownership
+ * of locks and jobs: it does not change the keys of locks, claims and leases, or keys whose expiry
+ * was only renewed. Once the writes exceed the limits of a transaction, further writes are only
+ * counted. Used by one thread.
  */
 final class RevertPlan {
   private static final int PAGE_KEYS = 10_000;
@@ -63,7 +64,7 @@ final class RevertPlan {
 
   /**
    * Throws PRECONDITION_FAILED if a key of {@code range} was written after {@code since}, unless a
-   * revert would leave it alone.
+   * revert would not change that key anyway.
    */
   void requireUnchanged(Snapshot since, Snapshot current, KeyRange range) {
     for (KeyRange rest = range; rest != null; ) {
@@ -81,14 +82,17 @@ final class RevertPlan {
     }
   }
 
-  /** Throws if the owner of a part of {@code range} does not take {@code named} as a target. */
+  /** Throws if the owner of a part of {@code range} does not accept {@code named} as a target. */
   void requireOwnRevision(Revision named, Snapshot current, KeyRange range) {
     if (owned != null && KeyRange.prefix(owned.prefix()).overlaps(range)) {
       ruleOf(owned.prefix()).requireOwnRevision(named, current::get);
     }
   }
 
-  /** Plans the writes that make {@code range} in {@code current} what it is in {@code target}. */
+  /**
+   * Plans the writes that change {@code range} from its state in {@code current} to its state in
+   * {@code target}.
+   */
   void revertTo(Snapshot target, Snapshot current, KeyRange range) {
     long targetMs = Math.max(target.commitTimeMs(), target.readTimeMs());
     forEach(
@@ -103,8 +107,9 @@ final class RevertPlan {
   }
 
   /**
-   * Plans the writes that take back what the commit between two snapshots did to {@code range}.
-   * Throws PRECONDITION_FAILED if {@code current} has another value for one of its keys.
+   * Plans the writes that undo the changes that the commit between two snapshots made to {@code
+   * range}. Throws PRECONDITION_FAILED if one of the commit's keys has another value in {@code
+   * current}.
    */
   void undoCommit(Snapshot before, Snapshot after, Snapshot current, KeyRange range) {
     long commitMs = after.commitTimeMs();
@@ -196,7 +201,7 @@ final class RevertPlan {
     }
   }
 
-  /** Whether the later value is the earlier one with a later expiry. */
+  /** Whether the later value equals the earlier value, except that it has a later expiry. */
   private static boolean isRenewal(@Nullable Value earlier, @Nullable Value later) {
     return earlier != null
         && later != null
@@ -223,7 +228,10 @@ final class RevertPlan {
     return added + changed + removed > limits.maxOperations() || bytes > limits.maxBytes();
   }
 
-  /** Adds the writes to {@code view}. Throws TRANSACTION_TOO_LARGE with the size of all of them. */
+  /**
+   * Adds the writes to {@code view}. If the writes exceed the limits of a transaction, throws
+   * TRANSACTION_TOO_LARGE with the size of all writes.
+   */
   void writeTo(WriteView view) {
     if (isTooLarge()) {
       throw HistoryErrors.revertTooLarge(

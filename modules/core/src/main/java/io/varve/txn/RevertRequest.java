@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A request to bring back earlier values, in a new commit. */
 public sealed interface RevertRequest {
-  /** The keys that it may read and write. */
+  /** The keys that the revert may read and write. */
   KeyRanges keys();
 
   /** Whether to count the writes instead of making them. */
   boolean isDryRun();
 
   /**
-   * Makes a range what it was in an earlier state.
+   * Sets a range back to an earlier state.
    *
    * @param target that state, by revision or by time
    * @param ifUnchangedSince refuses the revert if the range was written after this revision; or
@@ -30,6 +30,9 @@ public sealed interface RevertRequest {
     }
   }
 
-  /** Takes back what one commit did to {@code keys}, unless one of them has changed since. */
+  /**
+   * Undoes the changes that one commit made to {@code keys}, unless one of the changed keys has
+   * changed again since.
+   */
   record OfCommit(KeyRanges keys, Revision commit, boolean isDryRun) implements RevertRequest {}
 }

@@ -41,7 +41,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the transactions of one open store, and ends with it. Thread-safe. */
+/** Runs the transactions of one open store, and is closed together with the store. Thread-safe. */
 public final class StoreTransactionManager implements MvccTransactionManager, AutoCloseable {
   private static final long FIRST_PAUSE_NANOS = 50_000;
 
@@ -54,13 +54,13 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   private final Committer committer;
   private final MirroredRangeManager mirrors;
 
-  /** Transactions of running closures, which end with them. */
+  /** The transactions of running closures. Each transaction ends when its closure ends. */
   private final AtomicInteger running = new AtomicInteger();
 
   /** Open transactions that a caller holds, and may forget to end. */
   private final AtomicInteger held = new AtomicInteger();
 
-  /** The transactions counted by {@link #held}, so that forgotten ones can be expired. */
+  /** The transactions counted by {@link #held}, so that forgotten transactions can be expired. */
   private final Set<Transaction> open = ConcurrentHashMap.newKeySet();
 
   private StoreTransactionManager(
@@ -165,8 +165,9 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /**
-   * Runs a closure on {@code ordered}: all ordered commits, visible or not, since it will be
-   * ordered after them. So writers of a contended key need not wait for each other's syncs.
+   * Runs a closure on {@code ordered}, the state after all ordered commits including those that are
+   * not visible yet. That is safe because the closure's commit is ordered after those commits. As a
+   * result, writers of a contended key need not wait for each other's syncs.
    */
   private <T> Executed<T> execute(
       TransactionOptions options,
@@ -232,7 +233,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  /** Runs {@code work} like {@link #execute}, but shows it expired keys too. */
+  /** Runs {@code work} like {@link #execute}, but also shows expired keys to {@code work}. */
   <T> Executed<T> executeOnStored(TransactionOptions options, Function<Transaction, T> work) {
     return execute(options, store::snapshotOfOrdered, work, _ -> List.of());
   }
@@ -247,8 +248,8 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /**
-   * Waits until a commit above {@code revision} is visible, and returns whether one is. Throws
-   * {@code SHUTTING_DOWN} if the thread is interrupted.
+   * Waits until a commit above {@code revision} is visible, and returns whether such a commit is
+   * visible. Throws {@code SHUTTING_DOWN} if the thread is interrupted.
    */
   public boolean awaitCommitAfter(Revision revision, Duration limit) {
     return Committer.interruptibly(
@@ -280,8 +281,8 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /**
-   * Runs {@code work} on the differences between two states. Throws as {@link #read} does, for
-   * both, and MALFORMED_REQUEST if {@code from} is the later one.
+   * Runs {@code work} on the differences between two states. Throws as {@link #read} does, for both
+   * states, and MALFORMED_REQUEST if {@code from} is the later state.
    */
   public <T> T diff(ReadPoint from, ReadPoint to, Function<SnapshotDiff, T> work) {
     try (Snapshot earlier = committer.snapshot(from);
@@ -301,7 +302,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   /**
    * Returns up to {@code limit} versions of {@code key} below revision {@code before}, newest
-   * first, and none after their values reach {@code maxBytes}.
+   * first, and stops once their values reach {@code maxBytes}.
    */
   public List<HistoryEntry> historyBefore(long before, Key key, int limit, long maxBytes) {
     settings.limits().check(key);
@@ -392,7 +393,9 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     return held.get() + running.get();
   }
 
-  /** Age of the oldest open transaction, those of closures excluded; 0 if there is none. */
+  /**
+   * Age of the oldest open transaction, excluding the transactions of closures; 0 if there is none.
+   */
   public long oldestAgeNanos() {
     long oldest = 0;
     for (Transaction transaction : open) {
@@ -424,9 +427,10 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /**
-   * Refuses new transactions, finishes the commits under way, and closes the store. Runs on a
-   * thread of its own and waits for it even when interrupted: an interrupted thread cannot write
-   * files, and what is only in the heap must be written now.
+   * Refuses new transactions, finishes the commits under way, and closes the store. The work runs
+   * on a separate thread, and this method waits for that thread even when interrupted, because an
+   * interrupted thread cannot write files and the commits that are only in the heap must be written
+   * now.
    */
   @Override
   public void close() {
@@ -438,7 +442,10 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
         });
   }
 
-  /** Closes for a successor; later callers fail with {@code reason}. */
+  /**
+   * Closes this manager because another store replaces this store. Later calls fail with {@code
+   * reason}.
+   */
   public void closeToBeReplaced(String reason) {
     end(
         () -> {

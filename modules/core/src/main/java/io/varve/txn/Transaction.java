@@ -62,7 +62,10 @@ public final class Transaction implements WriteView, AutoCloseable {
   private final AtomicReference<TransactionState> state =
       new AtomicReference<>(TransactionState.ACTIVE);
 
-  /** The times of its commit, which one thread attempts; reported when the transaction ends. */
+  /**
+   * The durations of the phases of this transaction's commit. One thread attempts the commit, and
+   * the durations are reported when the transaction ends.
+   */
   private PhaseTimes phases = PhaseTimes.NONE;
 
   private List<Conflict> conflicts = List.of();
@@ -70,19 +73,25 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** The priority of a closure that has conflicted too often, or null. */
   private @Nullable Reservation reservation;
 
-  /** Reports an unknown outcome while its thread is in a write of the log; or null. */
+  /**
+   * Reports an unknown outcome while the thread of this transaction is blocked in a write of the
+   * log; or null.
+   */
   private @Nullable Runnable standIn;
 
-  /** Who commits and why, or null. */
+  /** The author and the message of the commit, or null. */
   private @Nullable Attribution attribution;
 
   /** The result of {@link #effectiveWrites()} since the last write, or null. */
   private @Nullable WriteSet effective;
 
-  /** Whether every deleted key is known to be stored, so that none has to be read. */
+  /** Whether every deleted key is known to be stored, so that no key has to be read. */
   private boolean deletesOnlyStored;
 
-  /** Set by a revert that may write for the owner of a range. Any further write makes it void. */
+  /**
+   * Set by a revert that may write on behalf of the owner of a range. The permission no longer
+   * applies if the transaction makes any further write.
+   */
   private @Nullable OwnedWrites ownedWrites;
 
   private record OwnedWrites(String owner, WriteSet writes) {}
@@ -156,7 +165,10 @@ public final class Transaction implements WriteView, AutoCloseable {
     return entry;
   }
 
-  /** Returns the value of an own write, or null if it is a delete or has expired. */
+  /**
+   * Returns the value of a write of this transaction, or null if the write is a delete or has
+   * expired.
+   */
   private @Nullable Value visible(Write own) {
     Value value = own.value();
     return value == null || value.isExpiredAt(snapshot.readTimeMs()) ? null : value;
@@ -169,7 +181,10 @@ public final class Transaction implements WriteView, AutoCloseable {
     return read(range, page);
   }
 
-  /** Counts as one operation for each entry, and takes no more than the limits allow. */
+  /**
+   * Removes and returns entries. Each entry counts as one operation, and no more entries are taken
+   * than the limits allow.
+   */
   @Override
   public ScanPage pop(KeyRange range, ScanOptions page) {
     requireWritable();
@@ -275,8 +290,9 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /**
-   * Deletes a key that is stored in its snapshot, without reading it, and whatever the limit for
-   * keys is now. A transaction that calls this deletes no other keys.
+   * Deletes a key that is known to exist in the snapshot, without reading the key and without
+   * checking the current limit on key length. A transaction that calls this method must delete no
+   * keys in any other way.
    */
   void deleteStored(Key key) {
     requireWritable();
@@ -361,8 +377,8 @@ public final class Transaction implements WriteView, AutoCloseable {
    * Commits the transaction. When this returns {@code Committed}, all writes are visible and as
    * durable as the settings promise. Throws {@code TRANSACTION_EXPIRED}, {@code
    * TRANSACTION_FINISHED} or, with {@code outcome: unknown}, {@code STORE_UNAVAILABLE}; the
-   * transaction is then over as well. After {@code WRITE_STALL} it stays open and can be committed
-   * again.
+   * transaction has then ended too. After {@code WRITE_STALL}, the transaction stays open and can
+   * be committed again.
    */
   public CommitResult commit() {
     return commit(List.of());
@@ -431,7 +447,10 @@ public final class Transaction implements WriteView, AutoCloseable {
     return new CommitResult.Committed(snapshot.revision(), false);
   }
 
-  /** An expiry counts as a write, so under SNAPSHOT it conflicts only with a write of its key. */
+  /**
+   * Limits the conflicts with expiries to the written keys. An expiry counts as a write, so under
+   * SNAPSHOT isolation it conflicts only with a write of the same key.
+   */
   private void dependOnWrittenKeysOnly() {
     buffer.forgetExpiries();
     for (Key key : buffer.keysWritten()) {
@@ -441,9 +460,9 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   /**
    * Returns the writes that change something. A delete of a key that is missing in the snapshot
-   * creates no version: if the transaction commits, no other has written the key since. The same
-   * holds for ranges. An expired key is deleted, so that no node with a slower clock still shows
-   * it.
+   * creates no version, because the transaction commits only if no other transaction has written
+   * the key since. The same holds for ranges. An expired key is deleted, so that no node with a
+   * slower clock still shows it.
    */
   private WriteSet effectiveWrites() {
     WriteSet known = effective;
@@ -479,12 +498,18 @@ public final class Transaction implements WriteView, AutoCloseable {
     buffer.deletedKeys().ranges().forEach(action);
   }
 
-  /** Lets its commit pass younger reservations; it releases {@code own} once it is ordered. */
+  /**
+   * Lets the commit of this transaction overtake younger reservations. The commit releases {@code
+   * own} once it is ordered.
+   */
   void commitWith(@Nullable Reservation own) {
     reservation = own;
   }
 
-  /** Lets its commit write and sync the log on its own thread, unless {@code reporter} is null. */
+  /**
+   * Lets the commit write and sync the log on the thread of this transaction, unless {@code
+   * reporter} is null.
+   */
   public void useStandIn(@Nullable Runnable reporter) {
     standIn = reporter;
   }
@@ -499,19 +524,19 @@ public final class Transaction implements WriteView, AutoCloseable {
     return buffer.footprint();
   }
 
-  /** The keys that its commit is to generate, in their pending form. */
+  /** The keys that the commit will generate, in their pending form. */
   public List<Key> pendingKeys() {
     return buffer.pendingKeys();
   }
 
-  /** Estimated heap bytes of its reads and writes. */
+  /** Estimated heap bytes of the reads and writes of this transaction. */
   public long heapBytes() {
     return buffer.heapBytes();
   }
 
   /**
-   * Runs {@code steps} atomically: if it throws, its writes are undone. Its reads still count for
-   * conflicts.
+   * Runs {@code steps} atomically. If {@code steps} throws an exception, its writes are undone, but
+   * its reads still count for conflicts.
    */
   public <T> T atomically(Function<WriteView, T> steps) {
     buffer.begin();
@@ -537,8 +562,8 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /**
-   * Undoes the writes after a savepoint and drops the later savepoints; this one stays. Reads still
-   * count for conflicts. Throws NOT_FOUND if there is no such savepoint.
+   * Undoes the writes after a savepoint and drops the later savepoints. The given savepoint is
+   * kept. Reads still count for conflicts. Throws NOT_FOUND if there is no such savepoint.
    */
   public void rollbackTo(int savepoint) {
     requireWritable();
@@ -546,7 +571,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     effective = null;
   }
 
-  /** Rolls the transaction back. Throws if it is over already. */
+  /** Rolls the transaction back. Throws if the transaction has already ended. */
   public void rollback() {
     requireActive();
     if (!end(TransactionState.ACTIVE, TransactionState.ROLLED_BACK)) {

@@ -1,17 +1,17 @@
 package io.varve.txn;
 
-/** The state of a transaction. All but the first two are final. */
+/** The state of a transaction. All states except the first two are final. */
 public enum TransactionState {
-  /** It takes reads and writes. */
+  /** The transaction accepts reads and writes. */
   ACTIVE,
-  /** Its commit is under way. */
+  /** The commit of the transaction is in progress. */
   COMMITTING,
-  /** It is committed. */
+  /** The transaction is committed. */
   COMMITTED,
-  /** Its commit was refused because of a conflict. */
+  /** The commit was refused because of a conflict. */
   CONFLICTED,
-  /** It was rolled back. */
+  /** The transaction was rolled back. */
   ROLLED_BACK,
-  /** It was open for too long and was rolled back. */
+  /** The transaction was open for too long, and was rolled back. */
   EXPIRED
 }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** An archive in a file. Thread-safe. */
 public final class ArchiveFile implements RestoreSource {
-  /** The scheme of a URL. A single letter is a drive. */
+  /** The scheme of a URL. A single letter is taken as a Windows drive, and not as a scheme. */
   private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+]+:(?=/)|s3:|file:");
 
   private final Path file;

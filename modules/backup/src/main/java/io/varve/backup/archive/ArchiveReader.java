@@ -17,18 +17,24 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Reads an archive from its first byte to its last, and accepts only what {@link ArchiveWriter}
- * writes. Reads one archive, in one thread.
+ * Reads an archive from its first byte to its last, and accepts only the format that {@link
+ * ArchiveWriter} writes. Reads one archive, in one thread.
  */
 final class ArchiveReader {
-  /** With SST files of 64 MiB, a store of 6 TiB. Bounds the memory for the checksums. */
+  /**
+   * The maximum number of files, which bounds the memory for the checksums. With SST files of 64
+   * MiB, the limit allows a store of 6 TiB.
+   */
   static final int MAX_FILES = 100_000;
 
   private static final int MAX_MANIFEST_BYTES = 64 << 10;
   private static final int MAX_CHECKSUM_LINE_BYTES = 128;
   private static final int BUFFER_BYTES = 64 << 10;
 
-  /** The files of a checkpoint of the engine. No such name leaves its directory. */
+  /**
+   * Matches the names of the files in a checkpoint of the engine. No matching name can refer to a
+   * file outside the directory.
+   */
   private static final Pattern DATABASE_FILE =
       Pattern.compile(
           CheckpointCopy.DATABASE_PREFIX
@@ -88,7 +94,10 @@ final class ArchiveReader {
     return header;
   }
 
-  /** The message has no path: a foreign one may contain anything. */
+  /**
+   * Returns the error for an unexpected entry. The message does not include the path, because a
+   * foreign path may contain anything.
+   */
   private static StoreException unexpectedEntry(long start) {
     return start == 0
         ? StoreErrors.of(

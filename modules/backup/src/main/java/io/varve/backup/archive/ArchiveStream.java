@@ -74,7 +74,10 @@ public final class ArchiveStream implements RestoreSource {
     RestoreSource.requireSpace(database, Math.min(neededBytes, MAX_BYTES) + keepFreeBytes);
   }
 
-  /** A new file. It fails with {@code STORAGE_IO}, which tells it from a failure of the stream. */
+  /**
+   * A new file. A failure to write the file is thrown as {@code STORAGE_IO}, which distinguishes
+   * that failure from a failure of the stream.
+   */
   private static final class DatabaseFile extends OutputStream {
     private final Path path;
     private final OutputStream file;

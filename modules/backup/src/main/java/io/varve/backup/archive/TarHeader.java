@@ -26,8 +26,9 @@ record TarHeader(String path, long bytes, long modifiedEpochSeconds) {
   private static final int MODIFIED_OFFSET = 136;
 
   /**
-   * Parses a block. Returns null unless {@link #format} would produce exactly this block. That
-   * rules out links, devices, sparse files and extended headers, and finds any changed byte.
+   * Parses a block. Returns null unless {@link #format} would produce exactly this block. This
+   * check rules out links, devices, sparse files and extended headers, and detects any changed
+   * byte.
    */
   static @Nullable TarHeader parse(byte[] block) {
     try {

@@ -100,7 +100,10 @@ public final class ConsistencyChecker implements AutoCloseable {
     var _ = threads.scheduleWithFixedDelay(guarded, 0, POLL_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Every node knows when the last comparison was, so a new leader keeps the schedule. */
+  /**
+   * Compares the stores if a comparison is due. Every node knows the time of the last comparison,
+   * so a new leader keeps the schedule.
+   */
   private void compareIfDue() {
     if (store.isLeading()
         && comparer.sinceCompared().compareTo(interval) >= 0
@@ -110,8 +113,9 @@ public final class ConsistencyChecker implements AutoCloseable {
   }
 
   /**
-   * Compares the stores of all members, and tells each its verdict. Waits for a comparison that
-   * this node runs already. Throws {@code STORE_UNAVAILABLE} if there are no members.
+   * Compares the stores of all members, and tells each member its verdict. If this node is already
+   * running a comparison, this method first waits for it. Throws {@code STORE_UNAVAILABLE} if there
+   * are no members.
    */
   public DigestComparison compare() {
     List<RaftPeer> peers = List.copyOf(host.node().members());

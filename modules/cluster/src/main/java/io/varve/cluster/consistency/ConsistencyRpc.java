@@ -84,7 +84,7 @@ final class ConsistencyRpc {
     void serve(ByteString argument, Responses responses) throws IOException;
   }
 
-  /** Says that the called node has refused a call because its own store needs a repair. */
+  /** Reports that the called node has refused a call because its own store needs a repair. */
   static final class NeedsRepairException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -155,7 +155,7 @@ final class ConsistencyRpc {
     return new InterruptedIOException("The call was interrupted.");
   }
 
-  /** Returns the service with which this node responds to the others. */
+  /** Returns the service with which this node responds to the other nodes. */
   ServerServiceDefinition service(Map<Method, Handler> handlers) {
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(SERVICE);
     handlers.forEach(
@@ -174,7 +174,7 @@ final class ConsistencyRpc {
     return service.build();
   }
 
-  /** A call from another node. It sends no faster than that node reads. */
+  /** A call from another node. The responses are sent no faster than that node reads them. */
   private static final class IncomingCall implements Responses {
     private final ServerCallStreamObserver<BytesValue> caller;
     private final Duration idleTimeout;

@@ -7,18 +7,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digests of the stores of all members at one revision, and what follows from them.
+ * The digests of the stores of all members at one revision, and the verdicts that follow from the
+ * digests.
  *
- * @param nodes every member of the cluster, also those without a digest
+ * @param nodes every member of the cluster, including members without a digest
  */
 public record DigestComparison(Revision revision, List<Node> nodes) {
   /**
    * The digest of one member.
    *
-   * @param digest null if the node has not computed one
-   * @param problem why it has not; null if it has
-   * @param needsRepair whether it has none because, by its own response, its store is corrupt or in
-   *     quarantine
+   * @param digest null if the node has not computed a digest
+   * @param problem why the node has no digest; null if it has a digest
+   * @param needsRepair whether the node has no digest because it reports that its store is corrupt
+   *     or in quarantine
    */
   public record Node(
       String id, @Nullable StateDigest digest, @Nullable String problem, boolean needsRepair) {
@@ -31,7 +32,7 @@ public record DigestComparison(Revision revision, List<Node> nodes) {
     }
   }
 
-  /** What a comparison says about one node. Nodes send each other these names. */
+  /** The result of a comparison for one node. Nodes send each other these names. */
   public enum Verdict {
     /** The node has the digest of the majority. */
     AGREES,
@@ -68,9 +69,11 @@ public record DigestComparison(Revision revision, List<Node> nodes) {
   }
 
   /**
-   * Returns the ids of the nodes from which a repair may take a copy: the majority, or else a
-   * minority that agrees, if all other members need a repair. Two corrupt nodes of three could
-   * otherwise never recover. A member that is only absent may have the store that contradicts it.
+   * Returns the ids of the nodes from which a repair may take a copy. These are the nodes of the
+   * majority. If all other members need a repair, a minority whose digests agree is also accepted,
+   * because a cluster with two corrupt nodes of three could otherwise never recover. A minority is
+   * not accepted if a member is merely absent, because that member may have a store that
+   * contradicts the minority.
    */
   List<String> sources() {
     List<StateDigest> digests = digests();

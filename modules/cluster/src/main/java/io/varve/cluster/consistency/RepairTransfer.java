@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** Sends a checkpoint of the store to a node that repairs itself, or receives one. Thread-safe. */
+/**
+ * Sends a checkpoint of the store to a node that repairs itself, or receives such a checkpoint.
+ * Thread-safe.
+ */
 final class RepairTransfer {
   /*
    *   argument:         | lowest Raft index that the copy may have (8) |
@@ -32,14 +35,17 @@ final class RepairTransfer {
   private static final int CHUNK_BYTES = 1 << 20;
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
-  /** What a copy leaves free, since the Raft log may be on the same disk and goes on growing. */
+  /**
+   * The disk space that a copy must leave free, because the Raft log may be on the same disk and
+   * keeps growing.
+   */
   private static final long SPARE_BYTES = 64L << 20;
 
   private final ReplicatedStore store;
   private final ConsistencyRpc calls;
   private final CheckpointReader content;
 
-  /** The size of the copy that a source has offered last, if it did not arrive; else 0. */
+  /** The size of the copy that a source last offered, if that copy did not arrive; otherwise 0. */
   private volatile long offeredBytes;
 
   RepairTransfer(ReplicatedStore store, ConsistencyRpc calls, CheckpointReader content) {
@@ -95,8 +101,8 @@ final class RepairTransfer {
   }
 
   /**
-   * Throws unless the disk has space for a copy, without a call to another node. The size is that
-   * of the last offer, or else that of the store here.
+   * Throws unless the disk has space for a copy, without a call to another node. The expected size
+   * is the size of the last offer, or else the size of the local store.
    */
   void requireDiskSpace() throws IOException {
     Path database = store.replacer().database();
@@ -136,7 +142,10 @@ final class RepairTransfer {
     return download.highestIndex;
   }
 
-  /** The digest of the source did not read older versions, and did not cover the transfer. */
+  /**
+   * Verifies the received copy. The digest of the source is not sufficient, because it did not read
+   * older versions and did not cover the transfer.
+   */
   private void verify(RaftPeer source, Path database) throws IOException {
     try {
       content.verifyChecksums(database);

@@ -77,7 +77,10 @@ final class StoreComparer {
         Method.VERDICT, (argument, _) -> applyVerdict(argument));
   }
 
-  /** Lets the caller tell a store that needs a repair from one that is only behind or reopening. */
+  /**
+   * Wraps a handler so that the caller can distinguish a store that needs a repair from a store
+   * that is only behind or reopening.
+   */
   private ConsistencyRpc.Handler reportingCorruption(ConsistencyRpc.Handler handler) {
     return (argument, responses) -> {
       try {
@@ -129,7 +132,7 @@ final class StoreComparer {
             .toList());
   }
 
-  /** Tells each of {@code members} that has a digest the verdict on it, and logs the result. */
+  /** Sends its verdict to each of {@code members} that has a digest, and logs the result. */
   void announce(DigestComparison comparison, Collection<RaftPeer> members)
       throws InterruptedException {
     comparedNanos = System.nanoTime();
@@ -221,7 +224,10 @@ final class StoreComparer {
     }
   }
 
-  /** Returns the last response of a call. A node need not be able to reach its own address. */
+  /**
+   * Returns the last response of a call. A call to this node itself is handled locally, because a
+   * node may be unable to reach its own address.
+   */
   private ByteString call(RaftPeer peer, Method method, ByteString argument) {
     AtomicReference<ByteString> last = new AtomicReference<>(ByteString.EMPTY);
     try {

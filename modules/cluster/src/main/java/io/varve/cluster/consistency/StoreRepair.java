@@ -41,12 +41,18 @@ final class StoreRepair {
 
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
-  /** Each attempt makes the other nodes read their whole store. */
+  /**
+   * The longest pause between attempts. The pause is long because each attempt makes the other
+   * nodes read their whole store.
+   */
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
 
   private static final Duration LONGEST_PAUSE_WHILE_SERVING = Duration.ofMinutes(15);
 
-  /** Longer than an election takes, after which a leader sends entries again. */
+  /**
+   * How long the Raft log may make no progress. This time is longer than an election takes, after
+   * which a leader sends entries again.
+   */
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration POLL = Duration.ofMillis(50);
@@ -69,7 +75,10 @@ final class StoreRepair {
     this.host = host;
   }
 
-  /** Checks for corruption, and repairs the store if it needs that. Returns once it does not. */
+  /**
+   * Checks for corruption, and repairs the store if necessary. Returns once the store no longer
+   * needs a repair.
+   */
   void runOnce() throws InterruptedException {
     checkForCorruption();
     Duration pause = FIRST_PAUSE;
@@ -103,7 +112,10 @@ final class StoreRepair {
     }
   }
 
-  /** A node without peers has no source for a copy. */
+  /**
+   * Whether a repair should be attempted. Outside a quarantine, a node without peers attempts no
+   * repair, because it has no source for a copy.
+   */
   private boolean isDue() {
     return quarantine.isActive() || (quarantine.needsRepair() && host.node().members().size() > 1);
   }
@@ -141,7 +153,10 @@ final class StoreRepair {
     }
   }
 
-  /** Waits until the Raft log here is committed up to the copy, as long as the log advances. */
+  /**
+   * Waits until the local Raft log is committed up to the position of the copy, for as long as the
+   * log advances.
+   */
   private void awaitCommit(long index, long repair) throws IOException, InterruptedException {
     long committed = committedIndex();
     long advancedNanos = System.nanoTime();
@@ -160,7 +175,10 @@ final class StoreRepair {
     }
   }
 
-  /** Acts on a verdict at once, also while {@link #runOnce} is busy with a store that is served. */
+  /**
+   * Closes the store at once after a verdict has put it in quarantine, even while {@link #runOnce}
+   * is busy with a store that is still being served.
+   */
   void closeIfJustQuarantined() {
     if (!quarantine.isClosed()) {
       closeIfQuarantined();
@@ -178,7 +196,7 @@ final class StoreRepair {
     return store.position().flushed().entry().getIndex();
   }
 
-  /** Returns another node whose store has just been read, and agrees with the others. */
+  /** Returns another node whose store has just been read, and agrees with the other stores. */
   private RaftPeer chooseSource() throws IOException, InterruptedException {
     List<RaftPeer> members = new ArrayList<>(host.node().members());
     DigestComparison comparison = comparer.compare(members);
@@ -200,7 +218,10 @@ final class StoreRepair {
     return comparison.nodes().stream().map(DigestComparison.Node::toString).collect(joining(" "));
   }
 
-  /** Ratis may end a repair itself, with the copy that it sends to a node that is far behind. */
+  /**
+   * Whether the repair is still in progress. Ratis may complete a repair by itself, with the
+   * snapshot that it sends to a node that is far behind.
+   */
   private boolean isInProgress(long repair) {
     return quarantine.isActive() && quarantine.count() == repair;
   }
@@ -212,7 +233,10 @@ final class StoreRepair {
         : division.getRaftLog().getLastCommittedIndex();
   }
 
-  /** If this fails, the Raft server stays stopped until the supervisor restarts it. */
+  /**
+   * Installs the copy. If the installation fails, the Raft server stays stopped until the
+   * supervisor restarts it.
+   */
   private void install(Path copy, long repair) {
     host.node()
         .restart(

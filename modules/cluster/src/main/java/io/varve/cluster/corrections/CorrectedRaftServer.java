@@ -24,8 +24,8 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running Ratis server with the corrections of this package, and at most one Raft group. It
- * cannot be started again after it is closed. Thread-safe.
+ * A running Ratis server with the corrections of this package, and at most one Raft group. The
+ * server cannot be started again after it is closed. Thread-safe.
  */
 public final class CorrectedRaftServer implements Closeable {
   private final RaftGroupId groupId;
@@ -101,7 +101,10 @@ public final class CorrectedRaftServer implements Closeable {
     return ratis;
   }
 
-  /** Returns the receiver of Raft requests, which orders them with those of other nodes. */
+  /**
+   * Returns the receiver of Raft requests, which handles them in sequence with the requests of
+   * other nodes.
+   */
   public RaftServerProtocol protocol() {
     return handler;
   }
@@ -129,19 +132,23 @@ public final class CorrectedRaftServer implements Closeable {
    * Changes the members, and waits while the change makes progress; this node must lead.
    *
    * @throws org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException if a new node does
-   *     not catch up, or the change is not committed. In the second case it may still take effect
+   *     not catch up, or the change is not committed. In the second case the change may still take
+   *     effect
    */
   public RaftClientReply setConfiguration(SetConfigurationRequest request) throws IOException {
     return appenders.awaitMemberChange(ratis.setConfigurationAsync(request));
   }
 
-  /** Whether this server runs, but cannot take part in its cluster until it is replaced. */
+  /** Whether this server runs, but cannot take part in its cluster until the server is replaced. */
   public boolean needsRestart() {
     RaftServer.Division division = division();
     return division != null && handler.needsRestart(division);
   }
 
-  /** Stops the server, and leaves a readable log even if the disk was full. May be repeated. */
+  /**
+   * Stops the server, and leaves a readable log even if the disk was full. May be called more than
+   * once.
+   */
   @Override
   public void close() throws IOException {
     RaftServer.Division ended = division();

@@ -6,8 +6,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Works around a Ratis bug in joint consensus: lets a node vote that has restarted while it was
- * being added or removed.
+ * Works around a Ratis bug in joint consensus. The workaround lets a node vote after the node has
+ * restarted while it was being added or removed.
  */
 final class JointConsensusWorkaround {
   /*
@@ -19,7 +19,10 @@ final class JointConsensusWorkaround {
    */
   private JointConsensusWorkaround() {}
 
-  /** Starts the division as a follower if Ratis has not, although its log makes it a voter. */
+  /**
+   * Starts the division as a follower if Ratis has failed to start it, although the log of the
+   * division makes this node a voter.
+   */
   static void complete(RaftServer.Division division) {
     // Ratis holds this lock when the call of a leader starts the follower.
     synchronized (division) {

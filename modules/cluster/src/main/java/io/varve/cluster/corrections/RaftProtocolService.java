@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC service for the Raft requests of other nodes. It replaces the service of Ratis that has
- * the same name, and blocks the thread of each call. Thread-safe.
+ * The gRPC service for the Raft requests of other nodes. This service replaces the service of Ratis
+ * that has the same name, and blocks the thread of each call. Thread-safe.
  *
- * <p>It refuses a request that is addressed to another node, or to an earlier disk of this node.
- * Ratis checks only the Raft group, which all clusters of one name share, so the leader of a
+ * <p>The service refuses a request that is addressed to another node, or to an earlier disk of this
+ * node. Ratis checks only the Raft group, which all clusters of one name share, so the leader of a
  * cluster that this node has left would overwrite its store.
  */
 final class RaftProtocolService extends RaftServerProtocolServiceImplBase {
@@ -101,7 +101,8 @@ final class RaftProtocolService extends RaftServerProtocolServiceImplBase {
       RaftRpcRequestProto header = headerOf.apply(request);
       if (!header.getReplyId().equals(self.toByteString())) {
         String reason =
-            ("The request is for node %s, but node %s has this address. Remove the node that" + " no longer has this address from its cluster.")
+            ("The request is for node %s, but node %s has this address. Remove the node that"
+                    + " no longer has this address from its cluster.")
                 .formatted(header.getReplyId().toStringUtf8(), self);
         close(Status.FAILED_PRECONDITION.withDescription(reason).asException());
         return;

@@ -8,7 +8,10 @@ import java.util.Properties;
 
 /** Verifies that the class path has the Ratis for which the corrections were written. */
 public final class RatisVersionCheck {
-  /** Before this is raised, go through the list in the description of the package. */
+  /**
+   * The required version of Ratis. Before you raise this version, go through the list in the
+   * description of this package.
+   */
   private static final String VERSION = "3.3.0";
 
   private static final List<String> ARTIFACTS =

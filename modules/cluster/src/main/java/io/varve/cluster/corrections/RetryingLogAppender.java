@@ -26,22 +26,31 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the log of a leader to one follower, and never fails. Thread-safe.
  *
- * <p>Ratis replaces an appender that has thrown, as one may when its connection breaks, and loses
- * what it knew of the follower. So this appender runs the gRPC appenders of Ratis one after the
- * other, all with the same {@link FollowerInfo}.
+ * <p>An appender of Ratis may throw an exception when its connection breaks. Ratis then replaces
+ * the appender, and loses its knowledge of the follower. This appender therefore runs the gRPC
+ * appenders of Ratis one after the other, all with the same {@link FollowerInfo}.
  */
 final class RetryingLogAppender extends LogAppenderBase {
   private static final Logger log = LoggerFactory.getLogger(RetryingLogAppender.class);
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
-  /** In a busy cluster the next entry follows within this time, and carries the commit index. */
+  /**
+   * The delay before a commit is announced separately. In a busy cluster, the next entry follows
+   * within this time and carries the commit index.
+   */
   private static final long ANNOUNCE_DELAY_MS = 5;
 
-  /** A snapshot that has broken this often will probably never arrive, and is no progress. */
+  /**
+   * The number of snapshot transfers that count as progress. A snapshot whose transfer has broken
+   * this often will probably never arrive.
+   */
   private static final int MAX_COUNTED_TRANSFERS = 3;
 
-  /** A commit index that a read on the follower waits for, so that it is announced at once. */
+  /**
+   * A commit index that a read on the follower is waiting for, and that is therefore announced at
+   * once.
+   */
   private final AtomicLong awaitedIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
   /** The chunks of the first {@link #MAX_COUNTED_TRANSFERS} transfers of a snapshot. */
@@ -87,7 +96,10 @@ final class RetryingLogAppender extends LogAppenderBase {
     return isAdditionAbandoned && isAdding();
   }
 
-  /** An attempt must end by an exception: Ratis takes a transfer that just stops for complete. */
+  /**
+   * Throws if the addition of the node was abandoned. An attempt must end with an exception,
+   * because Ratis treats a transfer that merely stops as complete.
+   */
   private void requireNotAbandoned() {
     if (isAbandoned()) {
       throw new IllegalStateException("The addition of the node is abandoned.");
@@ -133,9 +145,9 @@ final class RetryingLogAppender extends LogAppenderBase {
   }
 
   /**
-   * A gRPC appender that runs on the thread of the enclosing appender. It also tells the follower
-   * of each commit. Ratis does so only with the next entry or regular heartbeat, and the reads and
-   * watchers of the follower would wait for that.
+   * A gRPC appender that runs on the thread of the enclosing appender. This appender also tells the
+   * follower of each commit. Ratis reports a commit only with the next entry or regular heartbeat,
+   * and the reads and watchers of the follower would have to wait that long.
    */
   private final class Attempt extends GrpcLogAppender {
     private volatile boolean hasEnded;
@@ -176,7 +188,10 @@ final class RetryingLogAppender extends LogAppenderBase {
       return index <= awaitedIndex.get() ? 0 : Math.min(regularMs, ANNOUNCE_DELAY_MS - waitedMs);
     }
 
-    /** A follower ignores the commit of an entry that it has not synced yet. */
+    /**
+     * Returns the highest index that is committed and that the follower has synced. A follower
+     * ignores the commit of an entry that it has not synced yet.
+     */
     private long committedAndSyncedIndex() {
       return Math.min(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
     }
@@ -195,8 +210,9 @@ final class RetryingLogAppender extends LogAppenderBase {
     }
 
     /**
-     * The log of a cluster lacks the data that its first store already had. So a follower never
-     * gets the log from its start, as it would from Ratis after a transfer has broken.
+     * Decides whether the follower needs a snapshot. The log of a cluster lacks the data that its
+     * first store already had. A follower must therefore never get only the log from its start,
+     * which Ratis would send after a snapshot transfer has broken.
      */
     @Override
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {

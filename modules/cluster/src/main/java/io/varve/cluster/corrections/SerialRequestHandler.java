@@ -76,7 +76,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
   /** The last entry of the log when the whole log was last seen synced. Guarded by the lock. */
   private @Nullable TermIndex syncedEntry;
 
-  /** Why all requests are refused; null while they are handled. */
+  /** Why all requests are refused; null while requests are handled. */
   private volatile @Nullable String refusal;
 
   private volatile boolean hasFailed;
@@ -85,8 +85,8 @@ final class SerialRequestHandler implements RaftServerProtocol {
    * Creates the handler of a server.
    *
    * @param ratis completes before the server listens
-   * @param timeout how long a request may wait for its sync. It waits for the lock for a quarter of
-   *     that time
+   * @param timeout how long a request may wait for its sync. A request waits for the lock for a
+   *     quarter of that time
    */
   SerialRequestHandler(CompletableFuture<RaftServer> ratis, Duration timeout) {
     this.ratis = ratis;
@@ -147,9 +147,9 @@ final class SerialRequestHandler implements RaftServerProtocol {
   }
 
   /**
-   * Appends entries that change the members, and then repeats them. Ratis first adopts the members,
-   * and forgets them again if the entries make it truncate its log. The repetition truncates
-   * nothing.
+   * Appends entries that change the members, and then appends the same entries again. Ratis first
+   * adopts the new members, but forgets them if the entries make Ratis truncate its log. The second
+   * append truncates nothing, so the members stay.
    */
   private AppendEntriesReplyProto callAppendTwice(
       Division division, AppendEntriesRequestProto request) throws IOException {
@@ -217,7 +217,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
 
   /**
    * Waits until the whole log is synced, and returns its last entry. Only entries that this node
-   * has appended as the leader can be unsynced here.
+   * has appended as the leader can be unsynced at this point.
    */
   private @Nullable TermIndex awaitSync(Division division) throws IOException {
     RaftLog entries = division.getRaftLog();
@@ -244,7 +244,10 @@ final class SerialRequestHandler implements RaftServerProtocol {
     }
   }
 
-  /** Ratis keeps a term in memory that it has failed to store, and does not try again. */
+  /**
+   * Checks that the current term is on disk. If Ratis fails to store a term, it keeps the term in
+   * memory and does not try again.
+   */
   private void requireStored(Division division, long term) throws IOException {
     if (division.getRaftLog().loadMetadata().getTerm() < term) {
       throw fail("term " + term + " could not be stored");
@@ -308,7 +311,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
   /**
    * Truncates the log if it has another entry at the last index of the snapshot. That entry and all
    * later ones can never be committed. Ratis would keep a log that is longer than the snapshot, and
-   * would vote by it.
+   * would use that log to decide its votes.
    */
   private void truncateConflict(Division division, InstallSnapshotRequestProto request)
       throws IOException {
@@ -323,7 +326,10 @@ final class SerialRequestHandler implements RaftServerProtocol {
     }
   }
 
-  /** False if the chunk is of an earlier term, or was overtaken by a change of members. */
+  /**
+   * Whether the chunk brings new members. Returns false if the chunk belongs to an earlier term, or
+   * was overtaken by a change of members.
+   */
   private static boolean hasNewMembers(Division division, InstallSnapshotRequestProto request) {
     if (request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
       return false;
@@ -410,7 +416,8 @@ final class SerialRequestHandler implements RaftServerProtocol {
   }
 
   /**
-   * A follower starts no election while it counts a request, and a failed request stays counted.
+   * Whether the election timer is stuck. A follower starts no election while Ratis counts a request
+   * as outstanding, and a failed request stays counted.
    */
   private boolean isElectionTimerStuck(Division division) {
     if (requestsInProgress.get() > 0
@@ -445,7 +452,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
     return new InterruptedIOException("The Raft request was interrupted.");
   }
 
-  /** Refuses all requests from now on, and withholds the reply to the one in progress. */
+  /** Refuses all requests from now on, and withholds the reply to the request in progress. */
   void shutdown() {
     refusal = STOPPED;
   }

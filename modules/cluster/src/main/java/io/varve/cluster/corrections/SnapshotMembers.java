@@ -11,15 +11,16 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
  * Finds the members that belong to a snapshot. Ratis sends the leader's newest members instead. If
- * their entry follows the snapshot, the follower discards them at its next append, and returns to
- * the members that it knew before the snapshot.
+ * the entry with those members is later than the snapshot, the follower discards those members at
+ * its next append, and returns to the members that it knew before the snapshot.
  */
 final class SnapshotMembers {
   private SnapshotMembers() {}
 
   /**
-   * Returns the members at {@code snapshotIndex}, as an entry at or before that index. Their own
-   * entry may be trimmed from the log, but the next change of members names them too.
+   * Returns the members at {@code snapshotIndex}, as an entry at or before that index. The entry
+   * that introduced these members may have been trimmed from the log, but the next change of
+   * members also names them.
    *
    * @param newest the last change of members in {@code log}
    */

@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
  * or the disk failed. Such an entry was never acknowledged, but Ratis refuses the whole log because
  * of it.
  *
- * <p>After a power failure, some sectors of a write are on disk and others are zeros. This
- * distinguishes it from corruption, as in the log of etcd. After a write that ended in the middle,
- * for instance because the disk was full, Ratis writes its beginning a second time when it closes
- * the file.
+ * <p>After a power failure, some sectors of a write are on disk and others are zeros. These zeros
+ * distinguish a torn write from corruption, as in the log of etcd. After a write that ended in the
+ * middle, for instance because the disk was full, Ratis writes the beginning of that write a second
+ * time when it closes the file.
  */
 public final class TornWriteRepair {
   private static final Logger log = LoggerFactory.getLogger(TornWriteRepair.class);
@@ -61,7 +61,7 @@ public final class TornWriteRepair {
   }
 
   /**
-   * Truncates what cannot be read at the end of a log that is closed, if it was never acknowledged.
+   * Truncates the unreadable end of a closed log, if that end was never acknowledged.
    *
    * @param flushedIndex the last entry that had reached the disk, or {@link #UNKNOWN}
    * @throws StartRefusedException if an entry is corrupt that may have been acknowledged
@@ -117,7 +117,7 @@ public final class TornWriteRepair {
     return isOpen() && (flushedIndex == UNKNOWN ? isTorn() : lastIndex >= flushedIndex);
   }
 
-  /** Passes the entries of a file on, in order. Throws also if one of them cannot be read. */
+  /** Passes the entries of a file on, in order. Also throws if an entry cannot be read. */
   public static void read(LogSegmentPath segment, Consumer<LogEntryProto> action)
       throws IOException {
     var _ =
@@ -131,7 +131,7 @@ public final class TornWriteRepair {
   }
 
   /**
-   * Whether entries are still added to the file. Otherwise it was complete when it got its name.
+   * Whether entries are still added to the file. Any other file was complete when it got its name.
    */
   private boolean isOpen() {
     return file.getFileName().toString().startsWith("log_inprogress_");

@@ -6,12 +6,13 @@
  *
  * <p>Each item names a fault, the script {@code findings/ratis-*.sh} that shows the fault on plain
  * Ratis, and the test that fails without the correction. <b>To upgrade Ratis</b>, run each script
- * with the new version. A script fails once its fault is gone. A correction can go when its script
- * fails and its test passes without it.
+ * with the new version. A script fails once its fault is gone. A correction can be removed when its
+ * script fails and its test passes without it.
  *
  * <h2>{@code SerialRequestHandler}</h2>
  *
- * <p>Its lock can go only when the first three faults are all gone. Each other item is one method.
+ * <p>Its lock can be removed only when the first three faults are all gone. Each other item is one
+ * method.
  *
  * <ul>
  *   <li>A follower acknowledges an entry, and votes for a candidate that lacks the entry. Script
@@ -38,7 +39,7 @@
  *
  * <h2>{@code RaftProtocolService}</h2>
  *
- * <p>It can go with {@code SerialRequestHandler}, once this fault is gone too.
+ * <p>It can be removed together with {@code SerialRequestHandler}, once this fault is gone too.
  *
  * <ul>
  *   <li>A node accepts requests for another node. Script {@code ignores-the-recipient}; {@code
@@ -47,7 +48,8 @@
  *
  * <h2>{@code RetryingLogAppender}, {@code LogAppenders} and {@code CorrectedTransport}</h2>
  *
- * <p>They can go when these faults are gone, and no candidate leads a term that it did not win.
+ * <p>They can be removed when these faults are gone, and no candidate leads a term that it did not
+ * win.
  *
  * <ul>
  *   <li>After its appender has thrown, a follower is taken for a new node. Script {@code
@@ -81,13 +83,13 @@
  *       TornWriteRepairTest}.
  *   <li>Ratis counts all entries that it reads at its start as synced. No script shows that,
  *       because the harm needs a power failure; {@code TornWriteRepairTest.recover_*}. The sync can
- *       go when {@code SegmentedRaftLogWorker.start} syncs the open segment.
+ *       be removed when {@code SegmentedRaftLogWorker.start} syncs the open segment.
  * </ul>
  *
  * <h2>{@code org.apache.ratis.util.AtomicFileOutputStream}</h2>
  *
  * <p>This class of Varve lies outside the package, because it must have the name of the class that
- * it hides. {@code RatisVersionCheck} verifies that it is the one that is loaded.
+ * it hides. {@code RatisVersionCheck} verifies that Varve's class is the class that is loaded.
  *
  * <ul>
  *   <li>A full disk erases the term and the vote. Script {@code erases-its-vote-on-a-full-disk};

@@ -18,18 +18,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterName the name of the cluster, the same on all members
  * @param nodeId the id of this node, one of {@code members}
- * @param members the initial members of the cluster; the same on all of them
- * @param membersFile lists the nodes that the leader makes the members; null if they are changed by
- *     calls of the API alone
+ * @param members the initial members of the cluster; the same on all members
+ * @param membersFile lists the nodes that the leader makes the members; null if the members are
+ *     changed by calls of the API alone
  * @param bindAddress the address on which this node listens for the others; null for all addresses
  * @param port the port on which this node listens for the others, which reach it at its address in
  *     {@code members}
  * @param directory the directory for the Raft log, which is in a subdirectory of its own
  * @param electionTimeout how long a follower hears nothing from its leader before it starts an
- *     election; up to twice as long, so that two followers seldom start one at once
+ *     election; the actual wait is up to twice as long, so that two followers seldom start an
+ *     election at the same time
  * @param maxLag how far a follower may be behind its leader, and still be ready
  * @param usesLeaderLease whether the leader reuses the confirmation of a majority for a moment,
- *     which relies on the rates of the clocks; otherwise each read waits for a new one
+ *     which relies on the rates of the clocks; otherwise each read waits for a new confirmation
  * @param compareInterval how often the leader compares the stores of all nodes; zero for never
  * @param tls authenticates the nodes on both sides of each connection; null for unencrypted
  *     connections
@@ -72,7 +73,7 @@ public record ClusterSettings(
     }
   }
 
-  /** Returns the members as the settings list them now. This node may have been taken out. */
+  /** Returns the members as the settings list them now. This node may no longer be in the list. */
   public List<Member> listed() {
     return membersFile == null ? members : membersFile.members();
   }

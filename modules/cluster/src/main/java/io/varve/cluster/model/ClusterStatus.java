@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodeId the id of the node that reports this
  * @param state the state of that node
- * @param term the current term, which each election raises; 0 before the first one
+ * @param term the current term, which each election raises; 0 before the first election
  * @param leader the id of the node that leads, or null if none is known
- * @param lagMs how old the newest state here may be, in milliseconds; 0 on the leader
+ * @param lagMs how far the state of this node may be behind the leader, in milliseconds; 0 on the
+ *     leader
  * @param members the nodes of the cluster; empty if this node is in no cluster
  */
 public record ClusterStatus(
@@ -31,7 +32,8 @@ public record ClusterStatus(
    *     with it
    * @param state the state that it has last reported; null if it is unreachable or does not report
    *     one
-   * @param isReachable false if it has not responded to the last probe, which fills a packet
+   * @param isReachable false if it has not responded to the last probe, which is large enough to
+   *     fill a network packet
    */
   public record MemberStatus(
       Member member,

@@ -20,7 +20,7 @@ public final class DesiredMembersFile {
   /**
    * Reads the file.
    *
-   * @param parser returns the members in a text, or throws if it is no valid list
+   * @param parser returns the members in a text, or throws if the text is not a valid list
    * @throws IOException if the file cannot be read
    */
   public DesiredMembersFile(Path path, Function<String, List<Member>> parser) throws IOException {
@@ -38,7 +38,10 @@ public final class DesiredMembersFile {
     return members;
   }
 
-  /** Reads the file again. If it is missing or invalid, that is logged, and the last list stays. */
+  /**
+   * Reads the file again. If the file is missing or invalid, the problem is logged, and the last
+   * valid list stays in use.
+   */
   public synchronized void reload() {
     try {
       List<Member> now = read();

@@ -3,7 +3,7 @@ package io.varve.cluster.model;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the HTTP address of a member in the way in which requests are forwarded to it. */
+/** Calls the HTTP address of a member in the same way as a forwarded request does. */
 @FunctionalInterface
 public interface HttpProbe {
   /**

@@ -6,15 +6,18 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * A node of a cluster, as the others reach it.
+ * A node of a cluster, with the addresses at which the other nodes reach it.
  *
  * @param address where it listens for the other members
  * @param http where it serves the HTTP API: host and port
- * @param isHttpStated whether an operator has stated {@code http}; otherwise its port is a guess,
- *     which the port that the node reports replaces
+ * @param isHttpStated whether an operator has specified {@code http}; otherwise the port is a
+ *     guess, and is replaced by the port that the node reports
  */
 public record Member(String id, InetSocketAddress address, String http, boolean isHttpStated) {
-  /** Separates the id of a node from its incarnation, which names its disk; no id contains it. */
+  /**
+   * Separates the id of a node from its incarnation, which identifies the disk of the node. No id
+   * contains this separator.
+   */
   private static final char INCARNATION_SEPARATOR = '~';
 
   /** Creates a member whose HTTP port is a guess. */
@@ -22,14 +25,18 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
     this(id, address, http, false);
   }
 
-  /** Returns the port of {@link #http}, which must have one, as the members of the settings do. */
+  /**
+   * Returns the port of {@link #http}. The address must include a port, which is true for all
+   * members that come from the settings.
+   */
   public int httpPort() {
     return Integer.parseInt(http.substring(http.lastIndexOf(':') + 1));
   }
 
   /**
-   * Returns this member as the cluster records it when the node joins and reports {@code port}, or
-   * 0 for none. A stated address that the node reports anyway is free to change with the node.
+   * Returns this member as the cluster records it when the node joins and reports {@code port},
+   * which is 0 if the node reports no port. If the specified HTTP address equals the address that
+   * the node reports anyway, the address is not fixed, and follows later reports of the node.
    */
   public Member joiningWith(int port) {
     boolean differs = isHttpStated && !http.equals(httpAt(port));
@@ -37,8 +44,9 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
   }
 
   /**
-   * Returns this recorded member as it is reached while the node reports {@code port}, or 0 for
-   * none. An address stays if it was stated when the node joined, or is stated in {@code listed}.
+   * Returns this recorded member with the HTTP address that applies while the node reports {@code
+   * port}, which is 0 if the node reports no port. The address is unchanged if an operator
+   * specified it when the node joined, or specifies it in {@code listed}.
    */
   public Member reporting(int port, List<Member> listed) {
     boolean stays =
@@ -64,14 +72,17 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
     return idOf(peer.toString());
   }
 
-  /** Returns the id of the node with this Ratis id; empty for the empty one of an unknown node. */
+  /**
+   * Returns the id of the node with this Ratis id. For the empty Ratis id of an unknown node, the
+   * result is empty.
+   */
   public static String idOf(String peer) {
     int end = peer.indexOf(INCARNATION_SEPARATOR);
     return end < 0 ? peer : peer.substring(0, end);
   }
 
   /**
-   * Returns this member as a Ratis peer. Ratis stores the addresses of all members on each of them.
+   * Returns this member as a Ratis peer. Ratis stores the addresses of all members on each member.
    */
   public RaftPeer toPeer(String incarnation) {
     return RaftPeer.newBuilder()
@@ -83,8 +94,8 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
   }
 
   /**
-   * Returns the member of a Ratis peer. Leaves the address unresolved: it may change, and a name
-   * server may not respond.
+   * Returns the member of a Ratis peer. Leaves the address unresolved, because the address may
+   * change, and a name server may not respond.
    */
   public static Member of(RaftPeer peer) {
     String address = peer.getAddress();

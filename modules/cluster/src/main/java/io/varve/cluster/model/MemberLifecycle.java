@@ -34,8 +34,9 @@ public final class MemberLifecycle {
   }
 
   /**
-   * Enters {@code next} if that is legal, and returns whether the state has changed. Events race,
-   * such as a failure of the log with the shutdown, so an illegal transition is no error.
+   * Enters {@code next} if that is legal, and returns whether the state has changed. An illegal
+   * transition is not an error, because events can race, such as a failure of the log and the
+   * shutdown.
    */
   public synchronized boolean enter(MemberState next) {
     MemberState before = current.state;

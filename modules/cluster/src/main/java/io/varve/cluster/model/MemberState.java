@@ -2,38 +2,48 @@ package io.varve.cluster.model;
 
 /** The state of a node in its cluster, with the transitions that are legal. */
 public enum MemberState {
-  /** Its Raft server starts, for the first time or after a failure. */
+  /** The Raft server of the node is starting, for the first time or after a failure. */
   STARTING,
-  /** It is in no cluster yet, and waits to be made a member. */
+  /** The node is in no cluster yet, and waits to be made a member. */
   JOINING,
-  /** It knows no leader, or is elected and has not committed an entry yet. */
+  /** The node knows no leader, or is elected and has not committed an entry yet. */
   CANDIDATE,
-  /** It applies the entries of its leader. */
+  /** The node applies the entries of its leader. */
   FOLLOWER,
-  /** It knows a leader, and is further behind than {@link ClusterSettings#maxLag}. */
+  /** The node knows a leader, and is further behind than {@link ClusterSettings#maxLag}. */
   LAGGING,
-  /** It follows, and would refuse all writes as the leader, since its disk is full. */
+  /** The node is a follower, and would refuse all writes as the leader because its disk is full. */
   DISK_FULL,
-  /** It is elected, and its store takes no writes yet. */
+  /** The node is elected, but its store does not accept writes yet. */
   ELECTED,
-  /** It takes the writes. */
+  /** The node is the leader, and accepts writes. */
   LEADER,
-  /** The other nodes no longer count it as a member. */
+  /** The other nodes no longer count this node as a member. */
   REMOVED,
-  /** Its entries did not commit while it led, and it has not caught up since. */
+  /**
+   * The entries of the node did not commit while it was the leader, and the node has not caught up
+   * since.
+   */
   STALLED,
-  /** It could not write its Raft log or apply an entry. Its Raft server is restarted. */
+  /** The node could not write its Raft log or apply an entry. Its Raft server is restarted. */
   FAILED,
-  /** Its store is corrupt or differs from the others, and is being replaced by a copy. */
+  /**
+   * The store of the node is corrupt or differs from the other stores, and is being replaced by a
+   * copy.
+   */
   REPAIRING,
-  /** Another process runs as this node. This one takes no part until it is started again. */
+  /**
+   * Another process runs as this node. This process takes no part in the cluster until it is
+   * started again.
+   */
   DUPLICATE,
-  /** It is shut down. */
+  /** The node is shut down. */
   CLOSED;
 
   /**
-   * Whether {@code next} may follow this state. Roles are sampled, so any of them may follow any
-   * other. A failed or repaired node takes a role only through {@link #STARTING}.
+   * Whether {@code next} may follow this state. Because the Raft role is only sampled periodically,
+   * any role may follow any other role. A failed or repaired node takes a role only through {@link
+   * #STARTING}.
    */
   boolean mayPrecede(MemberState next) {
     return switch (this) {

@@ -2,10 +2,10 @@ package io.varve.cluster.model;
 
 /** The phase of a node's graceful shutdown. The names are part of the handshake between nodes. */
 public enum ShutdownPhase {
-  /** It was not told to stop. */
+  /** The node has not been told to stop. */
   RUNNING,
-  /** It was told to stop, and stays until it has asked the others again. */
+  /** The node was told to stop, but keeps running until it has asked the other nodes again. */
   WAITING,
-  /** It asks the others whether it may stop, or stops. */
+  /** The node is asking the other nodes whether it may stop, or is already stopping. */
   STOPPING
 }

@@ -4,8 +4,9 @@ import java.time.Duration;
 import org.slf4j.Logger;
 
 /**
- * Logs the failure of a periodic task once, until its message changes. A message that keeps
- * changing, as one with a duration does, is logged twice a minute. Not thread-safe.
+ * Logs the failure of a periodic task once, and again only when the message changes. A message that
+ * keeps changing, such as a message that contains a duration, is logged twice a minute. Not
+ * thread-safe.
  */
 public final class ThrottledWarning {
   private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -19,7 +20,9 @@ public final class ThrottledWarning {
     this.log = log;
   }
 
-  /** Logs {@code message}, unless it repeats the last one or follows it too soon. */
+  /**
+   * Logs {@code message}, unless it repeats the last message or follows the last message too soon.
+   */
   public void log(String message) {
     long now = System.nanoTime();
     if (last.isEmpty() || (!message.equals(last) && now - lastNanos >= MIN_PAUSE_NANOS)) {

@@ -31,7 +31,7 @@ public final class ForwardedCall {
           .setResponseMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
           .build();
 
-  /** Longer than a commit may take. */
+  /** The timeout of a forwarded call, which is longer than a commit may take. */
   private static final long TIMEOUT_SECONDS = 60;
 
   private static final ThreadFactory THREADS = Thread.ofVirtual().name("varve-forwarded").factory();
@@ -66,7 +66,8 @@ public final class ForwardedCall {
 
   /**
    * Sends a request. The result fails with {@link ConnectException} if the member has certainly not
-   * executed it, and else with {@link IOException}. Ending the result cancels the call.
+   * executed it, and otherwise with {@link IOException}. Completing or canceling the result cancels
+   * the call.
    */
   static CompletableFuture<byte[]> send(Channel channel, byte[] request) {
     ClientCall<BytesValue, BytesValue> call =

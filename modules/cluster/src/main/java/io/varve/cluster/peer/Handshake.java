@@ -23,16 +23,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param format the format of its entries in the Raft log: {@link #FORMAT}
  * @param clusterName the name of its cluster, as in its settings
- * @param nodeId its id there
+ * @param nodeId its id in that cluster
  * @param incarnation distinguishes it from a node that had the same id and another disk
  * @param process a unique id of its process
  * @param isInCluster whether it is in a cluster, or waits to be made a member
  * @param members the Ratis ids of the members of the cluster as it knows them; if it is in no
  *     cluster, the ids of the initial members in its settings. Addresses are left out, since nodes
  *     may reach each other in different ways
- * @param aheadMs how far its clock is ahead of that of the asking node, beyond what the delay of
- *     the request explains; negative if it is behind
- * @param state its state; null if its version reports none, or one that is unknown here
+ * @param aheadMs how far its clock is ahead of the clock of the asking node, beyond what the delay
+ *     of the request explains; negative if it is behind
+ * @param state its state; null if its version reports none, or if it reports a state that this
+ *     version does not know
  * @param oldestRead the oldest revision that it reads, or may start to read
  * @param storeFormat the newest version of the on-disk format that it reads
  * @param shutdownPhase whether it was told to stop
@@ -58,7 +59,10 @@ public record Handshake(
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
-  /** The most by which clocks may differ: beyond that, nodes would disagree on what has expired. */
+  /**
+   * The most by which clocks may differ. With a larger difference, nodes would disagree on what has
+   * expired.
+   */
   public static final long MAX_CLOCK_SKEW_MS = 10_000;
 
   private static final String SEPARATOR = " ";
@@ -211,7 +215,7 @@ public record Handshake(
         .orElse(null);
   }
 
-  /** Whether its clock is too far from that of the asking node. */
+  /** Whether the clock of the responding node is too far from the clock of the asking node. */
   public boolean isClockSkewed() {
     return Math.abs(aheadMs) > MAX_CLOCK_SKEW_MS;
   }
@@ -261,8 +265,9 @@ public record Handshake(
   }
 
   /**
-   * A new cluster may have the name of an earlier one, but no member's incarnation. Ratis would
-   * take entries of the two for equal if they had the same term and index.
+   * Whether the Raft logs of the two nodes may belong to the same cluster. A new cluster may have
+   * the same name as an earlier cluster, but shares no member's incarnation with it. Ratis would
+   * treat entries of the two clusters as equal if they had the same term and index.
    */
   private boolean mayShareLogWith(Handshake here) {
     List<String> none = List.of(""); // of a node that waits for its first entry

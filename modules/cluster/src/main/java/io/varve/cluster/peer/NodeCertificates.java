@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The key of this node and the certificates that it trusts, which can be rotated. New connections
- * use the latest ones; open connections stay. Thread-safe.
+ * use the latest certificates, and open connections are not affected. Thread-safe.
  */
 public final class NodeCertificates {
   /**
@@ -36,7 +36,8 @@ public final class NodeCertificates {
   }
 
   /**
-   * Creates the certificates for a TLS {@code protocol}. Both managers must be extended X.509 ones.
+   * Creates the certificates for a TLS {@code protocol}. Both managers must be extended X.509
+   * managers.
    */
   public NodeCertificates(String protocol, KeyManager own, TrustManager trusted) {
     this.current = new Managers(own, trusted);
@@ -70,8 +71,8 @@ public final class NodeCertificates {
   }
 
   /**
-   * The current key. A handshake asks for it several times. If it is rotated in between, that
-   * handshake may fail, and the next one succeeds.
+   * The current key. A handshake asks for the key several times. If the key is rotated in between,
+   * that handshake may fail, but the next handshake succeeds.
    */
   private final class CurrentKey extends X509ExtendedKeyManager {
     @Override

@@ -13,11 +13,15 @@ import java.util.stream.Stream;
  * Resolves the host name of a member to the address at which it was just found. All other names go
  * to the JDK's resolver. Thread-safe; public, since the JDK creates it as a service provider.
  *
- * <p>A replaced pod has a new address, and the name server of Kubernetes caches the old one for 30
- * s. Neither Ratis nor the JDK's HTTP client takes a resolver, so this one is that of the process.
+ * <p>A replaced pod has a new address, and the name server of Kubernetes caches the old address for
+ * 30 s. Neither Ratis nor the JDK's HTTP client accepts a custom resolver, so this resolver is
+ * installed for the whole process.
  */
 public final class PeerAddressResolver extends InetAddressResolverProvider {
-  /** Longer than a name server is expected to lag. If it still does, the member is found anew. */
+  /**
+   * How long a found address is used. This time is longer than a name server is expected to lag. If
+   * the name server still lags afterward, the member is found again.
+   */
   private static final Duration LIFETIME = Duration.ofMinutes(1);
 
   private static final Map<String, Found> FOUND = new ConcurrentHashMap<>();

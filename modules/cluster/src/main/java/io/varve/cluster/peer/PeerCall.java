@@ -1,20 +1,24 @@
 package io.varve.cluster.peer;
 
 /**
- * The calls that members make besides those of Raft, over a {@link PeerStream}. The argument is the
- * term of the caller, and the response is a number. The order is part of the protocol.
+ * The calls that members make in addition to the calls of Raft, over a {@link PeerStream}. The
+ * argument is the term of the caller, and the response is a number. The order of the constants is
+ * part of the protocol.
  */
 public enum PeerCall {
   /** Returns the current term of the node. */
   TERM,
   /** Returns the commit index of the leader, which has confirmed that it still leads. */
   READ_INDEX,
-  /** Makes a follower in the term of the caller start an election at once. Returns that term. */
+  /**
+   * Makes a follower start an election at once, if the follower is in the term of the caller.
+   * Returns that term.
+   */
   CAMPAIGN,
 
   /**
-   * Returns the revision of the erasure up to which the node has no copy. Asked only after an
-   * erasure.
+   * Returns the revision of the newest erasure that the node has completed. This call is made only
+   * after an erasure.
    */
   ERASED_TO;
 

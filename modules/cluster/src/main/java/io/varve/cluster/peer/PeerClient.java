@@ -38,14 +38,17 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends handshakes and probes to other nodes on the cluster port, and responds to theirs. The nodes
- * need not be members. Thread-safe.
+ * Sends handshakes and probes to other nodes on the cluster port, and responds to their handshakes
+ * and probes. The nodes need not be members. Thread-safe.
  */
 public final class PeerClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Larger than a jumbo frame: a network that drops large packets drops entries too. */
+  /**
+   * The padding of a probe, which is larger than a jumbo frame. The probe then detects a network
+   * that drops large packets, which would drop Raft entries too.
+   */
   private static final BytesValue PADDING = BytesValue.of(ByteString.copyFrom(new byte[10_000]));
 
   private static final String SERVICE = "io.varve.Node";

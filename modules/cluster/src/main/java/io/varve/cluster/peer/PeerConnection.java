@@ -46,11 +46,11 @@ public final class PeerConnection implements AutoCloseable {
   private final Runnable onReturn;
   private final Thread probing;
 
-  /** For calls. They are small, and must not wait behind a probe, which is not. */
+  /** The channel for calls. Calls are small, and must not wait behind a probe, which is large. */
   @GuardedBy("this")
   private @Nullable ManagedChannel calls;
 
-  /** For the requests of clients, which may be large. */
+  /** The channel for forwarded requests of clients, which may be large. */
   @GuardedBy("this")
   private @Nullable ManagedChannel forwarding;
 
@@ -69,10 +69,16 @@ public final class PeerConnection implements AutoCloseable {
   private volatile boolean isReachable = true;
   private volatile int httpPort;
 
-  /** The address of the last call in the member's name, until the member is looked for there. */
+  /**
+   * The address from which the last call in the member's name came. Cleared once the member has
+   * been looked for at that address.
+   */
   private final AtomicReference<@Nullable InetAddress> calledFrom = new AtomicReference<>();
 
-  /** Starts to probe; {@code onReturn} runs when the member is reachable again. */
+  /**
+   * Creates the connections and starts to probe. {@code onReturn} runs when the member is reachable
+   * again.
+   */
   PeerConnection(RaftPeer peer, PeerClient peerClient, Runnable onReturn) {
     this.id = peer.getId();
     this.member = Member.of(peer);
@@ -136,7 +142,10 @@ public final class PeerConnection implements AutoCloseable {
     return isReachable ? forwarding : null;
   }
 
-  /** The connection may be broken while probes get through. Calls in flight on it go on. */
+  /**
+   * Replaces the connection for forwarded requests after a failure, because that connection may be
+   * broken although probes get through. Requests in flight on the old connection continue.
+   */
   private synchronized void replaceAfter(@Nullable Throwable error, ManagedChannel channel) {
     if (error != null && channel.equals(forwarding)) {
       forwarding = null;
@@ -158,7 +167,10 @@ public final class PeerConnection implements AutoCloseable {
     return stream;
   }
 
-  /** A firewall may drop this connection alone, since it is idle without reads. */
+  /**
+   * Records the result of a call. A firewall may drop only the connection for calls, because that
+   * connection is idle while there are no reads.
+   */
   private synchronized void recordResult(@Nullable Throwable error) {
     if (error == null) {
       lastSuccessNanos = System.nanoTime();
@@ -167,7 +179,7 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** Lets the calls in flight end; the next one connects anew. */
+  /** Disconnects after the calls in flight have ended. The next call opens a new connection. */
   private synchronized void disconnect() {
     if (forwarding != null) {
       forwarding.shutdown();

@@ -29,14 +29,19 @@ public final class PeerRegistry implements AutoCloseable {
   @GuardedBy("this")
   private boolean isClosed;
 
-  /** {@code onReturn} is called when a member responds again after it was unreachable. */
+  /**
+   * Creates an empty registry. {@code onReturn} is called when a member responds again after it was
+   * unreachable.
+   */
   public PeerRegistry(RaftPeerId self, PeerClient peerClient, Consumer<RaftPeerId> onReturn) {
     this.self = self;
     this.onReturn = onReturn;
     this.peerClient = peerClient;
   }
 
-  /** Connects to the members that are new, and disconnects from those that have gone or moved. */
+  /**
+   * Connects to the members that are new, and disconnects from the members that have gone or moved.
+   */
   public synchronized void update(Collection<RaftPeer> members) {
     Map<RaftPeerId, Connected> gone = new HashMap<>(connected);
     Map<RaftPeerId, Connected> next = new HashMap<>();
@@ -59,13 +64,16 @@ public final class PeerRegistry implements AutoCloseable {
     return new Connected(member.getAddress(), peer);
   }
 
-  /** Returns the connection to a member; null for this node and for an unknown one. */
+  /** Returns the connection to a member; null for this node and for an unknown member. */
   public @Nullable PeerConnection get(RaftPeerId id) {
     Connected known = connected.get(id);
     return known == null ? null : known.peer;
   }
 
-  /** Calls a member; the response is {@link PeerCall#NONE} if it is not known here yet. */
+  /**
+   * Calls a member; the response is {@link PeerCall#NONE} if this node does not know the member
+   * yet.
+   */
   public CompletableFuture<Long> call(RaftPeerId id, PeerCall call, long term) {
     PeerConnection peer = get(id);
     return peer == null ? CompletableFuture.completedFuture(PeerCall.NONE) : peer.call(call, term);
@@ -76,7 +84,7 @@ public final class PeerRegistry implements AutoCloseable {
     return named(id).findAny().map(peer -> peer.forward(request)).orElseGet(ForwardedCall::notSent);
   }
 
-  /** Whether the probes get through to enough members for a majority with this one. */
+  /** Whether the probes get through to enough members for a majority together with this node. */
   public boolean reachesMajority() {
     Collection<Connected> all = connected.values();
     return 1 + all.stream().filter(each -> each.peer.isReachable()).count() > (1 + all.size()) / 2;

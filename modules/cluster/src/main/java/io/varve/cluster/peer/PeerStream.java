@@ -25,9 +25,10 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC stream that carries each {@link PeerCall} to a node: setting up a gRPC call for each
- * read index would cost more than sending it. Responses may come in any order. A request names the
- * node that is meant, since another one may listen at its address by now. Thread-safe.
+ * One gRPC stream that carries each {@link PeerCall} to a node. A stream is used because setting up
+ * a gRPC call for each read index would cost more than sending the request. Responses may come in
+ * any order. A request names its intended recipient, because another node may now listen at the
+ * same address. Thread-safe.
  *
  * <pre>
  * request:  | id, 8 bytes | call, 1 byte | term of the caller, 8 bytes | Ratis id of the node |
@@ -79,7 +80,10 @@ public final class PeerStream {
     return failure == null;
   }
 
-  /** Sends a call. Fails if no response comes within a second, or with the status of the stream. */
+  /**
+   * Sends a call. The result fails if no response arrives within a second. If the stream fails, the
+   * result fails with the status of the stream.
+   */
   CompletableFuture<Long> send(PeerCall call, long term) {
     CompletableFuture<Long> response = new CompletableFuture<>();
     long id;

@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the thread for a call on the port of the cluster. A {@link PeerStream} stays on the
- * thread of the network: handing its calls over would cost more than their work. A {@link
- * ForwardedCall} starts a thread of its own. All others may block.
+ * network thread, because handing its calls to another thread would cost more than the calls
+ * themselves. A {@link ForwardedCall} starts a thread of its own. All other calls run on threads
+ * that may block.
  */
 public final class RpcExecutorSupplier implements ServerCallExecutorSupplier {
-  /** Its threads end when they are idle. */
+  /** The executor for calls that may block. Its threads end when they are idle. */
   public static final Executor BLOCKING =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("varve-rpc-", 1).daemon().factory());
 

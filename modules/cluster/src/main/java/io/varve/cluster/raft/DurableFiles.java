@@ -60,7 +60,8 @@ public final class DurableFiles {
   }
 
   /**
-   * Whether there is a file below a directory, which need not exist. True if that cannot be told.
+   * Whether there is a file below a directory, which need not exist. Also returns true if the
+   * directory cannot be examined.
    */
   public static boolean hasFiles(Path directory) {
     try (Stream<Path> entries = Files.walk(directory)) {

@@ -9,9 +9,9 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Stores the incarnation of a node: a random id of its disk. It distinguishes the node from one
- * that had the same id and another disk. To the cluster they are two nodes, so neither can vote as
- * the other.
+ * Stores the incarnation of a node: a random id of its disk. The incarnation distinguishes the node
+ * from an earlier node with the same id and another disk. The cluster treats the two as different
+ * nodes, so neither node can vote in place of the other node.
  */
 final class IncarnationFile {
   private static final String FILE = "INCARNATION";
@@ -19,8 +19,8 @@ final class IncarnationFile {
   private IncarnationFile() {}
 
   /**
-   * Returns the incarnation of the node whose log is in {@code directory}; creates one for an empty
-   * directory.
+   * Returns the incarnation of the node whose log is in {@code directory}; creates an incarnation
+   * for an empty directory.
    */
   static String of(Path directory) {
     Path file = directory.resolve(FILE);

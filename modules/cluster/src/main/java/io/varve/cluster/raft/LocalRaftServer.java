@@ -73,7 +73,10 @@ public final class LocalRaftServer implements AutoCloseable {
   private volatile CorrectedRaftServer server;
   private volatile boolean areElectionsPaused;
 
-  /** Starts the node; {@code stateMachines} creates one each time. Throws {@code STORAGE_IO}. */
+  /**
+   * Starts the server of this node. {@code stateMachines} creates a new state machine for each
+   * start of the server. Throws {@code STORAGE_IO}.
+   */
   public LocalRaftServer(ClusterSettings settings, Supplier<StateMachine> stateMachines) {
     this.settings = settings;
     this.groupId =
@@ -90,12 +93,15 @@ public final class LocalRaftServer implements AutoCloseable {
     return id;
   }
 
-  /** Adds a service on the port of the cluster. It stays when the server is restarted. */
+  /**
+   * Adds a service on the port of the cluster. The service stays registered when the server is
+   * restarted.
+   */
   public void serve(ServerServiceDefinition service) {
     services.addService(service);
   }
 
-  /** Returns what this node tells others about itself. */
+  /** Returns the handshake, in which this node describes itself to other nodes. */
   public Handshake handshake() {
     return Handshake.of(
         settings,
@@ -106,12 +112,15 @@ public final class LocalRaftServer implements AutoCloseable {
             : members().stream().map(peer -> peer.getId().toString()).toList());
   }
 
-  /** Whether another node, which is in the cluster, does not know this one as a member of it. */
+  /**
+   * Whether another node, which is in the cluster, does not list this node as a member of the
+   * cluster.
+   */
   public boolean isRemovedFor(Handshake other) {
     return other.isInCluster() && !other.members().contains(id.toString()) && members().size() > 1;
   }
 
-  /** Whether one of these nodes leads, and has removed this one or is about to. */
+  /** Whether one of these nodes leads, and has removed this node or is about to remove it. */
   public boolean isRemovedForLeader(Collection<Handshake> others) {
     return others.stream()
         .anyMatch(other -> other.state() == MemberState.LEADER && isRemovedFor(other));
@@ -181,17 +190,20 @@ public final class LocalRaftServer implements AutoCloseable {
     return server.needsRestart();
   }
 
-  /** Whether Ratis is still shutting down on this node: its directory is locked until then. */
+  /**
+   * Whether Ratis is still shutting down on this node. The directory of the Raft log is locked
+   * until the shutdown is complete.
+   */
   public boolean isStopping() {
     RaftServer.Division division = division();
     return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING;
   }
 
   /**
-   * Restarts the server after {@link #isStopped}. Entries come again from the position that the
-   * store has persisted.
+   * Restarts the server after {@link #isStopped}. Entries are applied again from the position that
+   * the store has persisted.
    *
-   * @param whileStopped runs when the old server has ended, before the new one starts
+   * @param whileStopped runs when the old server has ended, before the new server starts
    */
   public void restart(Runnable whileStopped) {
     close();
@@ -202,13 +214,16 @@ public final class LocalRaftServer implements AutoCloseable {
     }
   }
 
-  /** Keeps this node from starting elections, also after a restart. It still votes. */
+  /** Keeps this node from starting elections, also after a restart. The node still votes. */
   public void pauseElections() {
     areElectionsPaused = true;
     manage(LeaderElectionManagementRequest.newPause(clientId, id, groupId, nextCallId()));
   }
 
-  /** A candidate that was paused would never start its election, so its server is restarted. */
+  /**
+   * Lets this node start elections again. If the node was paused as a candidate, its server is
+   * restarted, because that candidate would never start its election.
+   */
   public void resumeElections() {
     if (!areElectionsPaused) {
       return;
@@ -279,7 +294,7 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /**
    * Starts an election at once if this node follows the leader of {@code term}. Returns that term,
-   * or {@link PeerCall#NONE} if it does not.
+   * or {@link PeerCall#NONE} if this node does not follow that leader.
    */
   public long campaign(long term) {
     RaftServer.Division division = division();
@@ -361,8 +376,9 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /**
-   * Bootstraps a cluster with this node alone. It takes leadership back from any other member until
-   * {@link #resetPriorities}, since only this node completes the cluster.
+   * Bootstraps a cluster with this node alone. This node takes leadership back from any other
+   * member until {@link #resetPriorities} is called, because only this node can complete the
+   * formation of the cluster.
    */
   public void bootstrap() {
     RaftPeer self = settings.self().joiningWith(settings.self().httpPort()).toPeer(incarnation);
@@ -407,8 +423,9 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /**
-   * Changes the members; this node must lead. Returns once most of the new ones have agreed. Throws
-   * {@code STORE_UNAVAILABLE} if the change fails, or has made no progress for a minute.
+   * Changes the members; this node must lead. Returns once a majority of the new members have
+   * agreed. Throws {@code STORE_UNAVAILABLE} if the change fails, or has made no progress for a
+   * minute.
    */
   public void setMembers(List<RaftPeer> members) {
     SetConfigurationRequest.Arguments changed =
@@ -421,7 +438,8 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /**
-   * Transfers leadership to another member, or to any if {@code to} is null; this node must lead.
+   * Transfers leadership to another member, or to any member if {@code to} is null; this node must
+   * lead.
    */
   public void transferLeadership(@Nullable String to) {
     RaftPeerId next =
@@ -444,7 +462,10 @@ public final class LocalRaftServer implements AutoCloseable {
     return calls.incrementAndGet();
   }
 
-  /** Ratis also reports a failure when it stops waiting, and the change may still take effect. */
+  /**
+   * Requests the change of members. Ratis also reports a failure when it merely stops waiting, in
+   * which case the change may still take effect.
+   */
   private static void reconfigure(String operation, Call<RaftClientReply> call) {
     try {
       requireSuccess(operation, call);

@@ -10,9 +10,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolNegot
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
- * The server's side of TLS on the cluster port. Each connection has a context, and so session keys,
- * of its own, so no session can be resumed. Resuming one would check no certificate, and admit a
- * peer for days after the node has ceased to trust it.
+ * The server's side of TLS on the cluster port. Each connection has its own context and its own
+ * session keys, so no session can be resumed. Resuming a session would check no certificate, and
+ * would admit a peer for days after the node has stopped trusting that peer.
  */
 final class NonResumableSslContext extends SslContext {
   private final GrpcTlsConfig config;

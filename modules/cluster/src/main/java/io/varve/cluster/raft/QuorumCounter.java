@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Counts the responses of the members to one question. While the members change, it takes a
- * majority of the old and of the new ones, as an election does. Thread-safe.
+ * Counts the responses of the members to one question. While the members change, agreement requires
+ * a majority of the old members and a majority of the new members, as in an election. Thread-safe.
  */
 public final class QuorumCounter {
   private final Set<RaftPeerId> current;
@@ -19,11 +19,11 @@ public final class QuorumCounter {
   @GuardedBy("this")
   private final Set<RaftPeerId> agreed = new HashSet<>();
 
-  /** Those that have agreed or may still do so. */
+  /** The members that have agreed or may still agree. */
   @GuardedBy("this")
   private final Set<RaftPeerId> possible;
 
-  /** {@code previous} is empty unless the members are being changed. */
+  /** Creates a counter. {@code previous} is empty unless the members are being changed. */
   public QuorumCounter(Collection<RaftPeerId> current, Collection<RaftPeerId> previous) {
     this.current = Set.copyOf(current);
     this.previous = Set.copyOf(previous);

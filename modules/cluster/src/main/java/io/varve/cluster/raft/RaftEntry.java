@@ -17,8 +17,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * </pre>
  *
  * @param term the term in which the leader ordered them. An entry that was logged in another term
- *     comes from a leader that was replaced by then, and is void
- * @param records one or more, each naming the one before it
+ *     comes from a leader that had been replaced by then, and is ignored
+ * @param records one or more, each naming the previous record
  */
 public record RaftEntry(long term, List<LogRecord> records) {
   /** The bytes before the records: kind and term. */
@@ -26,7 +26,9 @@ public record RaftEntry(long term, List<LogRecord> records) {
 
   private static final byte KIND_RECORDS = 1;
 
-  /** An empty entry. If the cluster accepts it, this node has led until then. */
+  /**
+   * An empty entry. If the cluster commits the entry, this node was the leader up to that point.
+   */
   public static final Message BARRIER = Message.valueOf(ByteString.copyFrom(new byte[] {0}));
 
   /** Returns a barrier of this size, which only fills a segment of the Raft log. */
@@ -47,7 +49,7 @@ public record RaftEntry(long term, List<LogRecord> records) {
     return bytes.flip();
   }
 
-  /** Throws {@code STORAGE_CORRUPTED} if {@code bytes} are no entry. */
+  /** Decodes an entry. Throws {@code STORAGE_CORRUPTED} if {@code bytes} are not a valid entry. */
   public static RaftEntry decode(ByteBuffer bytes) {
     ByteBuffer entry = bytes.duplicate();
     if (entry.remaining() < HEAD_BYTES || entry.get() != KIND_RECORDS) {

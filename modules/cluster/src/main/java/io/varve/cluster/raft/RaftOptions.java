@@ -25,13 +25,19 @@ public final class RaftOptions {
 
   private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
 
-  /** Entries after which the log is trimmed below what the store has flushed. */
+  /**
+   * The number of entries after which the Raft log is trimmed, up to the position that the store
+   * has flushed.
+   */
   private static final long TRIM_AFTER_ENTRIES = 1_000;
 
   /** The size of a segment of the Raft log on the node with the most memory. */
   public static final int MAX_SEGMENT_BYTES = 32 << 20;
 
-  /** Ratis keeps all entries of the open segment in the heap, and reads others as a whole. */
+  /**
+   * The size of a segment of the Raft log. The size is limited because Ratis keeps all entries of
+   * the open segment in the heap, and reads each other segment as a whole.
+   */
   private static final int SEGMENT_BYTES = HeapShare.of(64, MAX_SEGMENT_BYTES);
 
   private static final int SEGMENT_CACHE_BYTES = HeapShare.of(16, 200 << 20);

@@ -23,16 +23,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the unfinished TLS handshakes on the cluster port, and logs those that fail, at most one
- * in ten seconds. Thread-safe.
+ * Bounds the unfinished TLS handshakes on the cluster port, and logs failed handshakes, at most
+ * once in ten seconds. Thread-safe.
  */
 final class TlsHandshakes {
   private static final Logger log = LoggerFactory.getLogger(TlsHandshakes.class);
 
-  /** Beyond these, the oldest is closed: a node needs only a moment for its handshake. */
+  /**
+   * The maximum number of unfinished handshakes. Above this number, the oldest connection is
+   * closed, because a real node needs only a moment for its handshake.
+   */
   private static final int MAX_UNFINISHED = 256;
 
-  /** gRPC accepts a channel only with its threads. Like its own, these are shared daemons. */
+  /**
+   * The event loop threads, which gRPC requires together with a custom channel. Like gRPC's own
+   * threads, these threads are shared daemon threads.
+   */
   private static final EventLoopGroup THREADS = newThreads();
 
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -120,13 +126,18 @@ final class TlsHandshakes {
     unfinished.remove(channel);
   }
 
-  /** The message of the failure is left out, because it may quote what the client has sent. */
+  /**
+   * Counts and logs a failed handshake. The message of the failure is left out, because it may
+   * quote data that the client has sent.
+   */
   private synchronized void record(InetAddress client, Throwable failure) {
     refusals++;
     if (System.nanoTime() - nextNanos >= 0) {
       nextNanos = System.nanoTime() + PAUSE_NANOS;
       log.warn(
-          "The cluster port has refused a connection from {}, because its TLS handshake" + " failed ({}); that is refusal {} since the start. If the client is a node," + " check its certificate.",
+          "The cluster port has refused a connection from {}, because its TLS handshake"
+              + " failed ({}); that is refusal {} since the start. If the client is a node,"
+              + " check its certificate.",
           client.getHostAddress(),
           failure.getClass().getSimpleName(),
           refusals);

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one remote call for many callers. At most one call is in flight. A caller never gets the
- * result of a call that was sent before it asked, since that result could be stale. Thread-safe.
+ * result of a call that was sent before the caller asked, since that result could be stale.
+ * Thread-safe.
  */
 final class CallCoalescer<T> {
   private final Supplier<CompletableFuture<T>> call;
@@ -15,11 +16,13 @@ final class CallCoalescer<T> {
   @GuardedBy("this")
   private boolean isInFlight;
 
-  /** The result of the call that is sent next; null if no caller waits for one. */
+  /** The result of the call that is sent next; null if no caller is waiting for such a call. */
   @GuardedBy("this")
   private @Nullable CompletableFuture<T> queued;
 
-  /** Shares {@code call}, which must return at once and complete in bounded time. */
+  /**
+   * Creates a coalescer for {@code call}, which must return at once and complete in bounded time.
+   */
   CallCoalescer(Supplier<CompletableFuture<T>> call) {
     this.call = call;
   }

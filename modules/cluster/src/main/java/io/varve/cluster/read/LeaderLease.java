@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms that no later leader has changed any store. The response of a majority is reused for
- * {@link #DURATION}, counted from when it was asked for; {@link LeaseExpiryWait} keeps all nodes
- * from applying the entries of a later leader for that long. See docs/adr/0019. Thread-safe.
+ * {@link #DURATION}, counted from when the request was sent; {@link LeaseExpiryWait} keeps all
+ * nodes from applying the entries of a later leader for that long. See docs/adr/0019. Thread-safe.
  */
 final class LeaderLease {
-  /** Part of the protocol: a node must not shorten its wait while another one has this lease. */
+  /**
+   * The duration of the lease, which is part of the protocol. A node must not shorten its wait
+   * while another node still uses a lease of this duration.
+   */
   static final Duration DURATION = Duration.ofMillis(100);
 
   private static final CompletableFuture<Boolean> CONFIRMED =
@@ -36,9 +39,9 @@ final class LeaderLease {
    *
    * @param majority asks the nodes; completes with the term that a majority is still in, or with
    *     {@link PeerCall#NONE}
-   * @param isEnabled false to ask for every read, which needs no clock
-   * @param wallClock the time of day as the system has it. It goes on while a machine is suspended,
-   *     which {@code nanoTime} does not
+   * @param isEnabled false to ask the majority on every read, which relies on no clock
+   * @param wallClock the time of day as the system has it. Unlike {@code nanoTime}, this clock
+   *     advances while a machine is suspended
    */
   LeaderLease(
       Supplier<CompletableFuture<Long>> majority,
@@ -69,7 +72,7 @@ final class LeaderLease {
     return confirmation.next().thenApply(confirmed -> confirmed == term);
   }
 
-  /** The age by the clock that has moved most. */
+  /** The age of the grant, by whichever of the two clocks has advanced more. */
   private long ageNanos(Grant held) {
     long wallMs = Math.min(Math.abs(wallClock.millis() - held.askedMs), DURATION.toMillis());
     return Math.max(nanoTime.getAsLong() - held.askedNanos, Duration.ofMillis(wallMs).toNanos());

@@ -8,10 +8,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Holds back the entries that a new leader has committed until the {@link LeaderLease} of every
- * earlier one has expired. Thread-safe.
+ * earlier leader has expired. Thread-safe.
  */
 public final class LeaseExpiryWait {
-  /** Enough while no clock runs more than half again as fast as another. */
+  /**
+   * The duration of the wait, which suffices as long as no clock runs more than 1.5 times as fast
+   * as another clock.
+   */
   static final Duration WAIT = LeaderLease.DURATION.multipliedBy(3).dividedBy(2);
 
   private final LongSupplier currentTerm;
@@ -35,9 +38,9 @@ public final class LeaseExpiryWait {
   }
 
   /**
-   * Returns when a committed entry may be applied. That is at once in the steady state, where this
-   * entry and the one before it are of the current term. A new leader also commits entries of
-   * earlier terms, so these wait too.
+   * Returns when a committed entry may be applied. In the steady state, where this entry and the
+   * previous entry belong to the current term, this method returns at once. Entries of earlier
+   * terms wait too, because a new leader also commits such entries.
    */
   public synchronized void await(long term, long index) {
     if (index > awaitedIndex && (term != appliedTerm || term != currentTerm.getAsLong())) {

@@ -21,8 +21,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Finds the index up to which a node must have applied the log for a linearizable read: section 6.4
- * of Ongaro, "Consensus: Bridging Theory and Practice". The reads of Ratis are not trusted; see
- * docs/adr/0019. Thread-safe.
+ * of Ongaro, "Consensus: Bridging Theory and Practice". Varve does not rely on the linearizable
+ * reads of Ratis; see docs/adr/0019. Thread-safe.
  */
 public final class ReadIndex {
   private static final CompletableFuture<Long> UNKNOWN = CompletableFuture.completedFuture(NONE);
@@ -33,7 +33,10 @@ public final class ReadIndex {
   private final LeaderLease lease;
   private final CallCoalescer<Long> fromLeader = new CallCoalescer<>(this::askLeader);
 
-  /** {@code appliedTerm} returns the term of the last entry that this node has applied. */
+  /**
+   * Creates the read index. {@code appliedTerm} returns the term of the last entry that this node
+   * has applied.
+   */
   public ReadIndex(
       LocalRaftServer node,
       PeerRegistry peers,
@@ -48,7 +51,7 @@ public final class ReadIndex {
 
   /**
    * Completes with an index that covers every entry that any node had applied before this call.
-   * Fails or completes with {@link PeerCall#NONE} if no leader confirms one.
+   * Fails or completes with {@link PeerCall#NONE} if no leader confirms an index.
    */
   public CompletableFuture<Long> next() {
     RaftServer.Division division = node.division();
@@ -57,13 +60,19 @@ public final class ReadIndex {
         : fromLeader.next();
   }
 
-  /** As {@link #next}, for a follower that asks: this node does not ask on. */
+  /**
+   * Completes like {@link #next}, for a request from a follower. This node does not forward the
+   * request to another node.
+   */
   public CompletableFuture<Long> asLeader() {
     RaftServer.Division division = node.division();
     return division == null ? UNKNOWN : asLeader(division).thenApply(this::announce);
   }
 
-  /** The follower applies an entry only when Ratis tells it that the entry is committed. */
+  /**
+   * Announces a commit to the followers, because a follower applies an entry only when Ratis tells
+   * it that the entry is committed.
+   */
   private long announce(long index) {
     node.announceCommit(index);
     return index;
@@ -89,7 +98,7 @@ public final class ReadIndex {
     return peers.call(leader, PeerCall.READ_INDEX, node.term());
   }
 
-  /** Completes with the term of this node if a majority is still in it. */
+  /** Completes with the term of this node if a majority is still in that term. */
   private CompletableFuture<Long> askMajority() {
     RaftServer.Division division = node.division();
     long term = node.term();
@@ -125,7 +134,11 @@ public final class ReadIndex {
     return Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED;
   }
 
-  /** Asks a node of a version without {@link PeerCall#TERM}. A commit takes a majority itself. */
+  /**
+   * Confirms leadership by committing an empty entry, for a cluster with a node whose version lacks
+   * {@link PeerCall#TERM}. The commit is a confirmation, because a commit itself requires a
+   * majority.
+   */
   private CompletableFuture<Boolean> commitBarrier(long term) {
     return node.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER)
         .thenApply(reply -> reply.isSuccess() && node.term() == term);

@@ -14,13 +14,13 @@ public record AppliedIndex(TermIndex entry, long revision) {
   /** Before the first entry. */
   public static final AppliedIndex START = new AppliedIndex(TermIndex.valueOf(0, -1), 0);
 
-  /** Returns the position of a store at its last flush, or one a little before. */
+  /** Returns the position of a store at its last flush, or a slightly earlier position. */
   static AppliedIndex of(Replica replica) {
     byte @Nullable [] row = replica.position();
     return row == null ? START : read(ByteBuffer.wrap(row));
   }
 
-  /** Reads what {@link #toRow} wrote. */
+  /** Decodes a row that {@link #toRow} wrote. */
   static AppliedIndex read(ByteBuffer fields) {
     return new AppliedIndex(
         TermIndex.valueOf(fields.getLong(), fields.getLong()), fields.getLong());

@@ -12,7 +12,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 /** Tracks how far a store has applied the Raft log, and how far it has flushed. Thread-safe. */
 public final class AppliedIndexTracker {
   /**
-   * The lock of the {@link ReplicatedStore}, so that nothing is persisted while it is opened again.
+   * The lock of the {@link ReplicatedStore}, so that nothing is persisted while the store is being
+   * reopened.
    */
   private final ReentrantLock applying;
 
@@ -29,7 +30,10 @@ public final class AppliedIndexTracker {
   /** The last position that is known to be flushed, and was persisted. */
   private volatile AppliedIndex persisted = AppliedIndex.START;
 
-  /** Not {@link #applying}, which is held for as long as a disk hangs. */
+  /**
+   * The lock for waiting readers. {@link #applying} cannot serve this purpose, because that lock is
+   * held for as long as a disk hangs.
+   */
   private final ReentrantLock waiting = new ReentrantLock();
 
   private final Condition moved = waiting.newCondition();
@@ -73,7 +77,7 @@ public final class AppliedIndexTracker {
     }
   }
 
-  /** The last entry whose effects are in SST files, or one before it. */
+  /** The last entry whose effects are in SST files, or an earlier entry. */
   public AppliedIndex flushed() {
     return persisted;
   }
@@ -87,7 +91,9 @@ public final class AppliedIndexTracker {
     return replica.position() == null && !replica.applied().equals(Revision.ZERO);
   }
 
-  /** Returns to the position that the store has persisted, from which entries will come again. */
+  /**
+   * Returns to the position that the store has persisted, from which entries will be applied again.
+   */
   public void rewind() {
     resetTo(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
   }
@@ -98,7 +104,8 @@ public final class AppliedIndexTracker {
   }
 
   /**
-   * Forgets where the store was in the Raft log of another cluster, to bootstrap a new one with it.
+   * Forgets the position of the store in the Raft log of another cluster, so that the store can
+   * bootstrap a new cluster.
    */
   public void resetForBootstrap() {
     replica().storePosition(AppliedIndex.START.toRow());
@@ -142,7 +149,8 @@ public final class AppliedIndexTracker {
 
   /**
    * Persists how far the store has flushed the committed entries, and returns that position.
-   * Entries up to it are no longer needed. Called by the thread that applies them.
+   * Entries up to that position are no longer needed. Called by the thread that applies the
+   * entries.
    */
   AppliedIndex persistFlushed() {
     applying.lock();

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 
 /**
  * The directory in which Ratis collects snapshots, each transfer in a subdirectory of its own.
- * Ratis never deletes the files of a transfer that broke. They would take disk space, and keep
- * erased values. Thread-safe.
+ * Ratis never deletes the files of a transfer that broke. Those files would take disk space, and
+ * keep erased values. Thread-safe.
  */
 final class ArrivingSnapshots {
-  /** A transfer that has brought no byte for this long is broken. */
+  /** A transfer that has received no byte for this long is considered broken. */
   static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private final Path directory;
@@ -44,7 +44,10 @@ final class ArrivingSnapshots {
     return directory;
   }
 
-  /** Notes that a transfer is complete. Ratis continues no transfer that began before it. */
+  /**
+   * Notes that a transfer is complete. Ratis continues no transfer that began before the completed
+   * transfer.
+   */
   synchronized void noteCompletion() {
     try (Stream<Path> transfers = Files.list(directory)) {
       ended = transfers.toList();
@@ -54,8 +57,8 @@ final class ArrivingSnapshots {
   }
 
   /**
-   * Deletes the transfers that {@link #noteCompletion} saw. Ratis must have moved the complete one
-   * away.
+   * Deletes the transfers that {@link #noteCompletion} saw. Ratis must have moved the completed
+   * transfer out of the directory.
    */
   synchronized void deleteEnded() {
     ended.forEach(DurableFiles::deleteTree);
@@ -63,8 +66,8 @@ final class ArrivingSnapshots {
   }
 
   /**
-   * Whether there are files. Deletes them if its calls have seen no change for {@link
-   * #IDLE_TIMEOUT}.
+   * Returns whether the directory has files. Deletes the files if the calls of this method have
+   * seen no change for {@link #IDLE_TIMEOUT}.
    */
   synchronized boolean hasFiles() {
     Map<Path, Long> now;

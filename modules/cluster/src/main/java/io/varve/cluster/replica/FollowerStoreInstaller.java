@@ -10,7 +10,10 @@ public final class FollowerStoreInstaller {
   private final ReplicatedStore store;
   private final Path dataDirectory;
 
-  /** Held for either task; taken before the lock under which entries are applied. */
+  /**
+   * Held while a store is closed or replaced. This lock is taken before the lock under which
+   * entries are applied.
+   */
   private final ReentrantLock replacing = new ReentrantLock();
 
   FollowerStoreInstaller(ReplicatedStore store, Path dataDirectory) {

@@ -41,7 +41,7 @@ public final class Proposal implements Message {
     return entry;
   }
 
-  /** Notifies the waiting callers, in order, that the cluster has what they appended. */
+  /** Notifies the waiting callers, in order, that the cluster has committed their records. */
   void done() {
     waiting.forEach(each -> each.done().done(each.batch().getLast().revision()));
   }

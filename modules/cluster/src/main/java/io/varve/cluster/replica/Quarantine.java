@@ -99,7 +99,10 @@ public final class Quarantine {
     return isActive;
   }
 
-  /** Whether the store also takes no more entries. A leader hands over before that. */
+  /**
+   * Whether the store also accepts no more entries. A leader transfers leadership before its store
+   * is closed.
+   */
   public boolean isClosed() {
     return isClosed;
   }
@@ -137,8 +140,8 @@ public final class Quarantine {
   }
 
   /**
-   * Starts a quarantine, unless one is active. Throws {@code STORAGE_IO} if the marker cannot be
-   * written; the quarantine then lasts until the process ends.
+   * Starts a quarantine, unless a quarantine is already active. Throws {@code STORAGE_IO} if the
+   * marker cannot be written; the quarantine then lasts until the process ends.
    *
    * @param reason a sentence that says what is wrong with the store
    */
@@ -193,7 +196,10 @@ public final class Quarantine {
     isClosed = true;
   }
 
-  /** Ends the quarantine, if there is one, and clears the corruption: the store was replaced. */
+  /**
+   * Ends the quarantine, if there is one, and clears the corruption, because the store was
+   * replaced.
+   */
   synchronized void end() {
     corruption = null;
     if (isActive) {
@@ -222,7 +228,10 @@ public final class Quarantine {
     return workDirectory.resolve("placeholder");
   }
 
-  /** Returns the position that was persisted last; the start if there is none that can be read. */
+  /**
+   * Returns the position that was persisted last, or the start of the log if no position can be
+   * read.
+   */
   AppliedIndex position() {
     try {
       byte[] content = Files.readAllBytes(positionFile);

@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a store in a cluster. A record is done when most members have it on stable storage.
- * Committed records are stored in a log on the local disk, and are read from there.
+ * The log of a store in a cluster. A record is complete when a majority of the members have it on
+ * stable storage. Committed records are stored in a log on the local disk, and are read from that
+ * log.
  */
 public final class RaftCommitLog implements CommitLog {
   /*
@@ -35,7 +36,7 @@ public final class RaftCommitLog implements CommitLog {
    * a follower.
    */
 
-  /** The most bytes of a batch, unless it is a single append that is larger. */
+  /** The maximum bytes of a batch. A single larger append forms a batch of its own. */
   static final int MAX_BATCH_BYTES = 1 << 20;
 
   /** An upper bound on the overhead of a Raft entry, beyond its records. */
@@ -87,7 +88,7 @@ public final class RaftCommitLog implements CommitLog {
   /**
    * A log that cannot be appended to yet.
    *
-   * @param local the local log, which has the committed records; closed with this one
+   * @param local the local log, which has the committed records; closed with this log
    * @param proposing encodes proposals, one at a time
    */
   public RaftCommitLog(CommitLog local, Executor proposing) {
@@ -215,7 +216,10 @@ public final class RaftCommitLog implements CommitLog {
     failRest();
   }
 
-  /** If the log has failed, notifies all waiting callers, after those before them were notified. */
+  /**
+   * If the log has failed, notifies all waiting callers, after the callers of earlier proposals
+   * have been notified.
+   */
   private void failRest() {
     for (List<AppendCallback> next = takeFailed(); !next.isEmpty(); next = takeFailed()) {
       for (AppendCallback each : next) {
@@ -297,7 +301,10 @@ public final class RaftCommitLog implements CommitLog {
     return local.hasCapacity(bytes + more);
   }
 
-  /** An entry of the cluster's log holds a whole record, and some fields of Ratis. */
+  /**
+   * Returns the size of the largest record, given that one entry of the Raft log must hold a whole
+   * record and some fields of Ratis.
+   */
   @Override
   public long maxRecordBytes() {
     return RaftOptions.ENTRY_BYTES.getSize() - ENTRY_HEAD_BYTES;

@@ -39,13 +39,22 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   private final OnLeading onLeading;
 
-  /** Called when the Raft log cannot be written here: Ratis itself goes on regardless. */
+  /**
+   * Called when the local Raft log cannot be written. The callback is needed because Ratis itself
+   * continues regardless.
+   */
   private final Runnable onLogFailure;
 
-  /** Whether this node bootstraps the cluster, whose store then becomes that of the cluster. */
+  /**
+   * Whether this node bootstraps the cluster, in which case its store becomes the store of the
+   * cluster.
+   */
   private final BooleanSupplier isFirst;
 
-  /** Called once all entries before a term of this node are applied. The term may be over. */
+  /**
+   * Called once all entries before a term that this node leads are applied. The term may already be
+   * over.
+   */
   public interface OnLeading {
     void lead(long term, BooleanSupplier isElected);
   }
@@ -58,7 +67,7 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   private volatile boolean isPaused;
 
-  /** The term of the last change of members, which every leader begins with. */
+  /** The term of the last configuration entry. Every leader begins its term with such an entry. */
   private long startedTerm;
 
   /** Creates a state machine that continues from the flushed position of {@code store}. */
@@ -73,7 +82,8 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   /**
    * Refuses to replace a store that has data of its own and was never in a cluster. Also refuses a
-   * Raft log that is corrupt, or whose beginning was in a store that is gone.
+   * Raft log that is corrupt, or whose first entries were trimmed after they were applied to a
+   * store that no longer exists.
    */
   @Override
   public void initialize(RaftServer server, RaftGroupId cluster, RaftStorage storage)
@@ -99,8 +109,9 @@ public final class RaftStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Returns the position from which Ratis goes on after a start. The store persists itself, and
-   * skips entries that it has. Snapshots for other members start here too.
+   * Returns the position from which Ratis continues after a start. The store persists its own
+   * state, and skips the entries that it already has. Snapshots for other members also start at
+   * this position.
    */
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
@@ -136,8 +147,8 @@ public final class RaftStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Lets Ratis drop entries up to the index returned; none while a copy that needs them is sent or
-   * awaited.
+   * Returns the index up to which Ratis may drop entries. No entries may be dropped while a copy of
+   * the store that needs them is being sent or awaited.
    */
   @Override
   public long takeSnapshot() {
@@ -203,7 +214,7 @@ public final class RaftStateMachine extends BaseStateMachine {
   }
 
   /**
-   * The division of this state machine. A node removes its Raft group only while that has no
+   * The division of this state machine. A node removes its Raft group only while the group has no
    * entries.
    */
   private RaftServer.Division division() {
@@ -214,7 +225,10 @@ public final class RaftStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Takes no lock of Ratis, which holds some while it waits for this thread to end. */
+  /**
+   * Whether this node is the elected leader of the term. Takes no lock of Ratis, because Ratis
+   * holds some locks while it waits for this thread to end.
+   */
   private boolean isElectedIn(long term) {
     try {
       DivisionInfo node = getServer().join().getDivision(getGroupId()).getInfo();

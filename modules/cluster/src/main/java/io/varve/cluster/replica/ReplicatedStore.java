@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the committed entries of the Raft log to the store, and lets it lead or follow.
+ * Applies the committed entries of the Raft log to the store, and lets the store lead or follow.
  * Thread-safe.
  */
 public final class ReplicatedStore implements LogReplication, AutoCloseable {
@@ -69,7 +69,10 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Set once, before anything is applied. */
   private @Nullable StoreManager sessions;
 
-  /** Tells whether all other members read a format. None does until the node has started. */
+  /**
+   * Tells whether all other members read a format. Until this node has started, the answer is
+   * always no.
+   */
   private volatile IntPredicate formatCheck = _ -> false;
 
   /** The log of the store that is open. */
@@ -84,7 +87,10 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Used by one thread. */
   private long safePointRaisedNanos = System.nanoTime();
 
-  /** Step-downs that were asked for, and are not done. Each may open the store again. */
+  /**
+   * The number of step-downs that were requested and are not complete. Each step-down may reopen
+   * the store.
+   */
   private final AtomicInteger stepDowns = new AtomicInteger();
 
   private volatile boolean closed;
@@ -135,7 +141,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   /**
    * Replaces the store with the snapshot that the leader has sent, and verifies it. Ratis has
-   * dropped the log of the old store by now, so a corrupt snapshot is retained until it is
+   * dropped the log of the old store by now, so a corrupt snapshot is retained until the store is
    * repaired.
    */
   void installSnapshot() {
@@ -214,7 +220,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     position.rewind();
   }
 
-  /** Returns the store; call only after {@link #start}. */
+  /** Returns the manager of the store; call only after {@link #start}. */
   public StoreManager sessions() {
     if (sessions == null) {
       throw new IllegalStateException("The store is not open yet.");
@@ -258,15 +264,18 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  /** The oldest revision that is read here, or at which a read of the newest state may start. */
+  /**
+   * The oldest revision that is being read on this node, or at which a read of the newest state may
+   * start.
+   */
   public long oldestRead() {
     return sessions().latest().store().replica().oldestRead();
   }
 
   /**
-   * Applies an entry. Called for one after the other; waits while the store is opened again.
+   * Applies an entry. Called for one entry at a time. Waits while the store is being reopened.
    *
-   * @param local the proposal where it was made by this process, else null
+   * @param local the proposal if this process made it, else null
    */
   void apply(TermIndex termIndex, RaftEntry entry, @Nullable Proposal local) {
     applying.lock();
@@ -304,8 +313,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /**
-   * Applies the records, and tries again until the store has them: the cluster cannot take them
-   * back.
+   * Applies the records, and tries again until the store has them, because the cluster cannot take
+   * committed records back.
    */
   private void follow(List<LogRecord> records) {
     while (!closed && !quarantine.isClosed()) {
@@ -361,12 +370,13 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /**
-   * Lets the store lead. Called when it has applied all that was committed before this term. Throws
-   * {@code STORAGE_CORRUPTED} if it lacks some of that, since its own log has failed meanwhile, and
-   * {@code STORE_UNAVAILABLE} if it cannot take writes.
+   * Lets the store lead. Called when the store has applied all entries that were committed before
+   * this term. Throws {@code STORAGE_CORRUPTED} if the store lacks some of those entries because
+   * its own log has failed meanwhile, and {@code STORE_UNAVAILABLE} if the store cannot accept
+   * writes.
    *
-   * @param isElected whether the term still lasts; it must turn false before {@link #stepDown} is
-   *     called for that term
+   * @param isElected whether the term still lasts; the result must become false before {@link
+   *     #stepDown} is called for that term
    */
   public void lead(RaftCommitLog.Leadership right, BooleanSupplier isElected) {
     applying.lock();
@@ -438,7 +448,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /**
-   * Ends leadership if this log has it: the cluster may have missed a proposal, so it cannot go on.
+   * Ends leadership if this log is the leading log. The cluster may have missed a proposal, so the
+   * log cannot continue.
    */
   public void proposalFailed(RaftCommitLog proposing) {
     if (proposing == leading) {
@@ -480,7 +491,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  /** Ends its threads. The store is closed after it. */
+  /** Ends the threads of this object. The store is closed afterward. */
   @Override
   public void close() {
     closed = true;

@@ -92,7 +92,7 @@ final class SnapshotTransfer implements StateMachineStorage {
 
   /**
    * Installs a snapshot that has arrived, if that has not happened yet, and deletes all other
-   * remains. Must be called before the store is opened.
+   * leftover files. Must be called before the store is opened.
    */
   void recover() {
     if (Files.exists(directory.resolve(SENT)) && !Files.exists(directory.resolve(OWN))) {
@@ -107,7 +107,10 @@ final class SnapshotTransfer implements StateMachineStorage {
     arriving.noteCompletion();
   }
 
-  /** Replaces the store with the snapshot that has arrived, from the next time it is opened. */
+  /**
+   * Replaces the store with the snapshot that has arrived, with effect from the next time the store
+   * is opened.
+   */
   void install() {
     arriving.deleteEnded();
     Path database = directory.resolve(SENT);
@@ -122,7 +125,10 @@ final class SnapshotTransfer implements StateMachineStorage {
     DataDirectoryRestore.replace(dataDirectory, database);
   }
 
-  /** Returns the snapshot as Ratis sees it: created when its files are first asked for. */
+  /**
+   * Returns the snapshot as Ratis sees it. The snapshot is created when its files are first
+   * requested.
+   */
   SnapshotInfo at(AppliedIndex flushed) {
     return new SnapshotInfo() {
       private @Nullable Snapshot copy;
@@ -143,7 +149,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     };
   }
 
-  /** Returns a snapshot that is already being sent to another member, or creates one. */
+  /** Returns a snapshot that is already being sent to another member, or creates a new snapshot. */
   private Snapshot getOrCreate() {
     changing.lock();
     try {
@@ -170,9 +176,9 @@ final class SnapshotTransfer implements StateMachineStorage {
   }
 
   /**
-   * Whether a snapshot is being sent: the Raft log must retain what came after it. Deletes a
-   * snapshot that is no longer needed. Never waits for a snapshot that is being created: that one
-   * waits for commits which the caller has to apply.
+   * Whether a snapshot is being sent, in which case the Raft log must retain the entries after the
+   * snapshot. Deletes a snapshot that is no longer needed. Never waits for a snapshot that is being
+   * created, because that snapshot waits for commits that the caller has to apply.
    */
   boolean isSending() {
     if (!changing.tryLock()) {
@@ -200,7 +206,10 @@ final class SnapshotTransfer implements StateMachineStorage {
     return changing.isLocked();
   }
 
-  /** Deletes the snapshot that is being sent, if there is one: its store is no longer trusted. */
+  /**
+   * Deletes the snapshot that is being sent, if there is one, because its store is no longer
+   * trusted.
+   */
   void withdraw() {
     changing.lock();
     try {

@@ -12,11 +12,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Replaces a small file as a whole when it is closed, or leaves it as it was. Used by one thread.
+ * Replaces a small file as a whole when it is closed, or leaves the file unchanged. Used by one
+ * thread.
  *
- * <p>This class hides the one of Ratis 3.3.0 with the same name, and has the members that Ratis
- * uses. That one puts its temporary file in place even if writing it has failed. So a full disk
- * erases the term and the vote of a node, which then cannot start; see
+ * <p>This class hides the class of Ratis 3.3.0 with the same name, and has the members that Ratis
+ * uses. The class of Ratis puts its temporary file in place even if writing the file has failed. A
+ * full disk therefore erases the term and the vote of a node, which then cannot start; see
  * findings/ratis-erases-its-vote-on-a-full-disk.sh. Ratis has no way to plug in another writer.
  * Delete this class once Ratis is fixed.
  */
@@ -42,7 +43,7 @@ public final class AtomicFileOutputStream extends FilterOutputStream
     return new File(target.getPath() + TMP_EXTENSION);
   }
 
-  /** Writes the file, and returns when it survives a power failure. */
+  /** Writes the file, and returns once the file is durable. */
   @Override
   public void close() throws IOException {
     if (isClosed) {
@@ -52,7 +53,10 @@ public final class AtomicFileOutputStream extends FilterOutputStream
     replace(target, content.toByteArray());
   }
 
-  /** One at a time: two installations of a snapshot may write the same temporary file. */
+  /**
+   * Replaces the file. Only one thread at a time may do so, because two installations of a snapshot
+   * may write the same temporary file.
+   */
   private static synchronized void replace(Path target, byte[] content) throws IOException {
     Path temporary = getTemporaryFile(target.toFile()).toPath();
     try {

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * kind    0 records   1 the segment ends here, and another one follows
  * </pre>
  *
- * <p>The mark makes a batch of another segment, of an earlier use of the file, or at another place
- * invalid, and lets recovery find batches behind a damaged one. Clients choose values but do not
- * know the nonce, so no value looks like a batch.
+ * <p>The mark invalidates a batch that belongs to another segment, to an earlier use of the file,
+ * or to another position. The mark also lets recovery find the batches that follow a damaged batch.
+ * Clients choose the stored values, but because they do not know the nonce, no value looks like a
+ * batch.
  */
 public final class BatchCodec {
   public static final int HEAD_BYTES = 32;
@@ -58,7 +59,10 @@ public final class BatchCodec {
     return RECORD_HEAD_BYTES + LogRecordCodec.size(logged);
   }
 
-  /** Bytes that a batch takes in a file whose records take {@code length}. */
+  /**
+   * Returns the bytes that a batch takes in a file if the records of the batch take {@code length}
+   * bytes.
+   */
   public static long batchBytes(long length) {
     return (HEAD_BYTES + length + ALIGNMENT - 1) & -ALIGNMENT;
   }
@@ -91,7 +95,10 @@ public final class BatchCodec {
     target.putInt(start, target.position() - start - RECORD_HEAD_BYTES);
   }
 
-  /** Copies a record into a batch, after others or {@link #HEAD_BYTES} from its start. */
+  /**
+   * Copies a record into a batch, either after the previous record or at the offset {@link
+   * #HEAD_BYTES}.
+   */
   public static void copy(ByteBuffer target, RawRecord copied) {
     ByteBuffer bytes = copied.bytes();
     target.putInt(bytes.remaining() - Long.BYTES).put(bytes.duplicate());
@@ -112,7 +119,10 @@ public final class BatchCodec {
     target.putInt(start + CRC_POSITION, crc(target, start, length));
   }
 
-  /** The bytes of the records of a batch whose head is at {@code start}; may be invalid. */
+  /**
+   * Returns the length in bytes of the records of the batch whose head is at {@code start}. The
+   * length is not validated.
+   */
   public static int length(ByteBuffer bytes, int start) {
     return bytes.getInt(start + LENGTH_POSITION);
   }
@@ -142,8 +152,9 @@ public final class BatchCodec {
   /**
    * A record that is not decoded.
    *
-   * @param head what it begins with
-   * @param bytes its revision and all of it; valid until the reader of its batch is used again
+   * @param head the decoded head of the record
+   * @param bytes the revision followed by the whole record; valid until the reader of its batch is
+   *     used again
    */
   public record RawRecord(LogRecordCodec.Head head, ByteBuffer bytes) {
     public int length() {
@@ -165,7 +176,10 @@ public final class BatchCodec {
       this(batch.records().duplicate());
     }
 
-    /** {@code bytes}: records as {@link #write} wrote them, and nothing else. */
+    /**
+     * Creates a reader of {@code bytes}, which must contain only records as {@link #write} wrote
+     * them.
+     */
     public Records(ByteBuffer bytes) {
       this.bytes = bytes;
     }
@@ -174,7 +188,10 @@ public final class BatchCodec {
       return bytes.hasRemaining();
     }
 
-    /** The next record. Throws {@code STORAGE_CORRUPTED} if it is none. */
+    /**
+     * Returns the next record. Throws {@code STORAGE_CORRUPTED} if the bytes are not a valid
+     * record.
+     */
     public LogRecord next() {
       ByteBuffer logged = slice();
       return LogRecordCodec.read(logged.getLong(), logged);
@@ -199,7 +216,7 @@ public final class BatchCodec {
       }
     }
 
-    /** The revision of the next record, which stays the next. */
+    /** Returns the revision of the next record, without advancing to the record after it. */
     public long peekRevision() {
       return bytes.getLong(bytes.position() + Integer.BYTES);
     }

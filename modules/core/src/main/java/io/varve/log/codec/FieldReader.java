@@ -21,8 +21,8 @@ public final class FieldReader {
   }
 
   /**
-   * Returns what {@code decode} reads from {@code source}. Throws {@code STORAGE_CORRUPTED}, which
-   * names {@code what}, if the fields are cut off or out of range.
+   * Returns the value that {@code decode} reads from {@code source}. If the fields are truncated or
+   * out of range, throws {@code STORAGE_CORRUPTED} with a message that includes {@code what}.
    */
   public static <T> T read(String what, ByteBuffer source, Function<FieldReader, T> decode) {
     try {

@@ -35,7 +35,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** Writes the length and the bytes of a key; the length 0 for null. */
+  /** Writes the length and the bytes of a key. A null key is written as the length 0. */
   @CanIgnoreReturnValue
   public FieldWriter key(@Nullable Key key) {
     return key == null ? number(0) : bytes(key.array(), 0);
@@ -46,7 +46,7 @@ public final class FieldWriter {
     return key(range.start()).key(range.end());
   }
 
-  /** Writes the number of the elements, and lets {@code write} write each. */
+  /** Writes the number of elements, and then calls {@code write} for each element. */
   @CanIgnoreReturnValue
   public <T> FieldWriter list(List<T> elements, Consumer<T> write) {
     number(elements.size());

@@ -46,7 +46,8 @@ public final class IdempotencyRecordCodec {
 
   /**
    * Reads the idempotency records that fill {@code source}. Throws {@link BufferUnderflowException}
-   * if the bytes end too early, and {@code STORAGE_CORRUPTED} for a time to keep below 1 ms.
+   * if the bytes end too early, and {@code STORAGE_CORRUPTED} if the retention time of a record is
+   * below 1 ms.
    */
   static List<IdempotencyRecord> read(ByteBuffer source) {
     if (!source.hasRemaining()) {

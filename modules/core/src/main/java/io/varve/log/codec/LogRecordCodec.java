@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * kinds 02 to 04, and 06 to 09: see {@link MetadataRecordCodec}
  * </pre>
  *
- * <p>The distance to the previous record makes a missing one visible at replay.
+ * <p>The distance to the previous record lets a replay detect a missing record.
  */
 public final class LogRecordCodec {
   private static final int KIND_COMMIT = 1;
@@ -126,7 +126,10 @@ public final class LogRecordCodec {
     }
   }
 
-  /** The record in all of {@code record}. Throws {@code STORAGE_CORRUPTED} if there is none. */
+  /**
+   * Decodes the log record that fills {@code record}. Throws {@code STORAGE_CORRUPTED} if the bytes
+   * are not a valid record.
+   */
   static LogRecord read(long revision, ByteBuffer record) {
     try {
       Head head = head(revision, record);
@@ -141,7 +144,7 @@ public final class LogRecordCodec {
     }
   }
 
-  /** What every record begins with. */
+  /** The fields with which every record begins. */
   public record Head(int kind, long revision, long previous, long timeMs) {
     public boolean isCommit() {
       return kind == KIND_COMMIT || kind == KIND_RANGE_COMMIT || isAttributed(kind);
@@ -154,7 +157,7 @@ public final class LogRecordCodec {
 
   /**
    * Reads the head at the position of {@code record}. Throws {@code STORAGE_CORRUPTED} or {@link
-   * BufferUnderflowException} if there is none.
+   * BufferUnderflowException} if the bytes are not a valid head.
    */
   static Head head(long revision, ByteBuffer record) {
     int kind = record.get();

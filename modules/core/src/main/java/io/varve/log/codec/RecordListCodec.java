@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of records that travel to another store: the same as in a file of the log. */
+/**
+ * Encodes a list of records for sending to another store. The encoding is the same as in a file of
+ * the log.
+ */
 public final class RecordListCodec {
   private RecordListCodec() {}
 

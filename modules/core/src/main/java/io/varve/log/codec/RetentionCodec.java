@@ -93,7 +93,7 @@ public final class RetentionCodec {
     return out.toBytes();
   }
 
-  /** Decodes a row of safe points; a missing row stands for none. */
+  /** Decodes a row of safe points; a missing row means that there are no safe points. */
   public static SafePoints decodeSafePoints(byte @Nullable [] row) {
     return row == null
         ? SafePoints.NONE
@@ -125,7 +125,7 @@ public final class RetentionCodec {
         in.number());
   }
 
-  /** Returns the keys of a partial hold, and no bytes for any other. */
+  /** Encodes the keys of a partial hold. For any other hold, the result is empty. */
   public static byte[] encodeKeys(Hold hold) {
     FieldWriter out = new FieldWriter();
     return (hold.isPartial() ? out.list(hold.exactKeys().ranges(), out::range) : out).toBytes();

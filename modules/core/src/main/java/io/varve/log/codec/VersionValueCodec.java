@@ -74,7 +74,10 @@ public final class VersionValueCodec {
     }
   }
 
-  /** The value, or null for a delete. Throws {@code STORAGE_CORRUPTED} for anything else. */
+  /**
+   * Returns the value of a row, or null for a delete. Throws {@code STORAGE_CORRUPTED} if the row
+   * is invalid.
+   */
   public static @Nullable Value decode(byte[] row) {
     return read(ByteBuffer.wrap(row));
   }
@@ -85,7 +88,7 @@ public final class VersionValueCodec {
     return renewal == null ? 0 : renewal.renewedRevision();
   }
 
-  /** Bytes of a row that tell a put from a delete. */
+  /** The number of leading bytes of a row that suffice to distinguish a put from a delete. */
   public static final int HEAD_BYTES = 2;
 
   /**
@@ -132,7 +135,10 @@ public final class VersionValueCodec {
     }
   }
 
-  /** Bytes of a row that include its expiry, however long its content type is. */
+  /**
+   * The number of leading bytes of a row that always include the expiry, however long the content
+   * type is.
+   */
   public static final int EXPIRY_HEAD_BYTES =
       1 + sizeOf("x".repeat(Value.MAX_CONTENT_TYPE_LENGTH)) + Long.BYTES;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Logs in a directory of the file system, which is made when the first log is. Several stores may
- * share it.
+ * Stores logs in a directory of the file system, which is created together with the first log.
+ * Several stores may share the directory.
  */
 public record DiskLogDirectory(Path directory) implements LogDirectory {
   @Override

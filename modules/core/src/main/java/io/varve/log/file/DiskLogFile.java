@@ -16,12 +16,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log file in the file system. An interrupt of a thread that uses a channel closes it for all
- * threads. So a file for reading is opened again then. Short writes and syncs, which any thread may
- * make, do not use the channel. Long writes are left to the threads of the log.
+ * A log file in the file system. If a thread is interrupted while it uses a channel, the channel is
+ * closed for all threads. A file that is open for reading is therefore reopened after an interrupt.
+ * Short writes and syncs, which any thread may perform, do not use the channel. Long writes are
+ * left to the log's own threads.
  *
- * <p>Nothing is mapped into memory: a thread that waits for the disk in a page fault cannot reach a
- * safepoint, so the next garbage collection would stop the whole JVM.
+ * <p>Nothing is mapped into memory, because a thread that waits for the disk in a page fault cannot
+ * reach a safepoint, so the next garbage collection would stop the whole JVM.
  */
 final class DiskLogFile implements LogFile {
   private static final int MAX_REOPENINGS = 100;
@@ -30,12 +31,14 @@ final class DiskLogFile implements LogFile {
 
   private final Path path;
 
-  /** The file once more, for short writes; null if it is only read. */
+  /** A second handle of the file, for short writes; null if the file is open only for reading. */
   private final @Nullable RandomAccessFile writable;
 
   /**
-   * The file once more, for syncs; null if it is only read. Its {@code force} runs on the calling
-   * thread and ignores interrupts. {@link java.io.FileDescriptor#sync} would write the times too.
+   * A further handle of the file, for syncs; null if the file is open only for reading. The {@code
+   * force} method of this handle runs on the calling thread and ignores interrupts. {@link
+   * java.io.FileDescriptor#sync} is not used, because it would also write the timestamps of the
+   * file.
    */
   private final @Nullable AsynchronousFileChannel syncable;
 
@@ -149,7 +152,10 @@ final class DiskLogFile implements LogFile {
     }
   }
 
-  /** The JDK copies a buffer in the heap to a native one, which each thread then keeps. */
+  /**
+   * Returns the next part of a buffer to transfer. Parts are limited in size because the JDK copies
+   * a heap buffer to a native buffer, which each thread then keeps.
+   */
   private static ByteBuffer nextPart(ByteBuffer buffer) {
     int maxBytes = buffer.isDirect() ? Integer.MAX_VALUE : MAX_COPIED_BYTES;
     return buffer.slice(buffer.position(), Math.min(buffer.remaining(), maxBytes));

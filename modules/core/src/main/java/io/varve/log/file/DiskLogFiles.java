@@ -14,8 +14,8 @@ public final class DiskLogFiles implements LogFiles {
   private final Path directory;
 
   /**
-   * Names the directory, which is made with the first file: looking for a missing log leaves
-   * nothing behind.
+   * Creates an instance for a directory. The directory is created only with the first file, so that
+   * looking for a missing log leaves nothing on disk.
    */
   public DiskLogFiles(Path directory) {
     this.directory = directory.toAbsolutePath();

@@ -17,7 +17,7 @@ final class Fallocate {
   private static final int O_CLOEXEC = 0x80000;
   private static final Linker LINKER = Linker.nativeLinker();
 
-  /** Other systems have no function of this name. */
+  /** Whether the function is available. Only Linux has a function of this name. */
   private static final boolean IS_AVAILABLE = LINKER.defaultLookup().find("fallocate").isPresent();
 
   private Fallocate() {}

@@ -3,7 +3,7 @@ package io.varve.log.file;
 import io.varve.log.LogIdentity;
 import java.io.IOException;
 
-/** Where the logs of a store are: a directory for each of them. */
+/** The location of a store's logs, which has one subdirectory for each log. */
 public interface LogDirectory {
   /** Exclusive use of the logs of a store. */
   interface Claim extends AutoCloseable {
@@ -16,8 +16,8 @@ public interface LogDirectory {
    * deletes them. Throws {@code STORE_LOCKED} if they are open already.
    *
    * @param identity the log that is to be opened
-   * @param mayCreate whether the log may be made if it does not exist; if not, nothing is claimed
-   *     then
+   * @param mayCreate whether the log may be created; if this is false and the log does not exist,
+   *     nothing is claimed
    */
   default Claim claim(LogIdentity identity, boolean mayCreate) throws IOException {
     return () -> {}; // a log in memory has one user

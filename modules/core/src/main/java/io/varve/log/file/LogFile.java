@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 
 /** An open file of a log. */
 public interface LogFile extends Closeable {
-  /** The longest write that an interrupt of its thread does not disturb. */
+  /** The size of the longest write that is not affected by an interrupt of the writing thread. */
   int MAX_UNINTERRUPTIBLE_BYTES = 1 << 16;
 
   long size() throws IOException;
 
   /**
-   * Writes everything that is left in {@code source}; a failure may leave any part of it. One
-   * thread at a time may write, also during a {@link #force}.
+   * Writes everything that is left in {@code source}; after a failure, any part of the bytes may
+   * have been written. One thread at a time may write, also during a {@link #force}.
    */
   void write(ByteBuffer source, long position) throws IOException;
 
@@ -28,12 +28,12 @@ public interface LogFile extends Closeable {
     return false;
   }
 
-  /** Fills {@code target} as far as the file goes. */
+  /** Reads until {@code target} is full or the file ends. */
   void read(ByteBuffer target, long position) throws IOException;
 
   /**
-   * Puts what was written on stable storage; the size of the file too if that is needed to read it.
-   * An interrupt does not disturb it.
+   * Syncs the written bytes to stable storage, including the size of the file if the size is needed
+   * to read those bytes. An interrupt does not affect this call.
    */
   void force() throws IOException;
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The directory that holds the files of one log. What is created, renamed or deleted in it survives
- * a power failure only after {@link #syncDirectory}.
+ * The directory that holds the files of one log. The creation, renaming or deletion of a file
+ * survives a power failure only after {@link #syncDirectory}.
  */
 public interface LogFiles {
   /** The names of all files, in no order. */
@@ -14,7 +14,10 @@ public interface LogFiles {
   /** Opens a file for writing and reading; creates an empty one if there is none. */
   LogFile open(String name) throws IOException;
 
-  /** Opens a file for reading, by any thread, also one that may be interrupted. */
+  /**
+   * Opens a file for reading. Any thread may read the file, including a thread that may be
+   * interrupted.
+   */
   LogFile openToRead(String name) throws IOException;
 
   void rename(String from, String to) throws IOException;

@@ -16,9 +16,10 @@ import java.util.Set;
  * logs. Thread-safe.
  *
  * <p>A file lock keeps other processes out. Such a lock belongs to the whole process, and is
- * released when any descriptor of the file is closed. So within the process a table keeps the
- * claims, and is checked first. Files are opened and closed under the lock of this class: otherwise
- * closing one could unlock another.
+ * released when any descriptor of the file is closed. Within the process, the claims are therefore
+ * kept in a table, which is checked first. Files are opened and closed under the lock of this
+ * class, because closing one descriptor could otherwise release a lock that was taken through
+ * another descriptor.
  */
 record LogLock(Path file, FileChannel channel) implements LogDirectory.Claim {
   @GuardedBy("LogLock.class")
@@ -70,7 +71,10 @@ record LogLock(Path file, FileChannel channel) implements LogDirectory.Claim {
     }
   }
 
-  /** Removes the lock of a store whose last log is gone, unless it is held here. */
+  /**
+   * Removes the lock file of a store whose last log was deleted, unless this process holds the
+   * lock.
+   */
   static synchronized void deleteIfUnheld(Path directory, String log) throws IOException {
     Path file = file(directory, log);
     if (!CLAIMED.contains(file)) {

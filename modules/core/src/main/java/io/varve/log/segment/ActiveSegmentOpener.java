@@ -15,17 +15,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a log for writing: decides which of the recovered segments stay, creates the active
- * segment, and then removes the others. A crash in between leaves files that the active segment
- * replaces.
+ * Opens a log for writing. This class decides which of the recovered segments are kept, creates the
+ * active segment, and then removes the other segments. A crash between these steps leaves files
+ * that the active segment replaces.
  *
- * <p>The active segment starts with a copy of the recovered records above the flushed revision.
- * They are copied since they may be in the page cache and not on disk, and since no run writes to a
- * segment of another. It is built under the name of a temporary file, synced, renamed, and the
- * directory synced; the rename is what replaces the segments that held these records.
+ * <p>The active segment starts with a copy of the recovered records above the flushed revision. The
+ * records are copied because they may be only in the page cache and not on disk, and because a
+ * process never writes to a segment that an earlier process has written. The active segment is
+ * built under a temporary name, synced, and renamed, and then the directory is synced. The rename
+ * is the step that replaces the segments that held these records.
  */
 final class ActiveSegmentOpener {
-  /** The suffix of segments that were given up for damage. They stay for a rescue by hand. */
+  /**
+   * The file name suffix of segments that were abandoned because of damage. These files are kept
+   * for manual recovery.
+   */
   private static final String ABANDONED = ".abandoned";
 
   private static final int BATCH_BYTES = 1 << 20;
@@ -57,7 +61,10 @@ final class ActiveSegmentOpener {
     return new Opened(new SegmentChain(List.of(first.segment())), first);
   }
 
-  /** Continues after the last record, or begins anew after {@code base} if that is above it. */
+  /**
+   * Continues the log after its last record. If {@code base} is above the last record, the log
+   * starts anew after {@code base}.
+   */
   Opened run(long base) throws IOException {
     long last = chain.last().last();
     Invariant.check(base >= last, "the log must not begin below its end", last, base);
@@ -130,7 +137,7 @@ final class ActiveSegmentOpener {
         predecessorEnd);
   }
 
-  /** A sequence above that of every file, damaged ones included. */
+  /** Returns a sequence number above the sequence numbers of all files, including damaged files. */
   private long nextSequence() throws IOException {
     long highest = 0;
     for (String name : files.list()) {
@@ -167,9 +174,10 @@ final class ActiveSegmentOpener {
   }
 
   /**
-   * Creates the segment. It is as large as the records need, and small where there are few.
+   * Creates the segment. The segment is as large as the records need, so it is small if there are
+   * few records.
    *
-   * @param records what is copied, or null for none
+   * @param records the records to copy, or null for none
    * @param bytes the size of their batches in the old segments
    */
   private static ActiveSegment createSegment(

@@ -16,23 +16,27 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings batches to the writer, and completes them in order.
+ * Passes batches to the writer, and completes them in order.
  *
- * <p>If each batch is synced, they are handed over to the thread of the writer, which takes all
- * that have queued up and gives them one write and one sync. A lone batch may be deferred instead:
- * it waits in the queue until its caller writes and syncs it, which saves two wake-ups. If another
- * batch or a sync comes first, the writer thread takes it as usual.
+ * <p>If the log syncs each batch, the batches are handed over to the writer thread, which takes all
+ * queued batches and gives them one write and one sync. A lone batch may be deferred instead: the
+ * batch waits in the queue until its caller writes and syncs it, which saves two thread wake-ups.
+ * If another batch or a sync arrives first, the writer thread takes the deferred batch as usual.
  *
- * <p>Without a sync, the thread that appends writes its batch at once, unless others before it were
- * handed over. In both cases, a batch is handed over if it is long or does not fit the segment.
+ * <p>If the log does not sync each batch, the appending thread writes its batch at once, unless
+ * earlier batches were handed over. In both modes, a batch is handed over if it is long or does not
+ * fit into the segment.
  */
 final class AppendQueue {
-  /** Bytes from which a batch is written alone, so that smaller ones need not wait for it. */
+  /**
+   * Bytes from which a batch is written alone, so that smaller batches need not wait for the large
+   * batch.
+   */
   private static final long LARGE_BYTES = 1 << 20;
 
   /**
-   * How long a sync waits while requests queue for a processor. Their commits then share it, and
-   * the processor time of further syncs goes to the requests (ADR 27).
+   * How long a sync is delayed while requests are waiting for a processor. The commits of those
+   * requests then share the sync, which saves the processor time of further syncs (ADR 27).
    */
   private static final long COMMIT_DELAY_NANOS = 200_000;
 
@@ -43,8 +47,9 @@ final class AppendQueue {
   private final SegmentWriter writer;
 
   /**
-   * Keeps a deferred write apart from {@link #runOnWriter}. Of two concurrent syncs, only one may
-   * get the error of the disk, and the other would report lost records as durable.
+   * Prevents a deferred write from running at the same time as {@link #runOnWriter}. Of two
+   * concurrent syncs, only one sync may receive a disk error, and the other sync would then report
+   * lost records as durable.
    */
   private final ReentrantLock syncLock = new ReentrantLock();
 
@@ -52,7 +57,8 @@ final class AppendQueue {
   private final Deque<Appended> waiting = new ArrayDeque<>();
 
   /**
-   * Whether the last write had one batch, and none behind it. If not, a group is to be expected.
+   * Whether the last write had only one batch, with no batch queued behind it. If not, more batches
+   * are likely to arrive together.
    */
   @GuardedBy("this")
   private boolean wasAlone = true;
@@ -116,7 +122,10 @@ final class AppendQueue {
     return true;
   }
 
-  /** Returns whether the batch is alone, as the one before it was. */
+  /**
+   * Queues a batch. Returns whether this batch is the only batch in the queue, and the previous
+   * batch was alone too.
+   */
   @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock, read without it
   private synchronized boolean enqueue(Appended appended) {
     waiting.add(appended);
@@ -124,7 +133,9 @@ final class AppendQueue {
     return wasAlone && !isBusy && waiting.size() == 1;
   }
 
-  /** Hands the waiting batches to the writer thread, unless a write is under way that will. */
+  /**
+   * Hands the waiting batches to the writer thread, unless a write in progress will hand them over.
+   */
   private void handOver() {
     synchronized (this) {
       if (isBusy || waiting.isEmpty()) {
@@ -135,7 +146,10 @@ final class AppendQueue {
     settings.writer().execute(this::writeWaiting);
   }
 
-  /** Writes and syncs a deferred batch on this thread, or hands it over. Waits for no other. */
+  /**
+   * Writes and syncs a deferred batch on this thread, or hands the batch over to the writer thread.
+   * Waits for no other batch.
+   */
   private void writeDeferred(Appended own) {
     if (syncLock.tryLock()) {
       try {
@@ -184,8 +198,8 @@ final class AppendQueue {
   }
 
   /**
-   * Writes batches. Those that have queued up by then are left to another task of the writer
-   * thread, so that a sync may go first.
+   * Writes batches. Batches that queue up meanwhile are left to another task of the writer thread,
+   * so that a sync can run first.
    */
   private void writeAndContinue(List<Appended> taken) {
     try {
@@ -203,7 +217,7 @@ final class AppendQueue {
     }
   }
 
-  /** Takes the batches that wait, up to a large one, which is taken alone. */
+  /** Takes the waiting batches up to the first large batch. A large batch is always taken alone. */
   private synchronized List<Appended> take() {
     List<Appended> taken = new ArrayList<>(waiting.size());
     while (!waiting.isEmpty()

@@ -54,9 +54,9 @@ final class BatchReader {
   }
 
   /**
-   * Returns the records of a batch with a wrong checksum, if the written part of the file plainly
-   * ends with that batch: its last 8 bytes are not all zero, and the next 8 are. Otherwise returns
-   * null, since the damage may hide later batches.
+   * Returns the records of a batch with a wrong checksum, if the written part of the file clearly
+   * ends with that batch, which means that the last 8 bytes of the batch are not all zero and the
+   * next 8 bytes are all zero. Otherwise returns null, since the damage may hide later batches.
    */
   @Nullable ByteBuffer recordsOfDamagedEnd(long position, long limit) throws IOException {
     ByteBuffer head = bytes(position, BatchCodec.HEAD_BYTES, limit);

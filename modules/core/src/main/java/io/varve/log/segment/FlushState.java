@@ -1,13 +1,13 @@
 package io.varve.log.segment;
 
 /**
- * What a store knows of itself when it opens its log.
+ * The flush state of a store at the time when the store opens its log.
  *
- * @param flushed everything up to here is in SST files as well, so damage to its records fails only
- *     reads of them
+ * @param flushed all records up to this revision are also in SST files, so damage to these records
+ *     fails only reads of the log
  * @param isAllFlushed whether no record above {@code flushed} can exist, as after a clean stop
  */
 public record FlushState(long flushed, boolean isAllFlushed) {
-  /** A start that depends on every record. */
+  /** The state of a store that has flushed nothing, and therefore needs every record of the log. */
   static final FlushState NOTHING_FLUSHED = new FlushState(0, false);
 }

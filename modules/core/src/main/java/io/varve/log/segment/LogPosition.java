@@ -3,8 +3,8 @@ package io.varve.log.segment;
 /**
  * A place between two batches of a segment.
  *
- * @param position where it is in the file
- * @param revision the revision of the last record before it
+ * @param position the offset in the file
+ * @param revision the revision of the last record before this position
  * @param timeMs the time of that record
  */
 record LogPosition(long position, long revision, long timeMs) {

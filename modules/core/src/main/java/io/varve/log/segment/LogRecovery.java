@@ -51,14 +51,16 @@ final class LogRecovery {
   }
 
   /**
-   * What a log holds.
+   * The content of a log, as recovery has found it.
    *
-   * @param segments those that are part of it, each with its end; at least one
-   * @param damage why the log ends before what was on stable storage, or null
-   * @param writeAfter the index of the segment in which the flushed revision is, or the last one
-   * @param writeFrom the last place in it with nothing above the flushed revision before it
-   * @param leftOver files that are no part of the log
-   * @param passedDamage damage that touches only flushed records, or null
+   * @param segments the segments that belong to the log, each with its end; at least one
+   * @param damage why the log ends before a record that was on stable storage, or null
+   * @param writeAfter the index of the segment that contains the flushed revision, or else of the
+   *     last segment
+   * @param writeFrom the last position in that segment before which no record is above the flushed
+   *     revision
+   * @param leftOver the files that do not belong to the log
+   * @param passedDamage damage that affects only flushed records, or null
    */
   record Recovered(
       List<Segment> segments,
@@ -139,7 +141,9 @@ final class LogRecovery {
     segments.add(new Segment(files, segment.header(), segment.size(), end));
   }
 
-  /** Adds a segment as far as it is valid. Returns whether the log continues in the next one. */
+  /**
+   * Adds a segment as far as it is valid. Returns whether the log continues in the next segment.
+   */
   private boolean scan(int i) throws IOException {
     SegmentFile segment = found.get(i);
     SegmentFile next = i + 1 < found.size() ? found.get(i + 1) : null;

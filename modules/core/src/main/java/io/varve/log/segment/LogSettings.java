@@ -9,14 +9,15 @@ import java.util.function.LongSupplier;
 /**
  * The settings of a {@link SegmentedCommitLog}.
  *
- * @param identity whose log it is
- * @param segmentBytes the size that segment files grow to; one that holds a larger record is larger
- * @param syncsBatches whether a batch is on stable storage before it is done
+ * @param identity the identity of the log
+ * @param segmentBytes the size that segment files grow to; a file that holds a larger record
+ *     exceeds this size
+ * @param syncsBatches whether a batch is on stable storage before it completes
  * @param clock tells how old records are
  * @param nonces draws the random numbers of segments
  * @param writer runs one task at a time, in order, on a thread that is never interrupted
- * @param preparer runs the preparing of files, one task at a time, beside the writer
- * @param listener hears of writes and syncs
+ * @param preparer prepares files, one task at a time, concurrently with the writer
+ * @param listener is notified of writes and syncs
  */
 public record LogSettings(
     LogIdentity identity,
@@ -29,13 +30,19 @@ public record LogSettings(
     LogListener listener) {
   public static final long DEFAULT_SEGMENT_BYTES = 64L << 20;
 
-  /** The size of the first segment of a run, unless all are smaller: a start waits for it. */
+  /**
+   * The size of the first segment after startup, unless the configured segment size is smaller. The
+   * first segment is small because startup waits for its creation.
+   */
   private static final long FIRST_SEGMENT_BYTES = 1L << 18;
 
-  /** How much larger the next segment is, until they have their full size. */
+  /**
+   * The factor by which each segment is larger than the previous segment, until segments reach
+   * their full size.
+   */
   private static final int GROWTH = 4;
 
-  /** Throws {@link IllegalArgumentException} for segments in which hardly a record fits. */
+  /** Throws {@link IllegalArgumentException} if the segment size is out of range. */
   public LogSettings {
     if (segmentBytes < 2L * SegmentHeader.BYTES || segmentBytes > Integer.MAX_VALUE) {
       throw new IllegalArgumentException(
@@ -48,7 +55,7 @@ public record LogSettings(
     return Math.min(segmentBytes, FIRST_SEGMENT_BYTES);
   }
 
-  /** The size of a segment that follows one of {@code bytes}. */
+  /** Returns the size of the segment that follows a segment of {@code bytes} bytes. */
   long segmentBytesAfter(long bytes) {
     return Math.min(segmentBytes, bytes * GROWTH);
   }

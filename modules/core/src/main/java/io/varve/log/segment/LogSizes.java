@@ -1,8 +1,7 @@
 package io.varve.log.segment;
 
 /**
- * The sizes of the commit log that apply unless they are set. They shrink with the disk and the
- * quota.
+ * The default sizes of the commit log. The defaults are smaller if the disk or the quota is small.
  *
  * @param diskBytes the size of the log's disk
  * @param maxStoreBytes the size that the store may reach; 0 for no limit

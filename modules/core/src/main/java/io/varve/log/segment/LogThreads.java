@@ -5,8 +5,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The threads of a log. It needs its own, which are never interrupted: an interrupt closes the file
- * that a thread is writing.
+ * The threads of a log. A log needs its own threads, which are never interrupted, because an
+ * interrupt closes the file that a thread is writing.
  */
 public final class LogThreads implements AutoCloseable {
   private final ExecutorService writing = single("varve-log");
@@ -16,17 +16,17 @@ public final class LogThreads implements AutoCloseable {
     return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
   }
 
-  /** Where {@link LogSettings#writer} runs. */
+  /** The executor for {@link LogSettings#writer}. */
   public Executor writer() {
     return writing;
   }
 
-  /** Where {@link LogSettings#preparer} runs. */
+  /** The executor for {@link LogSettings#preparer}. */
   public Executor preparer() {
     return preparing;
   }
 
-  /** Waits for what was handed over; the log must be closed before. */
+  /** Waits for the submitted tasks to finish. The log must be closed first. */
   @Override
   public void close() {
     preparing.close();

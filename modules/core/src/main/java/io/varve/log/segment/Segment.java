@@ -8,10 +8,11 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment of a log as readers see it: everything before {@link #end} is there and stays.
+ * A segment of a log, as readers see it. All bytes before {@link #end} are written and do not
+ * change.
  *
- * <p>A reader pins a segment for one step, and the file is neither used again nor deleted while it
- * does. A segment that was retired cannot be pinned.
+ * <p>A reader pins a segment for one step. While the segment is pinned, its file is neither reused
+ * nor deleted. A retired segment cannot be pinned.
  */
 final class Segment {
   private final LogFiles files;
@@ -20,13 +21,19 @@ final class Segment {
   private final long fileBytes;
   private final SegmentIndex index;
 
-  /** Written by one thread at a time; the end last, since it publishes the others. */
+  /**
+   * Written by one thread at a time. The end is written last, because writing the end publishes the
+   * other fields.
+   */
   private volatile long last;
 
   private volatile long lastTimeMs;
   private volatile long end;
 
-  /** The revision of the first record of the log while this is the oldest segment; 0: not known. */
+  /**
+   * The revision of the first record of the log while this is the oldest segment, or 0 if that
+   * revision is unknown.
+   */
   private volatile long firstOfLog;
 
   private volatile boolean isDamaged;
@@ -123,7 +130,7 @@ final class Segment {
     return reading;
   }
 
-  /** Releases a pin. Returns whether it was the last one of a segment that was retired. */
+  /** Releases a pin. Returns whether the segment is retired and this was its last pin. */
   synchronized boolean unpin() {
     pins--;
     return isRetired && pins == 0;
@@ -137,7 +144,10 @@ final class Segment {
     return pins > 0;
   }
 
-  /** Closes the file for good: a late reader, such as a call for the status, must not open it. */
+  /**
+   * Closes the file permanently, so that a late reader, such as a request for the status, cannot
+   * reopen the file.
+   */
   synchronized void close() throws IOException {
     isClosed = true;
     closeReading();

@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a log, oldest first; never none. Changed by one thread at a time, read by any.
+ * The segments of a log, oldest first. There is always at least one segment. One thread at a time
+ * changes the chain, and any thread may read it.
  */
 final class SegmentChain {
   private volatile List<Segment> segments;
@@ -55,7 +56,10 @@ final class SegmentChain {
     return segments.contains(segment);
   }
 
-  /** The segment behind this one, or null if it is the last or was removed. */
+  /**
+   * Returns the segment that follows the given segment, or null if the given segment is the last
+   * segment or was removed.
+   */
   @Nullable Segment after(Segment segment) {
     List<Segment> current = segments;
     int i = current.indexOf(segment);

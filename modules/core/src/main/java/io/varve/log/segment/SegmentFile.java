@@ -3,11 +3,11 @@ package io.varve.log.segment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment file that a start has found and that is part of the log.
+ * A segment file that was found at startup and belongs to the log.
  *
- * @param header its header
- * @param size bytes of its file
- * @param problem why what lies between it and the segment before it is not there; null if nothing
- *     does, or if it is the first
+ * @param header the header of the segment
+ * @param size the size of the file in bytes
+ * @param problem why records are missing between the previous segment and this segment; null if no
+ *     record is missing, or if this is the first segment
  */
 record SegmentFile(SegmentHeader header, long size, @Nullable String problem) {}

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * zeros up to 4 096 bytes, where the first batch begins
  * </pre>
  *
- * <p>A header is on stable storage before its file has the name of a segment, so a segment with
- * another header than this is damaged, not torn.
+ * <p>A header is on stable storage before its file has the name of a segment, so an invalid header
+ * indicates damage, and not a torn write.
  *
  * @param storeId the store that the log belongs to
  * @param logId the log of that store
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param baseTimeMs the time of that record
  * @param synced the newest revision that was on stable storage when the segment was begun
  * @param predecessor the nonce of the segment that ends with {@code base}, or 0
- * @param predecessorEnd where the batches end in that segment that are part of the log
+ * @param predecessorEnd the position in the predecessor at which the batches of the log end
  */
 record SegmentHeader(
     long storeId,
@@ -41,7 +41,7 @@ record SegmentHeader(
     long synced,
     long predecessor,
     long predecessorEnd) {
-  /** Bytes before the first batch: one block of any file system in use. */
+  /** The bytes before the first batch. The size is that of one block on common file systems. */
   static final int BYTES = 4096;
 
   private static final long MAGIC = 0x56415256454C4F47L;

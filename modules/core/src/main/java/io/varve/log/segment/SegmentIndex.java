@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Maps the records of a segment to their positions, with about one entry every 64 KiB. The writer
- * adds entries as it writes, and cursors add them as they read segments of earlier runs.
- * Thread-safe.
+ * adds entries as it writes, and cursors add them as they read segments that were written before
+ * this start. Thread-safe.
  */
 final class SegmentIndex {
   private static final long STEP_BYTES = 1 << 16;

@@ -16,9 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the files of a directory in the order of the log. Begins with the newest and follows the
- * predecessor that each header names. A file that the newer ones replace is left over from a start
- * that was cut short. Changes nothing.
+ * Puts the files of a directory into the order of the log. The loader begins with the newest file,
+ * and follows the predecessor that each header names. A file that newer files replace is a leftover
+ * of an interrupted start. The loader changes nothing.
  */
 final class SegmentLoader {
   private final LogFiles files;
@@ -84,8 +84,9 @@ final class SegmentLoader {
   }
 
   /**
-   * Derives a damaged header from the name of its file and its first batch, or returns null. The
-   * predecessor is not known, so the header names a nonce that no older segment has: its own.
+   * Derives a damaged header from the name of its file and from its first batch, or returns null.
+   * Because the predecessor is unknown, the derived header names the segment's own nonce as the
+   * predecessor, which matches no older segment.
    */
   private @Nullable SegmentHeader infer(LogFile file, SegmentName name) throws IOException {
     ByteBuffer mark = ByteBuffer.allocate(Long.BYTES);
@@ -112,8 +113,8 @@ final class SegmentLoader {
   }
 
   /**
-   * Adds the next older file. Returns why there is a hole before the oldest segment so far, or
-   * null.
+   * Adds the next older file. Returns the reason for a gap before the oldest segment found so far,
+   * or null.
    */
   private @Nullable String link(Candidate candidate, @Nullable String problem) {
     SegmentHeader newer = segments.isEmpty() ? null : segments.getFirst().header();
@@ -155,12 +156,12 @@ final class SegmentLoader {
     return leftOver;
   }
 
-  /** Why segments older than the first one cannot be read, or null. */
+  /** Why the segments before the first loaded segment cannot be read, or null. */
   @Nullable String oldestDamage() {
     return oldestDamage;
   }
 
-  /** Why segments newer than the last one are not there, or null. */
+  /** Why the segments after the last loaded segment are missing, or null. */
   @Nullable String newestDamage() {
     return newestDamage;
   }

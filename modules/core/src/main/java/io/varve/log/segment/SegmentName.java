@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a segment file: sequence and base revision in decimal digits, so that files sort in
- * the order of the log. Both are in the header too, and must agree.
+ * the order of the log. The header contains both numbers too, and must agree with the name.
  *
  * @param sequence the sequence number of the segment
  * @param base the revision of the last record before it
@@ -18,7 +18,7 @@ record SegmentName(long sequence, long base) {
   /** The suffix of files that are not part of the log; a start removes them. */
   static final String TEMPORARY = ".tmp";
 
-  /** The parts of a name, or null if it is not that of a segment. */
+  /** Parses a file name, or returns null if the name is not the name of a segment. */
   static @Nullable SegmentName parse(String name) {
     Matcher parts = NAME.matcher(name);
     return parts.matches()

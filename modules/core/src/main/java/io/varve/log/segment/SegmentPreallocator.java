@@ -9,19 +9,22 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one file ready to become the next segment. Its space is reserved, so that writing records
- * to it cannot meet a full disk. If each batch is synced, it is also written in full: the first
- * write to a reserved block changes the file's metadata, which would double the cost of that sync.
- * Otherwise zeros would only double the bytes written. The file of a trimmed segment is used again:
- * its old batches have another nonce, so they are invalid in the new segment.
+ * Keeps one file ready to become the next segment. The space of the file is reserved, so that
+ * writing records to the file cannot fail on a full disk.
  *
- * <p>A segment file is renamed, and the directory synced, before it is written again. The file
- * system is used under the lock of this object, so that one file is made at a time.
+ * <p>If the log syncs each batch, the file is also filled with zeros, because the first write to a
+ * reserved block changes the file's metadata, which would double the cost of that sync. If the log
+ * does not sync each batch, the zeros would only double the bytes written.
+ *
+ * <p>The file of a trimmed segment is reused. The old batches in that file are invalid in the new
+ * segment, because they have another nonce. A segment file is renamed, and the directory is synced,
+ * before the file is written again. All file system calls are made under the lock of this object,
+ * so that only one file is created at a time.
  */
 final class SegmentPreallocator {
   private static final int CHUNK_BYTES = 1 << 18;
 
-  /** A file of the pool: open, under a name that is not that of a segment. */
+  /** A file of the pool. The file is open, and does not have the name of a segment. */
   record Spare(LogFile file, String name, long bytes) {}
 
   private final LogFiles files;
@@ -37,7 +40,10 @@ final class SegmentPreallocator {
   @GuardedBy("this")
   private long nextBytes;
 
-  /** The files of earlier segments may have erased values, so they are deleted. */
+  /**
+   * The sequence number of the first segment whose file may be reused. The files of earlier
+   * segments are deleted, because they may contain erased values.
+   */
   @GuardedBy("this")
   private long firstReusedSequence;
 
@@ -50,8 +56,8 @@ final class SegmentPreallocator {
   }
 
   /**
-   * Makes a file of {@code least} bytes or more ready in the background, unless there is one. A
-   * failure shows when the file is taken.
+   * Prepares a file of at least {@code least} bytes in the background, unless such a file is ready.
+   * A failure is reported when the file is taken.
    */
   void prepareLater(long least) {
     settings
@@ -80,7 +86,10 @@ final class SegmentPreallocator {
     ready = create(least);
   }
 
-  /** The next file, of {@code least} bytes or more; makes one if there is none. */
+  /**
+   * Returns the next file, which has at least {@code least} bytes. Creates the file if no file is
+   * ready.
+   */
   synchronized Spare take(long least) throws IOException {
     prepare(least);
     Spare spare = ready == null ? create(least) : ready;
@@ -122,12 +131,18 @@ final class SegmentPreallocator {
     }
   }
 
-  /** How large a file must be to hold a batch of {@code bytes}, and for its seal. */
+  /**
+   * Returns how large a file must be to hold a batch of {@code bytes} and the marker that seals the
+   * segment.
+   */
   static long fileBytes(long bytes) {
     return SegmentHeader.BYTES + bytes + 2 * BatchCodec.HEAD_BYTES;
   }
 
-  /** Writes zeros and syncs them: blocks that are allocated, with the size that the file keeps. */
+  /**
+   * Fills the file with zeros and syncs it, so that all blocks are allocated and the size of the
+   * file no longer changes.
+   */
   static void fill(LogFile file, long bytes) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, bytes));
     for (long at = 0; at < bytes; at += zeros.limit()) {
@@ -138,7 +153,8 @@ final class SegmentPreallocator {
   }
 
   /**
-   * Replaces the file that is ready with a small new one, and reuses none until {@link #reuseFrom}.
+   * Replaces the prepared file with a small new file, and reuses no file until {@link #reuseFrom}
+   * is called.
    */
   synchronized void stopReuse() throws IOException {
     firstReusedSequence = Long.MAX_VALUE;
@@ -152,15 +168,16 @@ final class SegmentPreallocator {
     prepare(0);
   }
 
-  /** Reuses the files of this segment and of later ones. */
+  /** Reuses the files of this segment and of later segments. */
   synchronized void reuseFrom(long sequence) {
     firstReusedSequence = sequence;
   }
 
   /**
-   * Takes the file of a segment that is no longer read. Keeps one such file and deletes others.
+   * Takes the file of a segment that is no longer read. The pool keeps one such file for reuse, and
+   * deletes further files.
    *
-   * @param isRetry whether an earlier call has failed, which may have left no file of this name
+   * @param isRetry whether an earlier call has failed, in which case the file may no longer exist
    */
   synchronized void recycle(Segment segment, boolean isRetry) throws IOException {
     if (segment.fileBytes() == settings.segmentBytes()

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the files of trimmed segments to the pool, oldest first, each after its last reader has
- * released it. So what a crash leaves is the end of the log, without a hole.
+ * released it. Because of this order, the files that remain after a crash form the end of the log,
+ * without a gap.
  */
 final class SegmentRecycler {
   private final LogSettings settings;
@@ -19,7 +20,7 @@ final class SegmentRecycler {
   @GuardedBy("this")
   private final Deque<Segment> retired = new ArrayDeque<>();
 
-  /** Why the oldest retired file could not be removed; null if it could. */
+  /** Why the oldest retired file could not be removed, or null if there was no failure. */
   private volatile @Nullable IOException failure;
 
   /** The pool is null in a log that is only read, where nothing is ever retired. */
@@ -43,7 +44,8 @@ final class SegmentRecycler {
   }
 
   /**
-   * Tries again to remove a file that stayed. Throws {@code STORAGE_IO} until that has succeeded.
+   * Tries again to remove a file whose removal has failed. Throws {@code STORAGE_IO} if the removal
+   * fails again.
    */
   void requireDrained() {
     if (failure != null) {
@@ -55,7 +57,7 @@ final class SegmentRecycler {
     }
   }
 
-  /** The segments whose files are still to be given away. */
+  /** The segments whose files have not been given to the pool yet. */
   synchronized List<Segment> waiting() {
     return List.copyOf(retired);
   }

@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the batches of one segment at a start, up to the first place without a valid batch. Then
- * looks behind that place for batches that show what was on stable storage. Damage that touches
- * only flushed records is passed.
+ * Reads the batches of one segment at startup, up to the first position without a valid batch. The
+ * scanner then searches beyond that position for batches that show which records were on stable
+ * storage. Damage that affects only flushed records is skipped.
  */
 final class SegmentScanner {
   private final LogFiles files;
@@ -28,12 +28,12 @@ final class SegmentScanner {
   private boolean passedDamage;
 
   /**
-   * What a segment holds.
+   * The result of scanning a segment.
    *
    * @param end where the valid batches end
    * @param settledEnd the last place before which nothing is above the flushed revision
    * @param isWhole whether there are valid batches up to the limit
-   * @param isSealed whether the segment says that another one follows it
+   * @param isSealed whether the segment says that another segment follows it
    * @param claimed the newest revision that a valid batch or the header says was on stable storage
    * @param passedDamage whether flushed records are damaged or missing
    */
@@ -80,9 +80,10 @@ final class SegmentScanner {
   }
 
   /**
-   * Whether the damage in which the segment ends hides no record above the flushed revision: the
-   * store has none, or a valid batch without records closes the segment there, or the damage lies
-   * within the last batch, which ends there.
+   * Whether the damage at the end of the segment hides no record above the flushed revision. That
+   * is true in three cases: the store has no record above that revision; a valid batch without
+   * records closes the segment at that revision; or the damage lies within the last batch, which
+   * ends at that revision.
    */
   private boolean endsAtFlushed(BatchReader batches) throws IOException {
     if (start.isAllFlushed()) {
@@ -135,8 +136,9 @@ final class SegmentScanner {
   }
 
   /**
-   * Returns the place after a batch behind damage, or null if the log ends before it. Damage to
-   * flushed records only fails reads of them, so the log continues behind it.
+   * Returns the position after a batch that follows damage, or null if the log ends before that
+   * batch. The log continues after damage to flushed records, because such damage fails only reads
+   * of those records.
    */
   private @Nullable LogPosition positionAfterDamage(RecordBatch batch) {
     if (end.revision() >= start.flushed() || batch.count() == 0) {
@@ -155,7 +157,10 @@ final class SegmentScanner {
     }
   }
 
-  /** Where the log is after the batch, or null if its records do not follow {@code last}. */
+  /**
+   * Returns the position of the log after the batch, or null if the records of the batch do not
+   * follow {@code last}.
+   */
   private @Nullable LogPosition positionAfter(RecordBatch batch, long last) {
     BatchCodec.Records records = new BatchCodec.Records(batch);
     long revision = last;

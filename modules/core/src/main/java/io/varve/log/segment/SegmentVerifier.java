@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentVerifier {
   private SegmentVerifier() {}
 
-  /** Reads the header and every batch of {@code segment}, through a file of its own. */
+  /** Reads the header and every batch of {@code segment}, through a separate file handle. */
   static SegmentReport verify(LogFiles files, Segment segment) throws IOException {
     long end = segment.end();
     SegmentHeader header = segment.header();

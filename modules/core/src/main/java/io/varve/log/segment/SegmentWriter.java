@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
  * a time; a short batch may be written meanwhile. Any thread may call {@link #durable} and {@link
  * #failure}.
  *
- * <p>A segment is left in this order: the next one gets its header, which is synced, and its name,
- * which is synced; then the old one is sealed. Files that are sealed are kept until a sync has
- * forced them, oldest first, so everything up to a durable revision is on stable storage.
+ * <p>The writer moves to a new segment in this order: it writes and syncs the header of the new
+ * segment, gives the new file its name and syncs the directory, and then seals the old segment.
+ * Sealed files are kept open until a sync has forced them, oldest first, so that all records up to
+ * a durable revision are on stable storage.
  */
 final class SegmentWriter {
   private static final int BUFFER_BYTES = 1 << 18;
 
-  /** The most that the records of one batch take, unless it is a single one. */
+  /** The maximum bytes of the records in one batch. A batch with a single record may be larger. */
   private static final int BATCH_BYTES = 1 << 20;
 
   private final LogFiles files;
@@ -32,7 +33,9 @@ final class SegmentWriter {
   private final SegmentPreallocator preallocator;
   private final SegmentChain chain;
 
-  /** Files with writes that may not be on stable storage; the last one is that written to. */
+  /**
+   * Files with writes that may not be on stable storage; the last file is the file being written.
+   */
   private final List<LogFile> unsynced = new ArrayList<>();
 
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -62,7 +65,7 @@ final class SegmentWriter {
     return durable;
   }
 
-  /** Why the log takes no more, or null. */
+  /** Why the log accepts no more writes, or null. */
   @Nullable Throwable failure() {
     return failure;
   }
@@ -73,7 +76,10 @@ final class SegmentWriter {
         && fitting(records, 0) == records.size();
   }
 
-  /** Writes records in the thread of the caller if they are short. Returns whether it did. */
+  /**
+   * Writes records in the thread of the caller if they are short. Returns whether the records were
+   * written.
+   */
   synchronized boolean writeIfShort(List<? extends LogRecord> records) throws IOException {
     if (failure != null || !isShort(records)) {
       return false;
@@ -177,8 +183,8 @@ final class SegmentWriter {
   }
 
   /**
-   * Continues in another segment, and syncs and closes the earlier ones. Returns their last
-   * revision.
+   * Continues in another segment, and syncs and closes the earlier segments. Returns the last
+   * revision in those segments.
    */
   long seal() throws IOException {
     long written;
@@ -213,7 +219,7 @@ final class SegmentWriter {
     return written == durable ? written : sync(written, forced);
   }
 
-  /** Forces files, oldest first, while others may write to the last of them. */
+  /** Forces files, oldest first, while other threads may write to the last file. */
   private long sync(long written, List<LogFile> forced) throws IOException {
     long startedNanos = System.nanoTime();
     List<LogFile> sealed = forced.subList(0, forced.size() - 1);
@@ -245,8 +251,8 @@ final class SegmentWriter {
   }
 
   /**
-   * Syncs, notes the synced revision in the file, and closes it. With the note a start can detect
-   * damage up to the end.
+   * Syncs, records the synced revision in the file, and closes the file. The recorded revision lets
+   * the next start detect damage up to the very end of the log.
    */
   synchronized void close() throws IOException {
     try {
@@ -264,7 +270,7 @@ final class SegmentWriter {
     }
   }
 
-  /** Closes every file, even if a disk that has failed refuses some. */
+  /** Closes every file, even if closing some files fails because of a failed disk. */
   private void closeFiles() throws IOException {
     if (!unsynced.isEmpty()) {
       try (LogFile _ = unsynced.removeLast()) {

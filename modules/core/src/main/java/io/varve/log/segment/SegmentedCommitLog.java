@@ -39,7 +39,7 @@ public final class SegmentedCommitLog implements CommitLog {
   private volatile SegmentChain chain;
   private volatile SegmentRecycler recycler;
 
-  /** What writes the log; null while it is open for reading only. */
+  /** The objects that write the log; null while the log is open for reading only. */
   private volatile @Nullable Writing writing;
 
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -76,8 +76,8 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   /**
-   * Opens a log for reading. Throws {@code STORAGE_CORRUPTED} if there is none: a store that has a
-   * log never gets another in its place.
+   * Opens a log for reading. Throws {@code STORAGE_CORRUPTED} if the log does not exist, because a
+   * missing log must never be silently replaced by an empty log.
    */
   public static SegmentedCommitLog open(LogFiles files, LogSettings settings, FlushState start) {
     try {
@@ -88,12 +88,15 @@ public final class SegmentedCommitLog implements CommitLog {
     }
   }
 
-  /** Why the log ends before something that was on stable storage; null if it does not. */
+  /**
+   * Why the log ends before a record that was on stable storage, or null if no such record is
+   * missing.
+   */
   public @Nullable String damage() {
     return recovered == null ? null : recovered.damage();
   }
 
-  /** Describes damage that the start has passed, since no commit is lost by it; or null. */
+  /** Describes damage that was skipped at startup because it loses no commit, or returns null. */
   public @Nullable String passedDamage() {
     return recovered == null ? null : recovered.passedDamage();
   }
@@ -117,8 +120,9 @@ public final class SegmentedCommitLog implements CommitLog {
    * Begins to write after the recovered records. Used once, after {@link #open}, by one thread,
    * with no cursor open.
    *
-   * @param base the newest revision that the store has: the last of the log, or above it where the
-   *     store has accepted that records were lost; the log then begins anew
+   * @param base the newest revision that the store has: either the last revision of the log, or a
+   *     higher revision if the store has accepted that records were lost, in which case the log
+   *     begins anew
    * @param acceptDamage whether a log with {@link #damage} may continue where it ends
    */
   public void startWriting(long base, boolean acceptDamage) {
@@ -165,8 +169,8 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   /**
-   * The newest revision that is known to be durable at a start: flushed records were synced before,
-   * others may be in the page cache alone.
+   * Returns the newest revision that is known to be durable at startup. Flushed records were synced
+   * before their flush, whereas other records may be only in the page cache.
    */
   private long foundDurable() {
     return recovered == null ? 0 : recovered.writeFrom().revision();
@@ -355,7 +359,7 @@ public final class SegmentedCommitLog implements CommitLog {
     return now;
   }
 
-  /** Idempotent. */
+  /** Closes the log. A second call has no effect. */
   @Override
   public void close() {
     if (isClosed.getAndSet(true)) {

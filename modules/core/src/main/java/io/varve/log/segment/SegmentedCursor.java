@@ -14,10 +14,10 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads segments forward. Each step pins a segment, reads one batch into memory of its own, and
- * releases the segment. So a cursor that waits keeps no file from being removed.
+ * Reads segments forward. Each step pins a segment, reads one batch into the cursor's own memory,
+ * and releases the segment, so that an idle cursor prevents no file from being removed.
  *
- * <p>A cursor passes over damage. It fails only if a record is missing that it has to return.
+ * <p>A cursor skips damage, and fails only if a record that it must return is missing.
  */
 final class SegmentedCursor implements LogCursor {
   private final SegmentChain chain;
@@ -41,7 +41,10 @@ final class SegmentedCursor implements LogCursor {
     this.position = segment.index().floor(after);
   }
 
-  /** Begins at a place in a segment, without a look at what is before it, which may be damaged. */
+  /**
+   * Creates a cursor at a position in a segment. The cursor does not read the bytes before that
+   * position, which may be damaged.
+   */
   SegmentedCursor(
       SegmentChain chain, SegmentRecycler recycler, Segment segment, LogPosition position) {
     this.chain = chain;
@@ -52,7 +55,7 @@ final class SegmentedCursor implements LogCursor {
     this.position = position.position();
   }
 
-  /** The segment that holds the next record. Throws REVISION_PRUNED if that was trimmed. */
+  /** The segment that holds the next record. Throws REVISION_PRUNED if that segment was trimmed. */
   private Segment holding() {
     Segment holding = chain.holding(after);
     if (holding == null) {

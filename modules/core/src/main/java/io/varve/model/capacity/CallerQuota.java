@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts what callers hold of a bounded number of places, of which each caller gets its {@link
- * CallerShare}. The id of the anonymous caller is empty. Thread-safe.
+ * Counts how many of a limited number of places each caller holds. Each caller may take its {@link
+ * CallerShare} of the places. The id of the anonymous caller is the empty string. Thread-safe.
  */
 public final class CallerQuota {
   private final long limit;
@@ -27,7 +27,7 @@ public final class CallerQuota {
     return CallerShare.allows(callerId.isEmpty(), used, limit, () -> own);
   }
 
-  /** Takes a place if the caller may, and returns whether it has. */
+  /** Takes a place if the caller's share allows it, and returns whether a place was taken. */
   public synchronized boolean tryAdd(String callerId) {
     boolean hasRoom = hasRoomFor(callerId);
     if (hasRoom) {

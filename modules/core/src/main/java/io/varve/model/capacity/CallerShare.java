@@ -3,10 +3,10 @@ package io.varve.model.capacity;
 import java.util.function.LongSupplier;
 
 /**
- * Decides how much of a bounded table one caller may take: nine times the space that is still free.
- * A lone caller gets 90 % of the table, and callers that compete converge on equal parts. The rule
- * is that of Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet
- * switches" (1998).
+ * Decides how much of a bounded table one caller may take. A caller may hold up to nine times as
+ * much as the space that is still free. A lone caller gets 90 % of the table, and callers that
+ * compete converge on equal parts. The rule comes from Choudhury and Hahne, "Dynamic queue length
+ * thresholds for shared-memory packet switches" (1998).
  */
 public final class CallerShare {
   private static final int TIMES_FREE = 9;

@@ -13,12 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a port open for new connections, by closing those that exceed a share. The port calls
- * {@link #closeExcess} every {@link #INTERVAL}, on one thread at a time.
+ * Keeps a port available for new connections, by closing connections that exceed a share of the
+ * port's limit. The port calls {@link #closeExcess} every {@link #INTERVAL}, on one thread at a
+ * time.
  *
- * <p>A stranger is a connection without an authenticated caller. The oldest strangers are closed,
- * and no new connection is refused, because a caller may come from the same address as an attacker,
- * and needs only a moment to authenticate.
+ * <p>A <em>stranger</em> is a connection without an authenticated caller. This class closes the
+ * oldest strangers instead of refusing new connections, because a legitimate caller may come from
+ * the same address as an attacker, and needs only a moment to authenticate.
  */
 public final class ConnectionShares {
   /** The time between two checks. */
@@ -29,10 +30,16 @@ public final class ConnectionShares {
   /** The time that every connection gets to authenticate. */
   private static final long GRACE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** The time after which a stranger is closed. Probes and browsers then connect again. */
+  /**
+   * The time after which an unauthenticated connection is closed. Probes and browsers then connect
+   * again.
+   */
   private static final long DEADLINE_NANOS = Duration.ofMinutes(2).toNanos();
 
-  /** The strangers of one address get this part of the port. */
+  /**
+   * The unauthenticated connections from one address may use the port's connection limit divided by
+   * this number.
+   */
   private static final int PARTS_PER_ADDRESS = 8;
 
   private static final long LOG_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -83,7 +90,10 @@ public final class ConnectionShares {
     }
   }
 
-  /** Closes the newest connections of callers above their share. Returns how many are left. */
+  /**
+   * Closes the newest connections of callers that exceed their share. Returns how many connections
+   * are left.
+   */
   private int trimCallers(List<Connection> newestFirst, int maxConnections) {
     int used = newestFirst.size();
     if (CallerShare.allows(false, used, maxConnections, newestFirst::size)) {

@@ -1,13 +1,16 @@
 package io.varve.model.capacity;
 
 /**
- * Bounds for what is kept in the heap. Each is a constant in a large heap, and a share of a small
- * one. Thread-safe.
+ * Computes limits for data that is kept in the heap. Each limit is a constant if the heap is large,
+ * and a fraction of the heap if the heap is small. Thread-safe.
  */
 public final class HeapShare {
   private HeapShare() {}
 
-  /** Returns the largest heap of this process divided by {@code parts}, but at most {@code max}. */
+  /**
+   * Returns the maximum heap size of this process divided by {@code parts}, but at most {@code
+   * max}.
+   */
   public static int of(int parts, int max) {
     return Math.clamp(Runtime.getRuntime().maxMemory() / parts, 1, max);
   }

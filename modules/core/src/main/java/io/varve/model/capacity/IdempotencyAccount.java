@@ -8,9 +8,9 @@ import io.varve.model.IdempotencyRecord;
  * requests and transactions, and one for the slots of its clients.
  *
  * <p>A record names its account in the last three digits of its retention in milliseconds, which
- * retains it for less than a second longer. The account therefore reaches every node and survives
- * every restart, in a log and in rows that version 0.3.0 can read. Callers are hashed to accounts,
- * so two given callers share their accounts with a probability of 1 in 499.
+ * extends the retention by less than a second. The account therefore reaches every node and
+ * survives every restart, in a log and in rows that version 0.3.0 can read. Callers are hashed to
+ * accounts, so two given callers share their accounts with a probability of 1 in 499.
  *
  * @param number below 500 for requests and transactions, from 500 for slots; 0 and 500 belong to
  *     the anonymous caller
@@ -19,7 +19,10 @@ public record IdempotencyAccount(int number) {
   /** The number of accounts. */
   public static final int COUNT = 1_000;
 
-  /** The account of anonymous requests, of the server's own records, and of those of 0.3.0. */
+  /**
+   * The account of anonymous requests, of the server's own records, and of records that version
+   * 0.3.0 wrote.
+   */
   public static final IdempotencyAccount DEFAULT = new IdempotencyAccount(0);
 
   private static final int FIRST_OF_SLOTS = COUNT / 2;

@@ -3,8 +3,8 @@ package io.varve.model.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who made a commit, and why. At least one of the two is present; a commit with neither has no
- * attribution. Immutable.
+ * Who made a commit, and why. The author or the message may be absent, but not both; a commit with
+ * neither has no attribution. Immutable.
  *
  * @param author the id of the principal, as in the audit log, or null; never a credential
  * @param message the reason that the client gave, or null
@@ -44,7 +44,10 @@ public record Attribution(@Nullable String author, @Nullable String message) {
     return attribution == null ? null : attribution.message;
   }
 
-  /** Returns an upper bound of its bytes in the heap and in a log record; 0 for null. */
+  /**
+   * Returns an upper bound on the bytes of an attribution in the heap and in a log record, or 0 for
+   * null.
+   */
   public static long estimateBytes(@Nullable Attribution attribution) {
     if (attribution == null) {
       return 0;

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transactionId the id of its transaction, or null if clients cannot query it
  * @param label the label given by the client, or null
- * @param attribution who made it and why, or null
- * @param deletedRanges ranges whose keys it deleted, except those in {@code writes}
+ * @param attribution the author and the message of the commit, or null
+ * @param deletedRanges ranges whose keys it deleted, except the keys in {@code writes}
  * @param writes the keys it wrote, each once, in no order
  * @param more whether it wrote more keys than listed
- * @param isTrimmed whether the log no longer has it, so that only time and attribution are known
+ * @param isTrimmed whether the commit was trimmed from the log, so that only time and attribution
+ *     are known
  */
 public record CommitRecord(
     Revision revision,

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 /**
  * Recognizes the keys that say who holds a lock or works on a job, by the names that Varve's
  * clients give them: {@code NAME/_holder}, and the keys below {@code NAME/_leases/}, {@code
- * NAME/_claims/} and {@code NAME/_deliveries/}. These keys are not data: a revert leaves them
- * alone, and they may be written while the store is full.
+ * NAME/_claims/} and {@code NAME/_deliveries/}. These keys are not treated as user data: a revert
+ * does not change them, and they may be written while the store is full.
  */
 public final class CoordinationKeys {
   private static final Pattern NAME =
@@ -21,7 +21,7 @@ public final class CoordinationKeys {
     return NAME.matcher(text(key)).find();
   }
 
-  /** Whether {@code key} is a job of a queue, which is data. */
+  /** Whether {@code key} is a job of a queue, which counts as user data. */
   public static boolean isJob(Key key) {
     return text(key).contains("/_jobs/");
   }

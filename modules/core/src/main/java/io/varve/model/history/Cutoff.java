@@ -1,15 +1,20 @@
 package io.varve.model.history;
 
 /**
- * Up to which revisions the superseded versions of a range may be removed.
+ * The revisions up to which the superseded versions of a range may be removed.
  *
- * @param byAge versions superseded up to here go, unless keep-versions retains them
- * @param bySize versions superseded up to here go, whatever the rule says
+ * @param byAge versions that were superseded up to this revision are removed, unless keep-versions
+ *     retains them
+ * @param bySize versions that were superseded up to this revision are removed, whatever the
+ *     retention rule says
  */
 public record Cutoff(long byAge, long bySize) {
   public static final Cutoff NONE = new Cutoff(0, 0);
 
-  /** No version that was superseded above this revision may go. */
+  /**
+   * Returns the higher of the two revisions. No version that was superseded above that revision may
+   * be removed.
+   */
   public long highest() {
     return Math.max(byAge, bySize);
   }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A page of the keys that differ between two states.
  *
- * @param differences one for each key, in the order of keys; may be empty although a rest follows
+ * @param differences one for each key, in the order of keys; may be empty although a part of the
+ *     range remains to be compared
  * @param rest the range still to be compared, or null
  */
 public record DiffPage(List<Difference> differences, @Nullable KeyRange rest) {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Erasure(long revision, Instant time, KeyRange range, long upTo) {
   /**
-   * Something that still holds a copy of erased data, or may hold one.
+   * Something that still holds a copy of erased data, or may hold a copy.
    *
    * @param name the id of the hold, checkpoint or node; null for the other kinds
-   * @param detail a sentence that says what it is, and how it ends
+   * @param detail a sentence that says what the obstacle is, and how it ends
    */
   public record Obstacle(Kind kind, @Nullable String name, String detail) {
     /** The kinds of obstacles. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param time when that commit was made; may be rounded down to the second if the revision is below
  *     the pruned-to revision
  * @param value the value, or null if the commit deleted the key
- * @param attribution who made that commit and why, or null
+ * @param attribution the author and the message of that commit, or null
  */
 public record HistoryEntry(
     Revision revision, Instant time, @Nullable Value value, @Nullable Attribution attribution) {}

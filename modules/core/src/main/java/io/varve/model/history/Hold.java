@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the id of the hold, 16 hexadecimal digits
  * @param revision the revision that stays readable
- * @param exactKeys the keys that stay readable: those that were not pruned at that revision yet
+ * @param exactKeys the keys that stay readable, which are the keys that had not yet been pruned at
+ *     that revision
  * @param label the label given by its owner, or null
  */
 public record Hold(

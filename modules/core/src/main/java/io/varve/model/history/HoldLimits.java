@@ -10,8 +10,8 @@ import java.time.Duration;
  */
 public record HoldLimits(int maxCount, Duration maxTtl) {
   /**
-   * The default limits: enough for concurrent backups and analyses, and forgotten holds expire
-   * soon.
+   * The default limits, which suffice for concurrent backups and analyses, and let forgotten holds
+   * expire soon.
    */
   public static final HoldLimits DEFAULTS = new HoldLimits(100, Duration.ofDays(7));
 }

@@ -46,7 +46,10 @@ public record RangeMap<V>(List<Part<V>> parts) {
     return parts.get(indexOf(key)).value;
   }
 
-  /** Returns the values of the keys in {@code range}; for an empty one, that of its start. */
+  /**
+   * Returns the values of the keys in {@code range}. For an empty range, returns the value at the
+   * start of the range.
+   */
   public Stream<V> valuesIn(KeyRange range) {
     return range.isEmpty()
         ? Stream.of(get(range.first()))

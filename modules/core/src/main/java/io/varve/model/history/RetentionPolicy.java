@@ -11,13 +11,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is set about retention; null stands for a setting that is not set. Describes both the
- * settings of a node and the logged policy of a store. Immutable.
+ * The retention settings, in which null stands for a setting that is not set. This record describes
+ * both the settings of a node and the logged policy of a store. Immutable.
  *
  * @param keepVersions see {@link Retention}; for keys whose rule sets none
  * @param keepAge see {@link Retention}; for keys whose rule sets none
  * @param maxHistoryBytes the bound on the bytes of superseded versions
- * @param rules the rules for prefixes, of which the longest that matches a key decides
+ * @param rules the rules for prefixes; the rule with the longest matching prefix applies to a key
  */
 public record RetentionPolicy(
     @Nullable Integer keepVersions,
@@ -33,12 +33,15 @@ public record RetentionPolicy(
   /** The default of {@link #maxHistoryBytes}, unless the disk or the quota is small. */
   public static final long DEFAULT_MAX_HISTORY_BYTES = 10L << 30;
 
-  /** The history that stays whatever its size. */
+  /**
+   * The minimum age of history that may be removed because of its size. Younger history is kept,
+   * however large it is.
+   */
   public static final Duration MIN_AGE_BY_SIZE = Duration.ofMinutes(5);
 
   public static final int MAX_RULES = 100;
 
-  /** The retention of the keys with a prefix; what is null is taken from the policy. */
+  /** The retention of the keys with a prefix. A setting that is null is taken from the policy. */
   public record Rule(Key prefix, @Nullable Integer keepVersions, @Nullable Duration keepAge) {
     /** Throws {@link IllegalArgumentException} as {@link Retention} does. */
     public Rule {
@@ -72,7 +75,8 @@ public record RetentionPolicy(
   private static List<Rule> sorted(List<Rule> rules) {
     if (rules.size() > MAX_RULES) {
       throw new IllegalArgumentException(
-          ("There are %s retention rules, and at most %s are allowed. Combine several" + " rules into a rule for their common prefix.")
+          ("There are %s retention rules, and at most %s are allowed. Combine several"
+                  + " rules into a rule for their common prefix.")
               .formatted(rules.size(), MAX_RULES));
     }
     List<Rule> sorted = rules.stream().sorted(Comparator.comparing(Rule::prefix)).toList();
@@ -91,7 +95,10 @@ public record RetentionPolicy(
     return new RetentionPolicy(retention.keepVersions(), retention.keepAge(), null, null);
   }
 
-  /** Returns {@code earlier} with each setting replaced that is set here; rules count as one. */
+  /**
+   * Returns {@code earlier}, with each setting replaced if this policy sets it. The list of rules
+   * counts as a single setting.
+   */
   public RetentionPolicy over(RetentionPolicy earlier) {
     List<Rule> inForce = rules == null ? earlier.rules : rules;
     return new RetentionPolicy(
@@ -120,8 +127,8 @@ public record RetentionPolicy(
   }
 
   /**
-   * Returns the keys that a prune on request touches: those with {@code prefix}, or all if it is
-   * null, except those under a rule for a longer prefix.
+   * Returns the keys that a requested prune affects. These are the keys with {@code prefix}, or all
+   * keys if {@code prefix} is null, except for keys that have a rule with a longer prefix.
    */
   public KeyRanges keysPrunedFor(@Nullable Key prefix) {
     int length = prefix == null ? 0 : prefix.length();

@@ -11,18 +11,24 @@ import org.jspecify.annotations.Nullable;
  * The logged state of retention. Only the leader of a cluster logs more than the policy. Immutable.
  *
  * @param cutoffs one for each part of {@link RetentionPolicy#byKey}, or none
- * @param safePoints the highest cutoffs ever logged: from these on, all stores can read the same
+ * @param safePoints the highest cutoffs ever logged; at and above these revisions, reads give the
+ *     same result on all stores
  * @param orders the last prunes that were requested with a rule of their own, oldest first
  */
 public record RetentionState(
     RetentionPolicy policy, List<Cutoff> cutoffs, SafePoints safePoints, List<PruneOrder> orders) {
-  /** A store that falls further behind misses the oldest orders, and keeps their versions. */
+  /**
+   * The number of orders that the state keeps. A store that falls further behind misses the oldest
+   * orders, and keeps the versions that those orders would have removed.
+   */
   private static final int MAX_ORDERS = 100;
 
   /** The default keep-age of release 0.2.0, which logged it as if it were set. */
   private static final Duration FORMER_DEFAULT_AGE = Duration.ofMinutes(5);
 
-  /** Throws {@link IllegalArgumentException} if the cutoffs are not those of the policy. */
+  /**
+   * Throws {@link IllegalArgumentException} if the cutoffs do not match the ranges of the policy.
+   */
   public RetentionState {
     cutoffs = List.copyOf(cutoffs);
     orders = List.copyOf(orders);
@@ -39,7 +45,8 @@ public record RetentionState(
   }
 
   /**
-   * Returns what {@link #policyOf} turns into {@code policy}, or null if there is no such thing.
+   * Returns the retention that {@link #policyOf} converts to {@code policy}, or null if no
+   * retention converts to this policy.
    */
   public static @Nullable Retention retentionOf(RetentionPolicy policy) {
     Retention ofAll =

@@ -17,10 +17,12 @@ public record RetentionStatus(RetentionPolicy policy, long maxHistoryBytes, List
   /**
    * The history of consecutive keys under one rule.
    *
-   * @param oldestRevision the oldest revision at which all of them can be read; 0 if any can
+   * @param oldestRevision the oldest revision at which all keys of the range can be read; 0 if
+   *     nothing was pruned
    * @param oldestTime when that revision was committed; null for revision 0
    * @param historyBytes estimated bytes of their flushed superseded versions, uncompressed
-   * @param isShortened whether versions younger than keep-age were removed for their size
+   * @param isShortened whether versions younger than keep-age were removed because the history
+   *     exceeded its size limit
    */
   public record Range(
       KeyRange keys,

@@ -7,14 +7,14 @@ import java.util.List;
 /**
  * The writes of a revert.
  *
- * @param target the revision whose state it brings back
+ * @param target the revision whose state the revert restores
  * @param added the number of keys that it creates again
  * @param changed the number of keys that it overwrites
  * @param removed the number of keys that it deletes
- * @param leftAlone the number of keys that differ and stay: those of locks, claims and leases, and
- *     those that were only renewed
+ * @param leftAlone the number of keys that differ but are not reverted, which are the keys of
+ *     locks, claims and leases, and keys whose expiry was only renewed
  * @param bytes the bytes of the keys and values that it writes
- * @param isTooLarge whether that exceeds the limits of a transaction
+ * @param isTooLarge whether the revert exceeds the limits of a transaction
  * @param firstKeys the first keys that it writes
  */
 public record RevertSummary(
@@ -26,7 +26,7 @@ public record RevertSummary(
     long bytes,
     boolean isTooLarge,
     List<Key> firstKeys) {
-  /** The number of keys that it writes. */
+  /** The number of keys that the revert writes. */
   public long keys() {
     return added + changed + removed;
   }

@@ -4,14 +4,15 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 
 /**
- * For each key, the oldest revision from which every read of it is exact. Immutable.
+ * For each key, the oldest revision from which every read of the key gives the correct result
+ * despite pruning. Immutable.
  *
  * @param byKey the revisions; 0 where nothing was pruned
  */
 public record SafePoints(RangeMap<Long> byKey) {
   public static final SafePoints NONE = new SafePoints(RangeMap.of(0L));
 
-  /** Returns these safe points with those of {@code range} at {@code revision} or above. */
+  /** Returns a copy in which the safe points of {@code range} are at least {@code revision}. */
   public SafePoints raise(KeyRange range, long revision) {
     return new SafePoints(byKey.update(range, now -> Math.max(now, revision)));
   }
@@ -25,7 +26,7 @@ public record SafePoints(RangeMap<Long> byKey) {
     return raised;
   }
 
-  /** Returns these safe points with none above {@code revision}. */
+  /** Returns a copy in which no safe point is above {@code revision}. */
   public SafePoints atMost(long revision) {
     return new SafePoints(byKey.update(KeyRange.ALL, now -> Math.min(now, revision)));
   }
@@ -40,7 +41,10 @@ public record SafePoints(RangeMap<Long> byKey) {
     return byKey.valuesIn(range).reduce(Long.MAX_VALUE, Math::min);
   }
 
-  /** Returns the keys that can be read at {@code revision}: all at 0, the empty store. */
+  /**
+   * Returns the keys that can be read at {@code revision}. At revision 0, which is the empty store,
+   * all keys can be read.
+   */
   public KeyRanges exactAt(long revision) {
     return byKey.keysWhere(safePoint -> revision == 0 || safePoint <= revision);
   }

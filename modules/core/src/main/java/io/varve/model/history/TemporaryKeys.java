@@ -4,9 +4,9 @@ import io.varve.model.KeyRanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that were meant to vanish although they have no expiry: the leases of the etcd API, and
- * the keys that are attached to them. Like a key with an expiry, such a key goes entirely once its
- * delete is older than keep-age, whatever keep-versions is.
+ * The keys that are meant to be short-lived although they have no expiry: the leases of the etcd
+ * API, and the keys that are attached to them. Like a key with an expiry, such a key is pruned
+ * entirely once its delete is older than keep-age, whatever keep-versions is.
  *
  * @param ranges the keys that are temporary whatever their values are
  */
@@ -14,7 +14,7 @@ public record TemporaryKeys(KeyRanges ranges) {
   /** The media type of the values that the etcd API writes. */
   public static final String ETCD_MEDIA_TYPE = "application/x-etcd";
 
-  /** Begins the parameter of that type which names the lease of a key. */
+  /** The beginning of the media type parameter that names the lease of a key. */
   public static final String LEASE_PARAMETER = ";l=";
 
   public static final TemporaryKeys NONE = new TemporaryKeys(KeyRanges.NONE);

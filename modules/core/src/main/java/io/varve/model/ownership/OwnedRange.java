@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner identifies the owner among all kinds of owners; its commits carry this name
  * @param refusal creates the error for all other writers
- * @param revertRule how a revert writes these keys for their owner; null if it is refused too
+ * @param revertRule how a revert writes these keys for their owner; null if a revert is refused too
  */
 public record OwnedRange(
     String owner, Key prefix, Supplier<StoreException> refusal, @Nullable RevertRule revertRule) {
@@ -23,23 +23,25 @@ public record OwnedRange(
   /** The owner of the keys of the etcd API. */
   public static final String ETCD = "etcd API";
 
-  /** Returns the range of the chain, which refuses others with {@code RANGE_IS_RESERVED}. */
+  /** Returns the range of the chain, which refuses other writers with {@code RANGE_IS_RESERVED}. */
   public static OwnedRange ofChain(Key prefix) {
     return new OwnedRange(CHAIN, prefix, () -> AccessErrors.reserved(prefix), null);
   }
 
-  /** Returns the range of the etcd API, which refuses others with {@code RANGE_IS_RESERVED}. */
+  /**
+   * Returns the range of the etcd API, which refuses other writers with {@code RANGE_IS_RESERVED}.
+   */
   public static OwnedRange ofEtcd(Key prefix) {
     return new OwnedRange(ETCD, prefix, () -> AccessErrors.reservedForEtcd(prefix), null);
   }
 
-  /** Returns the range of a mirror, which refuses others with {@code RANGE_IS_MIRRORED}. */
+  /** Returns the range of a mirror, which refuses other writers with {@code RANGE_IS_MIRRORED}. */
   public static OwnedRange ofMirror(MirroredRange range) {
     return new OwnedRange(
         mirrorOwner(range.mirror()), range.prefix(), () -> MirrorErrors.mirrored(range), null);
   }
 
-  /** Returns this range as one that a revert may write, by {@code rule}. */
+  /** Returns a copy of this range that a revert may write, according to {@code rule}. */
   public OwnedRange revertedBy(RevertRule rule) {
     return new OwnedRange(owner, prefix, refusal, rule);
   }

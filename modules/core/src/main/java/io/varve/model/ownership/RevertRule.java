@@ -38,7 +38,7 @@ public interface RevertRule {
       };
 
   /**
-   * Throws if a revision that a user has named may be one of another store.
+   * Throws if a revision that a user has named may belong to another store.
    *
    * @param current reads the newest state
    */
@@ -48,14 +48,17 @@ public interface RevertRule {
   boolean isData(Key key);
 
   /**
-   * Whether the key belongs to a lock, a claim or a lease while it has this value, or is absent. A
-   * revert leaves such a key alone, and counts it.
+   * Whether the key belongs to a lock, a claim or a lease, given its value or its absence. A revert
+   * does not change such a key, but counts it.
    */
   boolean isHeld(Key key, @Nullable Value value);
 
   /** Whether two values of a key mean the same, so that a revert need not write. */
   boolean isSame(Value one, Value other);
 
-  /** Returns the value that brings back {@code earlier}; {@code current} is null if absent. */
+  /**
+   * Returns the value that a revert writes to restore {@code earlier}. {@code current} is null if
+   * the key does not exist.
+   */
   Value restore(Value earlier, @Nullable Entry current);
 }

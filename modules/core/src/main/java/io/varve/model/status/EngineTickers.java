@@ -1,8 +1,8 @@
 package io.varve.model.status;
 
 /**
- * The counters of a storage engine since it was opened. Zero for those that an engine does not
- * have.
+ * The counters of a storage engine since it was opened. A counter that the engine does not provide
+ * is zero.
  *
  * @param stallMicros time for which writers were stalled, in microseconds
  * @param dataBlockHits data blocks found in the cache

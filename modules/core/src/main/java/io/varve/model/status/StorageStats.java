@@ -1,15 +1,15 @@
 package io.varve.model.status;
 
 /**
- * The statistics of a storage engine at one moment, for status, health and metrics. Zero for those
- * that an engine does not have.
+ * The statistics of a storage engine at one moment, for status, health and metrics. A figure that
+ * the engine does not provide is zero.
  *
  * @param estimatedVersions entries in the column family of versions, estimated
  * @param liveSstBytes bytes of SST files that hold live data
  * @param totalSstBytes bytes of all SST files on disk
  * @param memtableBytes bytes of memtables that are not flushed or are still pinned
  * @param level0Files files of the column family of versions at level 0
- * @param level0RoomBytes bytes that a compaction of all of level 0 writes before it frees any
+ * @param level0RoomBytes bytes that a compaction of all of level 0 writes before it frees any space
  * @param pendingCompactionBytes bytes that compaction still has to rewrite
  * @param compactionMs milliseconds spent in compactions and memtable flushes since the store was
  *     opened

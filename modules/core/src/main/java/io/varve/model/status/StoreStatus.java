@@ -36,7 +36,7 @@ public record StoreStatus(
    * @param visible the newest revision that can be read
    * @param durable the newest revision that survives a power failure
    * @param flushed the newest revision in SST files
-   * @param prunedTo the smallest revision at which every read is exact
+   * @param prunedTo the smallest revision at which no read is affected by pruning
    * @param lost revisions that were lost in crashes or replaced by restores
    */
   public record Revisions(

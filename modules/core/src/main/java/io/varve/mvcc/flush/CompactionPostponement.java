@@ -4,9 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.storage.StorageService;
 
 /**
- * Postpones the compaction of level 0 while flushes are large. Each compaction rewrites the level
- * below, so a busy store gains if more flushes share one. A quiet store would only lose, because a
- * seek looks into every file that waits. Thread-safe.
+ * Postpones the compaction of level 0 while flushes are large. Because each compaction rewrites the
+ * level below, a busy store saves work if more flushes share one compaction. For a quiet store,
+ * postponing would only slow down reads, because a seek searches every file at level 0.
+ * Thread-safe.
  */
 public final class CompactionPostponement {
   /** Bytes of keys and values from which a flush is large. */
@@ -35,7 +36,10 @@ public final class CompactionPostponement {
     }
   }
 
-  /** Prunes serve as the clock, since they also run when nothing is written. */
+  /**
+   * Called before each prune. Prunes serve as the timer of this class, because they run even when
+   * nothing is written.
+   */
   public synchronized void beforePrune() {
     if (!isBusy) {
       set(false);
@@ -43,7 +47,10 @@ public final class CompactionPostponement {
     isBusy = false;
   }
 
-  /** Allows postponing, or ends and forbids it. Called by one thread at a time. */
+  /**
+   * Allows or forbids postponing. Forbidding it also ends a postponement in progress. Called by one
+   * thread at a time.
+   */
   public void allow(boolean allowed) {
     if (allowed != isAllowed) {
       isAllowed = allowed;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 record FlushCollapse(RangeMap<PruneRule> rules, List<long[]> snapshots) {
   /**
-   * Returns what to leave out of these memtables, or null if all must stay. Stores and publishes
-   * the safe points that this requires.
+   * Returns the plan for omitting versions of these memtables, or null if all versions must be
+   * kept. Stores and publishes the safe points that the plan requires.
    *
    * @param heldBefore revisions that must stay readable although they may be no longer in use
    */
@@ -67,7 +67,10 @@ record FlushCollapse(RangeMap<PruneRule> rules, List<long[]> snapshots) {
     };
   }
 
-  /** Passes on the versions of a key that stay. Returns the safe point that the others require. */
+  /**
+   * Passes on the versions of a key that are kept. Returns the safe point that omitting the other
+   * versions requires.
+   */
   long forEachKept(Key key, List<VersionNode> newestFirst, Consumer<VersionNode> kept) {
     int range = rules.indexOf(key);
     RetentionFilter filter =

@@ -28,7 +28,8 @@ public record FlushResult(
   }
 
   /**
-   * Combines this result with a later one: counts are added up, the rest is that of the later one.
+   * Combines this result with a later result. The counts are added, and the other fields are taken
+   * from the later result.
    */
   public FlushResult plus(FlushResult later) {
     return new FlushResult(

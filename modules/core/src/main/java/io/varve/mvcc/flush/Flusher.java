@@ -63,7 +63,7 @@ public final class Flusher {
   private final Supplier<RangeMap<PruneRule>> retention;
   private final GcSafePoint safePoint;
 
-  /** Written by the maintenance thread, read by all. */
+  /** Written by the maintenance thread, and read by any thread. */
   private volatile long flushed;
 
   public Flusher(
@@ -113,8 +113,10 @@ public final class Flusher {
   /**
    * Writes out the immutable memtables, all of whose commits are visible and synced in the log.
    *
-   * @param held the revisions in use before they were frozen. A hold whose row is written here may
-   *     have been released since, and a checkpoint will have the row without the release
+   * @param held the revisions that were in use before the memtables were frozen. These revisions
+   *     are kept because a hold whose row this flush writes may have been released since, and a
+   *     checkpoint would then contain the row but not the released since, and a checkpoint will
+   *     have the row without the release
    */
   private FlushResult flush(ImmutableMemTables immutable, HeldRevisions held) {
     long started = System.nanoTime();
@@ -149,7 +151,9 @@ public final class Flusher {
         Duration.ofNanos(System.nanoTime() - started));
   }
 
-  /** Describes the records of a flush, whose times and authors take {@code rows}. */
+  /**
+   * Describes the records of a flush. {@code rows} contains the times and authors of these records.
+   */
   private static FlushIndexer.Flush describe(ImmutableMemTables immutable, StorageBatch rows) {
     LongAccumulator lastCommit = new LongAccumulator(Math::max, 0);
     immutable.forEachRecord(
@@ -230,7 +234,7 @@ public final class Flusher {
     return deletes.written();
   }
 
-  /** Writes and counts the versions that stay of the keys it visits. */
+  /** Writes and counts the retained versions of the keys that it visits. */
   private static final class VersionWriter implements KeyVisitor {
     private final SortedRowWriter rows;
     private final @Nullable FlushCollapse collapse;

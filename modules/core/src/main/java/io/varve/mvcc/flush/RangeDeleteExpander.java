@@ -70,8 +70,8 @@ final class RangeDeleteExpander {
   }
 
   /**
-   * Writes the tombstone of {@code key} if it was deleted before {@code oldest}, its first new
-   * version.
+   * Writes the tombstone of {@code key} if it was deleted before {@code oldest}, which is the key's
+   * first new version.
    */
   void writeAt(Key key, long oldest) {
     Live next = next();
@@ -109,7 +109,7 @@ final class RangeDeleteExpander {
 
   /**
    * Reads the next live keys of a range. Opens a cursor for a limited number of keys and bytes,
-   * since an open one keeps the files that compactions replace.
+   * because an open cursor prevents the deletion of files that compactions have replaced.
    */
   private void readAhead(KeyRange range) {
     try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {

@@ -55,7 +55,9 @@ final class CommitSweep {
     this.lost = lost;
   }
 
-  /** Continues the pass, or begins one that is due. Returns false if the time ran out. */
+  /**
+   * Continues the pass, or begins a new pass if a pass is due. Returns false if the time ran out.
+   */
   boolean resume(long flushed, PruneRun run) {
     Pass current = pass == null ? beginIfDue(flushed) : pass;
     pass = current;

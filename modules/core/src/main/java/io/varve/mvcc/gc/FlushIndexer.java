@@ -17,30 +17,37 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Adds the keys of one flush to the {@link PruneIndex}, and estimates how much history they make.
- * Each of its writers is used by one thread.
+ * Adds the keys of one flush to the {@link PruneIndex}, and estimates how many bytes of history the
+ * flush creates. Each of its writers is used by one thread.
  */
 public final class FlushIndexer {
   private static final int KEYS_PER_CHUNK = 4096;
 
   /**
-   * Bytes of keys at which a chunk ends. RocksDB reads a row as a whole, also to look up a missing
-   * row that would come just before it. It reads the row from the file each time unless the row
-   * fits into one shard of the block cache, which may have only 512 KiB.
+   * The bytes of keys at which a chunk ends. Chunks are kept small because RocksDB reads a row as a
+   * whole, even to look up a missing row that would sort just before it. RocksDB also reads the row
+   * from the file each time, unless the row fits into one shard of the block cache, which may have
+   * only 512 KiB.
    */
   static final int KEY_BYTES_PER_CHUNK = 64 << 10;
 
-  /** Keys of a chunk whose flushed version is looked up, to estimate what all of them supersede. */
+  /**
+   * The number of keys per chunk whose flushed version is looked up, to estimate the bytes that all
+   * keys of the chunk supersede.
+   */
   private static final int SAMPLES_PER_CHUNK = 32;
 
-  /** Bytes of chunks after which they are written: a deleted range may have any number of keys. */
+  /**
+   * The bytes of chunks at which the chunks are written out. The limit is needed because a deleted
+   * range may have any number of keys.
+   */
   private static final int MAX_UNWRITTEN_BYTES = HeapShare.of(64, 8 << 20);
 
   /**
    * The records of a flush.
    *
-   * @param lastCommit the last of them that is a commit; 0 if none is
-   * @param bytesPerVersion the bytes of their times and authors, for each version
+   * @param lastCommit the last record that is a commit; 0 if no record is a commit
+   * @param bytesPerVersion the bytes of their times and authors, per version
    */
   public record Flush(long first, long lastCommit, long last, double bytesPerVersion) {}
 
@@ -97,8 +104,8 @@ public final class FlushIndexer {
 
   /**
    * Estimates the bytes of the newest flushed versions of these keys, from one random key of each
-   * equal part. A fixed stride would meet only one kind of key where small and large ones
-   * alternate.
+   * equal part. The choice is random because a fixed stride would sample only one kind of key where
+   * small and large values alternate.
    */
   private long supersededBytes(List<Key> keys, int samples) {
     double bytes = 0;
@@ -156,7 +163,10 @@ public final class FlushIndexer {
       keyBytes += key.length();
     }
 
-    /** Long keys fill more chunks, but must not make a flush look up a larger share of its keys. */
+    /**
+     * Returns how many keys of the chunk to sample. Long keys fill more chunks, but must not make a
+     * flush look up a larger share of its keys.
+     */
     private int samples() {
       return keyBytes >= KEY_BYTES_PER_CHUNK
           ? Math.ceilDiv(keys.size() * SAMPLES_PER_CHUNK, KEYS_PER_CHUNK)

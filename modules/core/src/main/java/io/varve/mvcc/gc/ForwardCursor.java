@@ -7,12 +7,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over the versions that only moves up. It seeks only if it is not at the row yet, since
- * seeks are expensive. Used by one thread.
+ * A cursor over the versions that only moves forward. Because seeks are expensive, the cursor seeks
+ * only if it has not reached the wanted row yet. Used by one thread.
  *
- * <p>An open cursor keeps every file that compactions replace meanwhile. A long history takes
- * seconds to read, and where prune is to free disk space, these files could fill the disk. So the
- * cursor is opened again now and then; only this thread removes flushed versions.
+ * <p>An open cursor prevents the deletion of every file that compactions replace meanwhile. A long
+ * history takes seconds to read, and if the prune is meant to free disk space, these files could
+ * fill the disk. The cursor is therefore reopened periodically, which is safe because only this
+ * thread removes flushed versions.
  */
 final class ForwardCursor implements AutoCloseable {
   /** Bytes of rows after which the cursor is opened again. */
@@ -23,7 +24,7 @@ final class ForwardCursor implements AutoCloseable {
   private byte @Nullable [] row;
   private boolean isPastEnd;
 
-  /** Bytes of the rows that the cursors before this one have visited. */
+  /** Bytes of the rows that the earlier cursors have visited. */
   private long earlierBytes;
 
   ForwardCursor(StorageService storage) {

@@ -29,10 +29,10 @@ public final class GarbageCollector {
   private final CommitSweep commitSweep;
 
   /**
-   * What a prune applies.
+   * The rules and orders that a prune applies.
    *
    * @param rules the policy, turned into revisions
-   * @param orders the order of the request, or else those that are logged
+   * @param orders the order of the request, or else the logged orders
    * @param logUpTo the revision up to which {@link LogTrimPolicy#PRUNED} trims the log
    */
   public record Work(
@@ -94,7 +94,8 @@ public final class GarbageCollector {
   }
 
   /**
-   * Removes the versions that a flushed erasure names. Returns false if a snapshot holds some back.
+   * Removes the versions that a flushed erasure covers. Returns false if a snapshot still protects
+   * some of these versions.
    *
    * @param yieldPoint is called between steps, and may let a flush run
    */

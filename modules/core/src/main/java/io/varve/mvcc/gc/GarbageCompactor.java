@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the removed rows that SST files still hold, and compacts them away. RocksDB compacts by
- * the size of its levels, which tombstones hardly change, so a quiet store would keep the space.
- * Thread-safe; one thread at a time may compact.
+ * Counts the removed rows that SST files still hold, and compacts them away. Without this class, a
+ * quiet store would never free that space, because RocksDB compacts by the size of its levels,
+ * which tombstones hardly change. Thread-safe; one thread at a time may compact.
  *
  * <p>The row in {@code meta}, as long as there are pruned versions:
  *
@@ -25,16 +25,18 @@ import org.jspecify.annotations.Nullable;
 public final class GarbageCompactor {
   private static final byte[] KEY = StoreMeta.ascii("garbage");
 
-  /** Less is left to the engine. */
+  /**
+   * The minimum garbage for a compaction. Smaller amounts are left to the engine's own compactions.
+   */
   private static final long MIN_BYTES = 4 << 20;
 
-  /** A compaction may rewrite this many bytes for each that it frees. */
+  /** A compaction may rewrite this many bytes for each byte that it frees. */
   private static final int MAX_WRITE_AMPLIFICATION = 4;
 
   private final StorageService storage;
   private final LongSupplier removedMetaBytes;
 
-  /** What was pruned since the last compaction began. */
+  /** The versions that were pruned since the last compaction began. */
   @GuardedBy("this")
   private Range pruned;
 
@@ -150,7 +152,10 @@ public final class GarbageCompactor {
     return pruned;
   }
 
-  /** Compacts what {@link #isWorthCompacting}. Blocks. */
+  /**
+   * Runs the compactions that {@link #isWorthCompacting} finds worthwhile. Blocks until they are
+   * done.
+   */
   public void compact(long freeBytes) {
     long versionBytes = areVersionsDue(freeBytes) ? compactVersions(false) : 0;
     // The expiries of those versions may have been removed before the last start.

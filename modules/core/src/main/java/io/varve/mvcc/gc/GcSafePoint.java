@@ -15,7 +15,8 @@ import io.varve.storage.SortedRowWriter;
  * Raises safe points, on disk and in memory.
  *
  * <p>To drop versions, a caller plans with {@link #held()}, calls {@link #raise} with the safe
- * points of the plan, and keeps what the returned revisions need. Used by one maintenance thread.
+ * points of the plan, and keeps the versions that the returned revisions need. Used by one
+ * maintenance thread.
  */
 public record GcSafePoint(StoreMeta meta, StoreFormat format, SnapshotRegistry snapshots) {
   public SafePoints current() {
@@ -27,8 +28,9 @@ public record GcSafePoint(StoreMeta meta, StoreFormat format, SnapshotRegistry s
   }
 
   /**
-   * Persists and publishes safe points, and returns the revisions in use after that. These include
-   * readers that registered since the plan; later ones are refused below the safe points.
+   * Persists and publishes safe points, and returns the revisions in use after that. The result
+   * includes readers that have registered since the plan was made. Readers that register later
+   * cannot read below the safe points.
    */
   public HeldRevisions raise(SafePoints needed, long visible) {
     long highest = needed.highest(KeyRange.ALL);

@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The keys of which a version stays only for a snapshot, so that prune finds them when that has
- * ended. Thread-safe: it keeps no state of its own. The rows in {@code meta}:
+ * Lists the keys that have a version which is kept only for a snapshot, so that prune finds these
+ * keys after the snapshot has ended. Thread-safe: it keeps no state of its own. The rows in {@code
+ * meta}:
  *
  * <pre>
  * prune-held/ revision of the snapshot, 8 bytes, key | cutoff that lets the version go, 8 bytes |
@@ -43,7 +44,7 @@ record HeldKeyTable(StorageService storage) {
   }
 
   /**
-   * Replaces the rows of evaluated keys with those of the keys that are held now, in batches of
+   * Replaces the rows of evaluated keys with the rows of the keys that are held now, in batches of
    * bounded size. Used by one thread.
    *
    * <p>New rows may be written before the progress of prune, because a row only causes its key to
@@ -93,11 +94,14 @@ record HeldKeyTable(StorageService storage) {
   /**
    * The keys of one step.
    *
-   * @param isFull whether the step may have left some keys
+   * @param isFull whether the step is full, so that more keys may remain
    */
   record Page(List<HeldKey> keys, boolean isFull) {}
 
-  /** Returns the first wanted keys of snapshots that are not among the sorted ones. */
+  /**
+   * Returns the first wanted keys whose snapshots are no longer in the sorted list of snapshots in
+   * use.
+   */
   Page released(long[] inUse, Predicate<HeldKey> wanted) {
     List<HeldKey> found = new ArrayList<>();
     long keyBytes = 0;

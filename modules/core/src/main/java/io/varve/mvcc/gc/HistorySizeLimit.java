@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Turns a bound on the bytes of history into cutoffs. Only reads. Thread-safe.
  *
  * @param maxBytes the bound
- * @param isSet whether it was set; its default does not override a keep-age that was set
- * @param upTo the last revision whose superseded versions may go for their size
+ * @param isSet whether the bound was set explicitly; the default bound does not override an
+ *     explicit keep-age
+ * @param upTo the last revision whose superseded versions may be removed because of the size limit
  */
 public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, long upTo) {
   /*
@@ -27,7 +28,8 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
   private static final double ENDS_AT = 0.5;
 
   /**
-   * History whose successors are taken to be spread evenly above one revision and up to another.
+   * An amount of history. The versions are assumed to have been superseded at revisions that are
+   * spread evenly above one revision and up to another revision.
    */
   private record Span(long above, long upTo, long bytes) {
     double bytesAbove(long revision) {
@@ -37,10 +39,14 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
     }
   }
 
-  /** What may be cut of one range: the retained versions, and those of the chunks. */
+  /**
+   * The history of one range that may be cut: the retained versions, and the versions that the
+   * pending chunks represent.
+   */
   private record History(Span retained, List<Span> pending, Cutoff cutoff, long limit) {
     /**
-     * The bytes that stay with a cutoff by size of {@code revision}, or the nearest allowed one.
+     * Returns the bytes that remain if the cutoff by size is {@code revision}, or the allowed
+     * cutoff nearest to that revision.
      */
     double bytesAfter(long revision) {
       long bySize = cutoffFor(revision).bySize();
@@ -55,9 +61,9 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
   }
 
   /**
-   * Returns {@code cutoffs}, one for each range, with those by size raised as far as needed: first
-   * under the default rule, then under the rules for prefixes if their old history alone is too
-   * large.
+   * Returns {@code cutoffs}, one for each range, with the cutoffs by size raised as far as needed:
+   * first under the default rule, then under the rules for prefixes if their old history alone is
+   * too large.
    *
    * @param giveUpBytes bytes to cut under the default rule in any case
    */
@@ -122,7 +128,10 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
     return new History(retained, pending, cutoff, limit);
   }
 
-  /** Returns the lowest cutoff that frees so many bytes, or else all that can be freed. */
+  /**
+   * Returns the lowest cutoff that frees the given number of bytes. If no cutoff frees that much,
+   * returns the cutoff that frees as much as possible.
+   */
   private long revisionThatFrees(List<History> ranges, double bytes) {
     double wanted = Math.max(bytesAfter(ranges, 0) - bytes, bytesAfter(ranges, upTo));
     long low = 0;

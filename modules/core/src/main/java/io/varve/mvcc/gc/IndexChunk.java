@@ -37,7 +37,10 @@ record IndexChunk(long rangeId, long first, long last, long sequence, long bytes
     return key(rangeId, last, sequence);
   }
 
-  /** Returns the chunk that {@code rows} is on, or null if that is another row. */
+  /**
+   * Returns the chunk at the position of {@code rows}, or null if the row at that position is not a
+   * chunk.
+   */
   static @Nullable IndexChunk at(StorageIterator rows) {
     if (!StoreMeta.hasPrefix(rows, PREFIX)) {
       return null;
@@ -61,7 +64,7 @@ record IndexChunk(long rangeId, long first, long last, long sequence, long bytes
     return out.toBytes();
   }
 
-  /** Returns the value of the row, with what {@link #encodeKeys} has returned. */
+  /** Returns the value of the row, which includes the keys that {@link #encodeKeys} has encoded. */
   byte[] value(byte[] keys) {
     return ByteBuffer.allocate(HEAD_BYTES + keys.length)
         .putLong(first)

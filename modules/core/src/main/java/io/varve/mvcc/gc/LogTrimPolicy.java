@@ -1,18 +1,22 @@
 package io.varve.mvcc.gc;
 
 /**
- * Which files of the log a prune removes. The newest one stays, so a prune with a rule of its own
- * begins another first.
+ * Selects the files of the log that a prune removes. The newest file is never removed, so a prune
+ * with its own rule first starts a new file.
  */
 public enum LogTrimPolicy {
   /**
-   * Files beyond the age or size in the settings. Those that a hold needs go only beyond the size.
+   * Removes the files beyond the age or the size in the settings. Files that a hold needs are
+   * removed only if the size is exceeded.
    */
   BY_SETTINGS,
 
-  /** All flushed files that no hold needs, except those of the last minutes, for watchers. */
+  /**
+   * Removes all flushed files that no hold needs, except the files of the last minutes, which are
+   * kept for watchers.
+   */
   PRUNED,
 
-  /** All flushed files. */
+  /** Removes all flushed files. */
   FLUSHED
 }

@@ -37,10 +37,13 @@ final class OneTimePrune {
   private final PruneIndex index;
   private final PruneStep step;
 
-  /** For each order whose last pass has left versions, the revisions that were in use then. */
+  /**
+   * For each order whose last pass had to keep versions for snapshots, the revisions that were in
+   * use during that pass.
+   */
   private final Map<PruneOrder, long[]> waitsFor = new HashMap<>();
 
-  /** Whether the estimates of the index count versions that an order has removed. */
+  /** Whether an order has removed versions that the estimates of the index still count. */
   private boolean hasRemoved;
 
   private record Progress(PruneOrder order, KeyRanges rest, boolean isHeldBack) {
@@ -58,7 +61,8 @@ final class OneTimePrune {
   }
 
   /**
-   * Stores orders, beside the unfinished ones that they do not cover. A logged one is taken once.
+   * Stores orders, in addition to the unfinished orders that the new orders do not cover. A logged
+   * order is accepted only once.
    */
   void accept(List<PruneOrder> orders) {
     Orders stored = read();
@@ -105,8 +109,8 @@ final class OneTimePrune {
   }
 
   /**
-   * Removes what an erasure names, however long that takes. Returns false if a snapshot holds a
-   * part back.
+   * Removes the versions that an erasure covers, without a time limit. Returns false if a snapshot
+   * still protects some of these versions.
    */
   boolean erase(Erasure erasure, PruneRun run) {
     KeyRanges keys = KeyRanges.of(List.of(erasure.range()));

@@ -33,7 +33,10 @@ final class PendingRemovals {
     }
   }
 
-  /** Adds the tombstone of a key, of which only older versions were added after {@code count}. */
+  /**
+   * Adds the tombstone of a key at index {@code count}. All rows that were added from that index on
+   * must be older versions of the same key.
+   */
   void addTombstone(int count, byte[] row) {
     rows.add(count, row);
     versionBytes += row.length + 1;
@@ -49,12 +52,12 @@ final class PendingRemovals {
     return rows;
   }
 
-  /** The rows of the expiry table that go with the versions. */
+  /** The rows of the expiry table that are removed together with the versions. */
   List<Expiry> expiries() {
     return expiries;
   }
 
-  /** What a compaction can free afterwards. */
+  /** The range of rows, and their bytes, that a compaction can free after the removal. */
   GarbageCompactor.Range range() {
     return rows.isEmpty()
         ? GarbageCompactor.Range.NONE

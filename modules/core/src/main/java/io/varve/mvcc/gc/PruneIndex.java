@@ -24,12 +24,13 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells prune which keys were written when, for each range of the policy. Every flush adds its keys
- * as {@link IndexChunk}s, and prune deletes a chunk once it has evaluated them. So the work of a
- * prune follows the writes that have become old enough, and needs neither the log nor a scan.
+ * Records which keys were written at which revisions, for each range of the policy. Every flush
+ * adds its keys as {@link IndexChunk}s, and prune deletes a chunk once it has evaluated the keys of
+ * the chunk. The work of a prune is therefore proportional to the writes that have become old
+ * enough, and a prune needs neither the log nor a scan.
  *
- * <p>Thread-safe. Beside the chunks it has two rows in {@code meta}, with fields of {@link
- * FieldWriter}:
+ * <p>Thread-safe. In addition to the chunks, the index has two rows in {@code meta}, with fields of
+ * {@link FieldWriter}:
  *
  * <pre>
  * prune-index | last revision that is indexed | next id | list of {@link RangeProgress} |
@@ -93,7 +94,8 @@ public final class PruneIndex {
   }
 
   /**
-   * Gives up the chunks of the ranges that have one of these keys, so that they are measured anew.
+   * Drops the chunks of the ranges that contain any of these keys, so that those ranges are
+   * measured again.
    */
   synchronized void reset(KeyRanges keys) {
     State state = read();
@@ -103,8 +105,8 @@ public final class PruneIndex {
   }
 
   /**
-   * Notes the temporary keys in force. If they are new, earlier prunes may have left some of them
-   * behind, so every range is scanned once.
+   * Notes the temporary keys in force. If the set of temporary keys has changed, every range is
+   * scanned once, because earlier prunes may have left some of these keys behind.
    */
   synchronized void useTemporaryKeys(TemporaryKeys keys) {
     FieldWriter out = new FieldWriter();
@@ -135,7 +137,10 @@ public final class PruneIndex {
     write(rows, new State(revision, state.nextId, state.ranges));
   }
 
-  /** Writes {@code rows} together with a change of the progress of a range, unless that is gone. */
+  /**
+   * Writes {@code rows} together with a change of the progress of a range, unless the range no
+   * longer exists.
+   */
   synchronized void update(long id, StorageBatch rows, Consumer<RangeProgress> change) {
     State state = read();
     state.ranges.stream().filter(progress -> progress.id == id).forEach(change);
@@ -155,7 +160,8 @@ public final class PruneIndex {
    * The size of the history of a range.
    *
    * @param bytes estimated bytes of its superseded versions
-   * @param removedTo what was superseded up to here was removed for its size
+   * @param removedTo the versions that were superseded up to this revision were removed because of
+   *     the size limit
    */
   public record Size(long bytes, long removedTo) {}
 
@@ -198,7 +204,7 @@ public final class PruneIndex {
     }
   }
 
-  /** Deletes some chunks of ranges that are gone. Returns whether there may be more. */
+  /** Deletes some chunks of ranges that no longer exist. Returns whether there may be more. */
   boolean deleteOrphans() {
     StorageBatch orphans = new StorageBatch();
     boolean isFull = false;

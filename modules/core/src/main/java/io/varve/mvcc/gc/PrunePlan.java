@@ -13,14 +13,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the flushed versions of some keys, and collects those that may go while the same revisions
- * are in use. Changes nothing. Its heap follows what it collects. Used by one thread.
+ * Reads the flushed versions of some keys, and collects the versions that may be removed as long as
+ * the same revisions are in use. The plan changes nothing, and its heap use is proportional to what
+ * it collects. Used by one thread.
  */
 final class PrunePlan {
-  /** Keys that are evaluated before a flush may go first. */
+  /** The number of keys that are evaluated before a waiting flush may run. */
   static final int KEYS_PER_STEP = 20_000;
 
-  /** Versions that are evaluated before a flush may go first. */
+  /** The number of versions that are evaluated before a waiting flush may run. */
   static final int VERSIONS_PER_STEP = 10 * KEYS_PER_STEP;
 
   /** Heap of an entry of {@link #held}, which shares its key with the candidates. */
@@ -55,7 +56,7 @@ final class PrunePlan {
   private @Nullable RetentionFilter unfinished;
   private int versionsLeft;
 
-  /** The number of removals before the first of the current key. */
+  /** The number of removals that were collected before the current key. */
   private int removalsBeforeKey;
 
   PrunePlan(
@@ -74,7 +75,7 @@ final class PrunePlan {
     this.unfinished = from.filter() == null ? null : from.filter().continueWith(snapshots);
   }
 
-  /** Returns whether so many keys, with so many bytes together, are enough for one step. */
+  /** Returns whether the given number of keys, with the given total bytes, fills one step. */
   static boolean fillsStep(long keys, long keyBytes) {
     return keys >= KEYS_PER_STEP || keyBytes >= MeteredIterator.MAX_STEP_BYTES;
   }
@@ -88,7 +89,7 @@ final class PrunePlan {
     return new Position(index, unfinished);
   }
 
-  /** Evaluates the next keys. Returns whether some are left. */
+  /** Evaluates the next keys. Returns whether any keys are left. */
   boolean step(StorageService storage) {
     int end = Math.min(keys.size(), index + KEYS_PER_STEP);
     versionsLeft = VERSIONS_PER_STEP;
@@ -100,7 +101,10 @@ final class PrunePlan {
     return index < keys.size();
   }
 
-  /** Evaluates the versions of a key that are left. Returns false if the step ended before them. */
+  /**
+   * Evaluates the remaining versions of a key. Returns false if the step ended before all of them
+   * were evaluated.
+   */
   private boolean evaluate(Key key, ForwardCursor rows) {
     byte[] prefix = VersionedKeyCodec.lowerBound(key);
     RetentionFilter filter = unfinished == null ? begin(key, prefix, rows) : unfinished;
@@ -131,7 +135,10 @@ final class PrunePlan {
     return true;
   }
 
-  /** A step takes at least one version, however large the rows on the way to it were. */
+  /**
+   * Whether the step can evaluate another version. A step evaluates at least one version, however
+   * large the rows were that it had to skip.
+   */
   private boolean hasRoom(ForwardCursor rows) {
     return versionsLeft == VERSIONS_PER_STEP || (versionsLeft > 0 && !rows.isStepFull());
   }

@@ -7,15 +7,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a prune is to do.
+ * The parameters of a prune.
  *
- * @param retention a rule to apply once, to the versions that are flushed now; or null for only the
- *     settings
+ * @param retention a rule to apply once, to the versions that are flushed now; or null to apply
+ *     only the settings
  * @param keys the key or the prefix that this rule names, or all keys; see {@link
  *     RetentionPolicy#keysPrunedFor}
- * @param dryRun only count; with the settings' rule if none is given
- * @param budget how long it may take before it leaves the rest to the next run
- * @param log which files of the log it removes
+ * @param dryRun whether to only count the versions, by the rule of the settings if no rule is given
+ * @param budget how long the prune may take before it leaves the rest to the next run
+ * @param log which files of the log the prune removes
  */
 public record PruneRequest(
     @Nullable Retention retention,
@@ -29,13 +29,17 @@ public record PruneRequest(
   }
 
   /**
-   * Returns this request for a key or a prefix; all keys stand for those under the default rule.
+   * Returns a copy of this request for a key or a prefix. The range of all keys means the keys
+   * under the default rule.
    */
   public PruneRequest withKeys(KeyRange named) {
     return new PruneRequest(retention, named, dryRun, budget, log);
   }
 
-  /** Whether the commit log must lose the versions that its rule removes. */
+  /**
+   * Whether the commit log must also be cleared of the versions that the rule of this request
+   * removes.
+   */
   public boolean clearsLog() {
     return retention != null && !dryRun && log == LogTrimPolicy.PRUNED;
   }

@@ -12,8 +12,9 @@ import java.time.Duration;
  * @param logRecordsUpTo the log is trimmed below this revision
  * @param prunedTo the smallest revision at which every key can be read
  * @param position every write up to this revision has been dealt with
- * @param complete whether it has removed all that it may. Versions that snapshots need, and their
- *     copies in the commit log, count only for a prune with a rule of its own
+ * @param complete whether the prune has removed everything that it may remove. Only for a prune
+ *     with its own rule, versions that snapshots need, and copies in the commit log, also make the
+ *     prune incomplete
  * @param dryRun whether nothing was actually removed
  * @param took time it took
  */
@@ -33,7 +34,8 @@ public record PruneResult(
           0, 0, 0, Revision.ZERO, Revision.ZERO, Revision.ZERO, true, false, Duration.ZERO);
 
   /**
-   * Combines this result with a later one: counts are added up, the rest is that of the later one.
+   * Combines this result with a later result. The counts are added, and the other fields are taken
+   * from the later result.
    */
   public PruneResult plus(PruneResult later) {
     return new PruneResult(

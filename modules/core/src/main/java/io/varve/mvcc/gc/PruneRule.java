@@ -6,7 +6,8 @@ import io.varve.model.history.PruneOrder;
 /**
  * A rule of retention, turned into revisions.
  *
- * @param keepVersions newest versions of a key that stay unless their size forbids it
+ * @param keepVersions how many of the newest versions of a key are kept, unless the size limit of
+ *     history removes them
  */
 public record PruneRule(int keepVersions, Cutoff cutoff) {
   static PruneRule of(PruneOrder order) {

@@ -3,7 +3,7 @@ package io.varve.mvcc.gc;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** The time that one run of prune has, and what it has done. Used by one thread. */
+/** The time budget and the progress of one run of prune. Used by one thread. */
 final class PruneRun {
   private final Runnable yieldPoint;
   private final LongSupplier nanoTime;
@@ -24,7 +24,7 @@ final class PruneRun {
     this.deadlineNanos = nanoTime.getAsLong() + budget.toNanos();
   }
 
-  /** Lets waiting work go first. */
+  /** Lets a waiting flush run. */
   void yieldToFlush() {
     long began = nanoTime.getAsLong();
     yieldPoint.run();
@@ -32,14 +32,15 @@ final class PruneRun {
     deadlineNanos += nanoTime.getAsLong() - began;
   }
 
-  /** Lets waiting work go first. Returns whether there is time for more after that. */
+  /** Lets a waiting flush run, and then returns whether any of the time budget is left. */
   boolean yieldAndCheckTime() {
     yieldToFlush();
     return nanoTime.getAsLong() - deadlineNanos < 0;
   }
 
   /**
-   * Gives the next part of the prune a budget of its own, so that an earlier one cannot starve it.
+   * Gives the next part of the prune a budget of its own, so that an earlier part cannot starve the
+   * next part.
    */
   PruneRun restart(Duration budget) {
     deadlineNanos = nanoTime.getAsLong() + budget.toNanos();

@@ -22,18 +22,18 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the flushed versions of some keys and removes those that are no longer needed. Used by
- * one thread.
+ * Evaluates the flushed versions of some keys and removes the versions that are no longer needed.
+ * Used by one thread.
  *
  * @param storage the engine
  * @param safePoint the safe point to raise before anything is removed
- * @param expiries the table whose rows go with their versions
+ * @param expiries the table whose rows are removed with their versions
  * @param garbage counts what is removed
  * @param flushed returns the flushed revision
- * @param maxHeapBytes the heap that the candidates of a batch may take, and as much for its
- *     removals and held keys
+ * @param maxHeapBytes the heap that the candidates of a batch may take, and also the heap for the
+ *     removals and held keys of a batch
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
- *     one is not its newest
+ *     version is not its newest version
  * @param temporary the keys that keep-versions does not retain once they are deleted
  */
 record PruneStep(
@@ -55,7 +55,7 @@ record PruneStep(
    */
 
   /**
-   * What is to be done with the keys of one range.
+   * The work to do on the keys of one range.
    *
    * @param upTo versions above this revision are ignored
    * @param isDry whether to only count
@@ -63,32 +63,37 @@ record PruneStep(
   record Task(KeyRange range, PruneRule rule, long upTo, Count count, boolean isDry) {}
 
   /**
-   * Which versions change {@link RangeProgress#retainedBytes}, by the revisions of their
-   * successors.
+   * Selects the versions that change {@link RangeProgress#retainedBytes}, by the revision at which
+   * each version was superseded.
    *
-   * @param countedTo those up to here are subtracted if they go
-   * @param above those above this and up to {@code upTo} are added if they stay
+   * @param countedTo versions that were superseded up to this revision are subtracted if they are
+   *     removed
+   * @param above versions that were superseded above this revision and up to {@code upTo} are added
+   *     if they are kept
    */
   record Count(long countedTo, long above, long upTo) {
     static final Count NONE = new Count(0, 0, 0);
   }
 
   /**
-   * What a call did.
+   * The result of evaluating some keys.
    *
-   * @param retainedBytes the change by its {@link Count}
-   * @param isHeldBack whether a version would have gone but for a snapshot
+   * @param retainedBytes the change of the retained bytes, according to the {@link Count}
+   * @param isHeldBack whether a version was kept only because of a snapshot
    */
   record Result(long retainedBytes, boolean isHeldBack) {}
 
-  /** Evaluates all of the sorted keys, and removes what may go. Lets flushes go first. */
+  /**
+   * Evaluates all of the sorted keys, and removes the versions that are no longer needed. Waiting
+   * flushes run between the steps.
+   */
   Result run(List<Key> sorted, Task task, PruneRun run) {
     return run(sorted, task, run, _ -> {});
   }
 
   /**
-   * Evaluates all of the sorted keys, removes what may go, and reports the keys that snapshots
-   * hold. Lets flushes go first.
+   * Evaluates all of the sorted keys, removes the versions that are no longer needed, and reports
+   * the keys that snapshots protect. Waiting flushes run between the steps.
    *
    * @param onHeld receives a key once for each version that stays only for a snapshot
    */
@@ -118,7 +123,10 @@ record PruneStep(
     return new Result(retainedBytes, isHeldBack);
   }
 
-  /** Raises the safe point for a plan. Returns whether no reader has come that it may disturb. */
+  /**
+   * Raises the safe point as a plan requires. Returns false if a reader has registered since the
+   * plan was made and might need versions that the plan removes.
+   */
   private boolean raise(KeyRange range, PrunePlan plan, long[] plannedWith) {
     SafePoints needed = SafePoints.NONE.raise(range, plan.safePoint);
     return LongStream.of(safePoint.raise(needed, flushed.getAsLong()).in(range))
@@ -143,7 +151,10 @@ record PruneStep(
    */
   record KeyPage(List<Key> keys, @Nullable KeyRange rest) {}
 
-  /** Returns the first keys of {@code range} that have flushed versions, as many as make a step. */
+  /**
+   * Returns the first keys of {@code range} that have flushed versions, as many as fit into one
+   * step.
+   */
   KeyPage firstKeys(KeyRange range) {
     List<Key> keys = new ArrayList<>();
     ScanOptions keysOnly = new ScanOptions(1, Long.MAX_VALUE, false, true);

@@ -7,7 +7,7 @@ import io.varve.model.history.Cutoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far prune has come in one range of the policy. A mutable copy of what {@link PruneIndex}
+ * The progress of prune in one range of the policy. A mutable copy of what {@link PruneIndex}
  * stores; not thread-safe.
  */
 final class RangeProgress {
@@ -20,7 +20,7 @@ final class RangeProgress {
   /** A scan that is not needed yet may read this many versions for each revision that has aged. */
   private static final int VERSIONS_PER_REVISION = 8;
 
-  /** Names the chunks of the range; never used again. */
+  /** The id under which the chunks of the range are stored. An id is never reused. */
   final long id;
 
   final KeyRange range;
@@ -34,19 +34,28 @@ final class RangeProgress {
   /** Bytes of the stored versions that were superseded up to {@link #position}. */
   long retainedBytes;
 
-  /** Whether a scan has counted {@link #retainedBytes}, or none had to. */
+  /**
+   * Whether {@link #retainedBytes} is accurate, because a scan has counted it or no scan was
+   * needed.
+   */
   boolean isMeasured;
 
-  /** The keep-versions with which the last chunks were evaluated; 0 before the first. */
+  /** The keep-versions with which the last chunks were evaluated; 0 before the first chunk. */
   int keepVersions;
 
-  /** Keys written up to here were not evaluated by the rule since they became old enough; or 0. */
+  /**
+   * The keys that were written up to this revision have not been evaluated by the rule since they
+   * became old enough. The value is 0 if there are no such keys.
+   */
   long unindexedTo;
 
   /** The cutoff by age of the last complete scan. */
   long scannedTo;
 
-  /** What was superseded up to here was removed whatever keep-versions is. */
+  /**
+   * The versions that were superseded up to this revision were removed, regardless of
+   * keep-versions.
+   */
   long removedTo;
 
   @Nullable Scan scan;
@@ -56,12 +65,12 @@ final class RangeProgress {
    *
    * @param rest the keys that are left
    * @param cutoff the lowest cutoff that it has applied
-   * @param countTo the position when it began
-   * @param bytes what it has counted, less the retained bytes when it began
+   * @param countTo the position when the scan began
+   * @param bytes the bytes that the scan has counted, minus the retained bytes when the scan began
    */
   record Scan(KeyRange rest, Cutoff cutoff, long countTo, long bytes) {}
 
-  /** Creates the progress of a range that has no chunks for what is {@code flushed}. */
+  /** Creates the progress of a range that has no chunks for the revisions up to {@code flushed}. */
   RangeProgress(long id, KeyRange range, long flushed) {
     this.id = id;
     this.range = range;
@@ -70,7 +79,10 @@ final class RangeProgress {
     this.isMeasured = flushed == 0;
   }
 
-  /** Notes the keep-versions in force. A lower one lets go what earlier chunks have left. */
+  /**
+   * Records the keep-versions in force. If the value is lower than before, the keys of earlier
+   * chunks are evaluated again, because more of their versions may now be removed.
+   */
   void useKeepVersions(int now) {
     if (now < keepVersions) {
       evaluateAgain();
@@ -78,7 +90,7 @@ final class RangeProgress {
     keepVersions = now;
   }
 
-  /** Lets a scan evaluate the keys whose chunks are gone. */
+  /** Schedules a scan to evaluate the keys whose chunks have already been deleted. */
   void evaluateAgain() {
     unindexedTo = Math.max(unindexedTo, position);
     scannedTo = 0;
@@ -98,7 +110,10 @@ final class RangeProgress {
     retainedBytes = Math.max(0, retainedBytes + bytes);
   }
 
-  /** Returns the scan that is under way or due, or null. {@code versions}: those of the store. */
+  /**
+   * Returns the scan that is under way or due, or null. {@code versions} is the number of versions
+   * in the store.
+   */
   @Nullable Scan scanFor(Cutoff cutoff, long versions) {
     long aged = cutoff.byAge() - scannedTo;
     boolean isCheap =

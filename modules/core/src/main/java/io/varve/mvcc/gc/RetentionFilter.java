@@ -4,7 +4,8 @@ import io.varve.model.history.Cutoff;
 import java.util.Arrays;
 
 /**
- * Decides which versions of one key go, as they are passed to it, newest first. Not thread-safe.
+ * Decides which versions of one key are removed. The versions are passed to the filter newest
+ * first. Not thread-safe.
  */
 public final class RetentionFilter {
   /*
@@ -41,7 +42,7 @@ public final class RetentionFilter {
     this.snapshots = snapshots;
   }
 
-  /** Returns a filter that continues where this one is, with other snapshots. */
+  /** Returns a filter that continues from the state of this filter, with other snapshots. */
   RetentionFilter continueWith(long[] others) {
     RetentionFilter copy = new RetentionFilter(rule, others);
     copy.seen = seen;
@@ -53,21 +54,27 @@ public final class RetentionFilter {
     return copy;
   }
 
-  /** Notes that the key has no newer version than the tombstone that is passed first. */
+  /**
+   * Records that the first version passed to this filter is a tombstone, and is the newest version
+   * of the key.
+   */
   void deletedAt(long revision) {
     tombstone = revision;
   }
 
-  /** Whether versions above the cutoff may be left out from here on. */
+  /**
+   * Whether the filter has seen as many versions as keep-versions retains, so that the caller may
+   * skip further versions above the cutoff.
+   */
   boolean isPastKeepVersions() {
     return seen >= rule.keepVersions();
   }
 
   /**
-   * Takes the next older version, and returns whether it goes.
+   * Takes the next older version, and returns whether that version is removed.
    *
-   * @param renewed the revision that it renews, or 0
-   * @param isTemporary whether it has an expiry or a lease
+   * @param renewed the revision that the version renews, or 0
+   * @param isTemporary whether the version has an expiry or a lease
    */
   public boolean drops(long revision, long renewed, boolean isTemporary) {
     wasTemporary |= seen == 1 && isTemporary;
@@ -107,22 +114,28 @@ public final class RetentionFilter {
     return tombstone;
   }
 
-  /** After the oldest version: whether the tombstone of {@link #deletedAt} goes too. */
+  /**
+   * Returns whether the tombstone of {@link #deletedAt} is removed too. Must be called after the
+   * oldest version was passed.
+   */
   boolean dropsTombstone() {
     return isBuried() && kept == 1;
   }
 
-  /** The revision of the version that was passed last: the successor of the next one. */
+  /**
+   * The revision of the version that was passed last, which is the version that superseded the next
+   * version.
+   */
   long successor() {
     return successor;
   }
 
-  /** A snapshot without which the version that was passed last would have gone, or 0. */
+  /** A snapshot that is the only reason why the last passed version is kept, or 0. */
   long heldBy() {
     return heldBy;
   }
 
-  /** The smallest revision that reads exactly after what this filter has dropped. */
+  /** The smallest revision at which reads are still correct after the removals of this filter. */
   public long safePoint() {
     return safePoint;
   }

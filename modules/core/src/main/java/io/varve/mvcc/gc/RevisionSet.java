@@ -6,13 +6,14 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Marks revisions from a first one on, in a bounded heap: if there are too many, it gives up the
- * highest. Revisions outside what it covers count as marked. Not thread-safe.
+ * A set of marked revisions, from a first revision on, with a bounded heap size. If the set grows
+ * too large, it stops covering the highest revisions. Revisions that the set does not cover count
+ * as marked. Not thread-safe.
  */
 final class RevisionSet implements TimeIndex.RevisionFilter {
   static final int PAGE_REVISIONS = 1024;
 
-  /** Bitmaps by the first revision of each; only those with a mark. */
+  /** The bitmaps that contain at least one mark, by the first revision of each bitmap. */
   private final NavigableMap<Long, BitSet> pages = new TreeMap<>();
 
   private final int maxPages;
@@ -25,7 +26,7 @@ final class RevisionSet implements TimeIndex.RevisionFilter {
     this.maxPages = maxPages;
   }
 
-  /** The first revision above those that it covers. */
+  /** The first revision above the revisions that this set covers. */
   long below() {
     return below;
   }

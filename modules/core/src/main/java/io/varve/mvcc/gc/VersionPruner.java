@@ -38,10 +38,16 @@ final class VersionPruner {
   /** Heap that a candidate takes beside the bytes of its key. */
   private static final int OVERHEAD_BYTES = 112;
 
-  /** No flush can run while the chunks of a batch are read. */
+  /**
+   * The maximum number of keys read for one batch. The number is limited because no flush can run
+   * while the chunks of a batch are read.
+   */
   private static final int MAX_KEYS_READ = 2_000_000;
 
-  /** Bounds the same wait by bytes, for a few long keys that many chunks name. */
+  /**
+   * The maximum bytes of keys read for one batch. This limit bounds the delay of a flush if many
+   * chunks name the same few long keys.
+   */
   private static final long MAX_KEY_BYTES_READ = 256 << 20;
 
   private final StorageService storage;
@@ -68,7 +74,7 @@ final class VersionPruner {
         .reduce(step.flushed().getAsLong(), Math::min);
   }
 
-  /** Removes what the rules let go. Returns false if the time ran out. */
+  /** Removes the versions that the rules no longer keep. Returns false if the time ran out. */
   boolean prune(RangeMap<PruneRule> rules, PruneRun run) {
     long flushed = step.flushed().getAsLong();
     List<RangeProgress> ranges = index.align(rules, flushed);
@@ -188,7 +194,7 @@ final class VersionPruner {
       return true;
     }
 
-    /** Evaluates the next keys of a scan, if one is due. Returns whether there may be more. */
+    /** Evaluates the next keys of a scan, if a scan is due. Returns whether there may be more. */
     boolean nextScanPage(long versions) {
       RangeProgress progress = progress();
       RangeProgress.Scan scan = progress == null ? null : progress.scanFor(rule.cutoff(), versions);

@@ -54,7 +54,7 @@ final class CacheStripe {
 
   private static final int WORD_BYTES = 8;
 
-  /** The expected least size of a record, which determines the size of the table. */
+  /** The expected minimum size of a record, which determines the size of the table. */
   private static final int BYTES_PER_BUCKET = 128;
 
   private final int segmentBytes;
@@ -70,7 +70,7 @@ final class CacheStripe {
   @GuardedBy("this")
   private final int[] used;
 
-  /** The segment that is being filled; the one after it is the oldest. */
+  /** The segment that is being filled. The segment after it is the oldest segment. */
   @GuardedBy("this")
   private int current;
 
@@ -119,7 +119,10 @@ final class CacheStripe {
     return new ReadCache.Cached(revision, value);
   }
 
-  /** Replaces the record of a key; only removes the old one if the new one is too large. */
+  /**
+   * Replaces the record of a key. If the new record is too large, this method only removes the old
+   * record.
+   */
   synchronized void put(Key key, int hash, long revision, @Nullable Value value) {
     int size = sizeOf(key, value);
     int position = find(key, hash);
@@ -143,7 +146,10 @@ final class CacheStripe {
         ByteBuffer.wrap(segment, at + HEADER_BYTES + key.length(), valueLength), value);
   }
 
-  /** Bytes of a record, or -1 if it is too large to cache: a swept segment is half free. */
+  /**
+   * Returns the bytes of a record, or -1 if the record is too large to cache. The limit is half a
+   * segment, because a sweep frees at least that much.
+   */
   private int sizeOf(Key key, @Nullable Value value) {
     long bytes = (long) HEADER_BYTES + key.length() + VersionValueCodec.size(value);
     long rounded = (bytes + WORD_BYTES - 1) & -WORD_BYTES;
@@ -200,7 +206,7 @@ final class CacheStripe {
     segment[at + STATE] = DEAD;
   }
 
-  /** Replaces the link to {@code position} with one to {@code next}. */
+  /** Replaces the link to {@code position} with a link to {@code next}. */
   @GuardedBy("this")
   private void relink(int position, int next) {
     int bucket = bucket((int) INT.get(segment(position), offset(position) + HASH));
@@ -246,8 +252,8 @@ final class CacheStripe {
   }
 
   /**
-   * Moves the records that were read to the front of a segment and drops the others. Returns the
-   * bytes that are still used.
+   * Moves the records that were read to the front of a segment and drops the other records. Returns
+   * the bytes that are still used.
    */
   @GuardedBy("this")
   private int sweep(int number) {

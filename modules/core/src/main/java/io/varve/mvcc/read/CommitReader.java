@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the commits that survive any crash, in order: from the memtables while they are there, else
- * from the log. Thread-safe.
+ * Reads the durable commits in order: from the memtables while the commits are still there, and
+ * otherwise from the log. Thread-safe.
  */
 public final class CommitReader {
   private final MemTables memTables;
@@ -58,7 +58,7 @@ public final class CommitReader {
    * Consecutive commits.
    *
    * @param commits the commits, oldest first
-   * @param upTo every commit up to this revision is among them or came before them
+   * @param upTo every commit up to this revision is in this batch or precedes this batch
    */
   public record Batch(List<Commit> commits, long upTo) {}
 
@@ -73,16 +73,17 @@ public final class CommitReader {
   }
 
   /**
-   * Withholds the commits up to {@code revision}, which were trimmed for an erasure, also from
-   * readers that would still find them in the heap or in an open file.
+   * Withholds the commits up to {@code revision}, which were trimmed for an erasure. The commits
+   * are withheld even from readers that could still find them in the heap or in an open file.
    */
   public void withhold(long revision) {
     erasedTo = revision;
   }
 
   /**
-   * Calls {@code listener} whenever {@link #newest} may have risen, on a thread that commits: it
-   * must return at once. There is one listener; a later one replaces it.
+   * Registers {@code listener}, which is called whenever {@link #newest} may have risen. The
+   * listener must return at once, because it runs on a committing thread. There is only one
+   * listener, so a later call replaces the earlier listener.
    */
   public void onAdvance(Runnable listener) {
     watermarks.onSettled(listener);
@@ -90,7 +91,7 @@ public final class CommitReader {
 
   /**
    * Returns a reader of the commits after {@code revision}. Throws REVISION_PRUNED if some of them
-   * were trimmed from the log, REVISION_LOST if a crash took the revision back, and
+   * were trimmed from the log, REVISION_LOST if a crash has lost the revision, and
    * REVISION_IN_FUTURE.
    */
   public Reader after(Revision revision) {
@@ -112,12 +113,12 @@ public final class CommitReader {
   }
 
   /**
-   * Rebuilds from the stored versions what the commits above {@code after} did to {@code range}, up
-   * to {@link #base} at least. These commits have only the writes to that range, in the order of
-   * their keys, and no label or transaction id. Scans the range.
+   * Rebuilds, from the stored versions, the changes that the commits above {@code after} made to
+   * {@code range}, up to {@link #base} at least. These commits have only the writes to that range,
+   * in the order of their keys, and no label or transaction id. Scans the range.
    *
    * @param maxBytes the heap that the commits may take; with 0, the range must be unchanged
-   * @return null if the commits exceed that, or if prune may have removed one of their writes
+   * @return null if the commits exceed that limit, or if prune may have removed one of their writes
    */
   public @Nullable Batch fromHistory(KeyRange range, long after, long maxBytes) {
     long base = base();
@@ -128,9 +129,9 @@ public final class CommitReader {
 
   /**
    * Returns the commit of {@code revision} with at most {@code maxWrites} of its writes to keys in
-   * {@code shown}. If it changed no such key, only its time is returned, unless {@code shown} has
-   * all keys. Throws REVISION_PRUNED if the commit was trimmed from the log, and NOT_FOUND if the
-   * revision is not that of a commit: a change of something other than keys has a revision too.
+   * {@code shown}. If the commit changed no such key, only its time is returned, unless {@code
+   * shown} has all keys. Throws REVISION_PRUNED if the commit was trimmed from the log, and
+   * NOT_FOUND if the revision belongs to a change of metadata and not to a commit.
    */
   public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
     snapshots.requireReached(revision);
@@ -142,9 +143,11 @@ public final class CommitReader {
   }
 
   /**
-   * Returns what is left of a commit without the log: its time and its attribution. Returns null if
-   * it has no attribution, and unless {@code shown} has all keys, or {@code key} is among them and
-   * has a version of this commit. Throws REVISION_IN_FUTURE and REVISION_LOST.
+   * Returns the time and the attribution of a commit, which remain after the commit was trimmed
+   * from the log. Returns null if the commit has no attribution. Also returns null if the caller
+   * may not see the commit. The caller may see the commit if {@code shown} contains all keys, or if
+   * {@code shown} contains {@code key} and the commit wrote a version of that key. Throws
+   * REVISION_IN_FUTURE and REVISION_LOST.
    */
   public @Nullable CommitRecord trimmed(Revision revision, KeyRanges shown, @Nullable Key key) {
     snapshots.requireReached(revision);
@@ -163,9 +166,9 @@ public final class CommitReader {
   }
 
   /**
-   * Returns the keys of {@code among} that the commit of {@code revision} may have changed: those
-   * that its log record names, or all if that was trimmed. Throws NOT_FOUND, REVISION_IN_FUTURE and
-   * REVISION_LOST as {@link #commit} does.
+   * Returns the keys of {@code among} that the commit of {@code revision} may have changed. These
+   * are the keys that the log record names, or all keys of {@code among} if the record was trimmed.
+   * Throws NOT_FOUND, REVISION_IN_FUTURE and REVISION_LOST as {@link #commit} does.
    */
   public KeyRanges keysOf(Revision revision, KeyRanges among) {
     try {
@@ -228,7 +231,7 @@ public final class CommitReader {
     return commit;
   }
 
-  /** Keeps the log after {@code revision} for a later reader. */
+  /** Prevents the log after {@code revision} from being trimmed, for a later reader. */
   public LogPins.Pin pin(Revision revision) {
     return pins.pin(revision.value());
   }
@@ -276,9 +279,9 @@ public final class CommitReader {
     }
 
     /**
-     * Returns the commits that follow, or none if there are none yet. Stops once they take {@code
-     * maxBytes} of heap, so the first commit is always included. Throws REVISION_PRUNED if they
-     * were trimmed from the log meanwhile.
+     * Returns the commits that follow, or an empty batch if there are no new commits. The batch
+     * ends once its commits take {@code maxBytes} of heap, but always includes the first commit.
+     * Throws REVISION_PRUNED if the commits were trimmed from the log meanwhile.
      */
     public Batch next(long maxBytes) {
       if (after < erasedTo) {

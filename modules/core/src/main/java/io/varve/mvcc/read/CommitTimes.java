@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps revisions to commit times and back, from the memtables or else from the time index. */
 public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex index) {
-  /** Returns when {@code revision} was committed; if all its versions are pruned, maybe later. */
+  /**
+   * Returns when {@code revision} was committed. If all versions of that commit are pruned, the
+   * result may be a later time.
+   */
   public Instant timeOf(long revision) {
     LogRecord recent = memTables.find(revision);
     return Instant.ofEpochMilli(recent == null ? index.timeOf(revision) : recent.timeMs());
@@ -43,7 +46,7 @@ public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex 
     return index.lastRevisionAt(timeMs);
   }
 
-  /** Whether {@link #lastRevisionAt} may pass over commits whose versions are all pruned. */
+  /** Whether {@link #lastRevisionAt} may skip commits whose versions are all pruned. */
   boolean isThinned(Instant time) {
     return time.getEpochSecond() <= index.thinnedTo();
   }

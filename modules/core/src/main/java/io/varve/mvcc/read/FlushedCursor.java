@@ -28,10 +28,10 @@ public final class FlushedCursor {
   private final byte[] from;
   private final byte @Nullable [] to;
 
-  /** The row that the iterator is on, upwards; null past the last. */
+  /** The row that the iterator is on during an ascending scan; null after the last row. */
   private byte @Nullable [] row;
 
-  /** How many keys in a row were left by a seek. */
+  /** The number of consecutive keys whose remaining versions were skipped with a seek. */
   private int seeksInARow;
 
   private @Nullable Key key;
@@ -93,7 +93,7 @@ public final class FlushedCursor {
     }
   }
 
-  /** Reads the key of the row that the iterator is on: a copy out of the engine, made once. */
+  /** Reads the key of the current row. The key is copied out of the engine only once. */
   private void load() {
     row = rows.valid() ? rows.key() : null;
   }
@@ -112,8 +112,9 @@ public final class FlushedCursor {
   }
 
   /**
-   * Moves up to the first row of another key than that of {@code taken}. Neighbors tend to have
-   * similar histories, so after two keys that needed a seek, the next ones get a single step.
+   * Moves up to the first row that belongs to a different key than {@code taken}. Neighboring keys
+   * tend to have similar histories, so after two keys have needed a seek, the cursor tries only a
+   * single step before it seeks for the next keys.
    */
   private void skipVersionsOf(byte[] taken) {
     int steps = seeksInARow % KEYS_BEFORE_RETRY < 2 ? STEPS_BEFORE_SEEK : 1;
@@ -131,8 +132,8 @@ public final class FlushedCursor {
   }
 
   /**
-   * Moves down to the next key. Its rows come oldest first on the way down, so the one to take is
-   * the last that fits.
+   * Moves down to the next key. In this direction the rows of a key come oldest first, so the
+   * version to take is the last row that the snapshot can see.
    */
   private void previousKey() {
     while (inRange()) {

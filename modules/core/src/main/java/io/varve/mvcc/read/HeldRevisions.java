@@ -20,7 +20,7 @@ public record HeldRevisions(List<Held> all) {
         .toArray();
   }
 
-  /** Returns the revisions of both. */
+  /** Returns the union of the two sets of revisions. */
   public HeldRevisions plus(HeldRevisions others) {
     return new HeldRevisions(Stream.concat(all.stream(), others.all.stream()).toList());
   }

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds from the stored versions what the commits that have left the log did to a range. Used
- * once, by one thread.
+ * Rebuilds, from the stored versions, the changes that commits made to a range, after those commits
+ * were trimmed from the log. Used once, by one thread.
  */
 final class HistoryReplay {
   /*
@@ -52,7 +52,10 @@ final class HistoryReplay {
     this.bytesLeft = maxBytes;
   }
 
-  /** Returns all changes up to {@code base} at least; null if they are too large or not certain. */
+  /**
+   * Returns all changes up to {@code base} at least; returns null if the changes are too large or
+   * may be incomplete.
+   */
   CommitReader.@Nullable Batch readUpTo(long base) {
     long upTo = Math.max(base, safePoint());
     try (Snapshot end = snapshots.at(new Revision(upTo))) {

@@ -31,14 +31,19 @@ public final class KeyCounter {
 
   private static final long SLICE_MS = TICK.toMillis() / 10;
 
-  /** After a pass, the counter pauses for so many times the work of that pass. */
+  /**
+   * After a pass, the counter pauses for the duration of the pass's work multiplied by this factor.
+   */
   private static final int PAUSE_FACTOR = 40;
 
   private static final long PAUSE_AFTER_FAILURE_MS = Duration.ofMinutes(1).toMillis();
   private static final int SMALL_STORE_VERSIONS = 5_000;
   private static final long SMALL_STORE_BYTES = 4 << 20;
 
-  /** Bounds the count of a store that only seems small, since its versions are estimated. */
+  /**
+   * The maximum steps for counting a small store at once. The limit is needed because the number of
+   * versions is an estimate, so a store may only seem small.
+   */
   private static final int SMALL_STORE_STEPS = 10;
 
   private static final ScanOptions KEYS = new ScanOptions(1, Long.MAX_VALUE, false, true);
@@ -78,8 +83,8 @@ public final class KeyCounter {
   }
 
   /**
-   * Returns the last result. If {@code status} is that of a store with a few thousand versions at
-   * most, and the store has changed, it is counted first, which takes milliseconds.
+   * Returns the last result. If {@code status} shows a store with at most a few thousand versions,
+   * and the store has changed, this method first counts the keys, which takes milliseconds.
    */
   public Result refreshIfSmall(StoreStatus status) {
     long versions = status.engine().estimatedVersions() + status.unflushed().versions();
@@ -143,7 +148,7 @@ public final class KeyCounter {
     pausedUntilMs = clock.millis() + ms;
   }
 
-  /** One count of all keys. It holds nothing of the store between its steps. */
+  /** One count of all keys. A pass holds no resources of the store between its steps. */
   private final class Pass implements VersionScan.Visitor {
     private final long revision = visible.getAsLong();
     private final long timeMs = clock.millis();
@@ -151,7 +156,7 @@ public final class KeyCounter {
     private long keys;
     private long workMs;
 
-    /** Counts the next keys, and returns whether they were the last. */
+    /** Counts the next keys, and returns whether the count is complete. */
     boolean step() {
       long started = clock.millis();
       long before = keys;

@@ -33,7 +33,10 @@ public final class LatestVersionCheck implements AutoCloseable {
     this.rows = rows;
   }
 
-  /** Whether the snapshot has a later version of the key than the one that expires, or none. */
+  /**
+   * Whether the expiring version is no longer the newest version of its key in the snapshot,
+   * because the key has a later version or no version.
+   */
   public boolean isReplaced(Expiry expiry) {
     long revision = expiry.revision().value();
     if (revision > snapshot) {

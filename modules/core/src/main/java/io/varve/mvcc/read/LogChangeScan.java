@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Finds the keys of a range that have changed since a revision, in the log or by a scan.
  * Thread-safe.
  *
- * <p>Reading the log costs as much as was written since, except for what {@link FlushedPrefixes}
- * rules out. A scan costs as much as the range has keys. Neither cost is known in advance, so the
- * two take turns, and the first to finish gives the result.
+ * <p>The cost of reading the log is proportional to the data written since the revision, except for
+ * the records that {@link FlushedPrefixes} rules out. The cost of a scan is proportional to the
+ * number of keys in the range. Because neither cost is known in advance, the two methods take
+ * turns, and the method that finishes first gives the result.
  */
 record LogChangeScan(CommitLog log, VersionReader reader) {
   /** Approximate bytes of records that are read before the scan begins. */
@@ -69,10 +70,13 @@ record LogChangeScan(CommitLog log, VersionReader reader) {
     private final ScanOptions options;
     private final long snapshot;
 
-    /** The keys of one page and one more, each with the revision of its last write. */
+    /** The keys of one page and one more key, each with the revision of its last write. */
     private final NavigableMap<Key, Long> keys;
 
-    /** False once the records cannot tell: they are trimmed, or one has deleted a range. */
+    /**
+     * Becomes false once the log cannot answer the question, because needed records are trimmed or
+     * a record has deleted a range.
+     */
     private boolean isUsable;
 
     /** The records above this revision were read from the memtables. */

@@ -6,8 +6,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps parts of the log that a reader still needs from being trimmed for their age or size. A pin
- * lasts for an hour at most. A prune on request and one on a full disk ignore it. Thread-safe.
+ * Keeps parts of the log that a reader still needs from being trimmed because of their age or size.
+ * A pin lasts for an hour at most. A requested prune, and a prune on a full disk, ignore all pins.
+ * Thread-safe.
  */
 public final class LogPins {
   private static final long MAX_MS = Duration.ofHours(1).toMillis();

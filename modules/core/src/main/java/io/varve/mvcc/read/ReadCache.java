@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest flushed version of keys that were read or flushed lately, absences included.
- * Thread-safe.
+ * Caches the newest flushed version of keys that were read or flushed recently. The cache also
+ * remembers that a key does not exist. Thread-safe.
  */
 public final class ReadCache {
   /*
@@ -29,7 +29,7 @@ public final class ReadCache {
   private final CacheStripe[] stripes;
 
   /**
-   * What is cached for a key.
+   * The cached state of a key.
    *
    * @param revision of the newest flushed version, or 0 where the key has none
    * @param value its value, or null where the key is deleted or has no version
@@ -39,8 +39,8 @@ public final class ReadCache {
   }
 
   /**
-   * Takes up to {@code maxBytes} of heap, as it fills. A version whose key and value take more than
-   * half a segment, 128 KiB in a cache of a megabyte or more, is not held.
+   * Creates a cache that grows to at most {@code maxBytes} of heap. A version is not cached if its
+   * key and value take more than half a segment, which is 128 KiB in a cache of a megabyte or more.
    */
   public ReadCache(long maxBytes) {
     long most = maxBytes / ((long) MAX_SEGMENT_BYTES * MIN_SEGMENTS);
@@ -74,7 +74,9 @@ public final class ReadCache {
     return stripe(hash).get(key, hash, maxBytes);
   }
 
-  /** Caches what a reader found, unless a flush has touched the key since {@code stamp}. */
+  /**
+   * Caches the version that a reader found, unless a flush has touched the key since {@code stamp}.
+   */
   void fill(Key key, int stamp, Cached found) {
     int hash = hash(key);
     CacheStripe stripe = stripe(hash);
@@ -85,7 +87,7 @@ public final class ReadCache {
     }
   }
 
-  /** Caches what a flush has just ingested. */
+  /** Caches the version that a flush has just ingested. */
   public void replace(Key key, long revision, @Nullable Value value) {
     int hash = hash(key);
     CacheStripe stripe = stripe(hash);
@@ -119,7 +121,10 @@ public final class ReadCache {
     return hash & (STAMPS - 1);
   }
 
-  /** Selects the stripe by the upper bits: a stripe finds its bucket by the lower ones. */
+  /**
+   * Selects the stripe by the upper bits of the hash, because a stripe selects its bucket by the
+   * lower bits.
+   */
   private CacheStripe stripe(int hash) {
     return stripes[(hash >>> 26) & (stripes.length - 1)];
   }

@@ -39,10 +39,13 @@ final class RecentDeletes {
   /** The span to be scanned next, or null. */
   private final AtomicReference<@Nullable Span> waiting = new AtomicReference<>();
 
-  /** The last range that was scanned to its end. A hint: any thread may have set it. */
+  /**
+   * The last range that was scanned to its end. The value is only a hint, because any thread may
+   * have set it.
+   */
   private volatile @Nullable KeyRange lastScanned;
 
-  /** {@code deletes}: the number of deletes after which a span is scanned. */
+  /** Creates a tracker. {@code deletes} is the number of deletes after which a span is scanned. */
   RecentDeletes(
       TombstoneRunCache runs,
       VersionScan scan,
@@ -101,8 +104,8 @@ final class RecentDeletes {
   }
 
   /**
-   * Scans the waiting span, if all of its deletes are visible. Never throws: an error there shows
-   * when a client reads.
+   * Scans the waiting span, if all of its deletes are visible. Never throws, because an error in
+   * that span is reported when a client reads the span.
    */
   void scanPending() {
     Span span = waiting.get();
@@ -120,7 +123,9 @@ final class RecentDeletes {
     }
   }
 
-  /** Extends a range up to the one scanned before, if no live key lies between them. */
+  /**
+   * Extends a range up to the previously scanned range, if no live key lies between the two ranges.
+   */
   private KeyRange joined(KeyRange range, long snapshot) {
     KeyRange before = lastScanned;
     if (before == null || before.end() == null || range.start() == null) {

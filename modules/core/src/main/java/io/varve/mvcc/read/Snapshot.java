@@ -22,20 +22,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of the store at one revision. Its versions stay readable until it is closed, so it must be
- * closed. Thread-safe.
+ * A view of the store at one revision. The versions of that revision stay readable until the
+ * snapshot is closed, so every snapshot must be closed. Thread-safe.
  *
- * <p>It reads the ranges that were not pruned at its revision when it was opened. A read of other
- * keys throws {@code REVISION_PRUNED}, except that of a kept version with exactly this revision.
+ * <p>A snapshot can read the ranges that were not pruned at its revision when the snapshot was
+ * opened. A read of any other key throws {@code REVISION_PRUNED}, unless the key has a retained
+ * version with exactly the revision of the snapshot.
  *
- * <p>It shows what is stored, expired or not, unless it has a read time: see {@link #asOf}.
+ * <p>A snapshot shows all stored keys, including expired keys, unless the snapshot has a read time;
+ * see {@link #asOf}.
  */
 public final class Snapshot implements AutoCloseable {
   private final SnapshotRegistry.Lease lease;
   private final SnapshotManager snapshots;
   private final ExpiryFilter filter;
 
-  /** Null unless it was opened by time; it may then stand for a later revision than its own. */
+  /**
+   * The time by which this snapshot was opened, or null if it was opened by revision. A snapshot
+   * that was opened by time may represent a later revision than its own.
+   */
   private final @Nullable Instant time;
 
   Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots, @Nullable Instant time) {
@@ -54,8 +59,8 @@ public final class Snapshot implements AutoCloseable {
   }
 
   /**
-   * Returns this snapshot without the keys that have expired at {@code timeMs}; with all keys for
-   * {@link Value#NEVER}. Closing either snapshot closes both.
+   * Returns this snapshot without the keys that have expired at {@code timeMs}. For {@link
+   * Value#NEVER}, the result shows all keys. Closing either snapshot closes both.
    */
   public Snapshot asOf(long timeMs) {
     return new Snapshot(
@@ -75,7 +80,10 @@ public final class Snapshot implements AutoCloseable {
     return filter.timeMs();
   }
 
-  /** When its revision was committed, in ms since 1970; maybe later if it is pruned. */
+  /**
+   * When the revision of this snapshot was committed, in ms since 1970. The result may be a later
+   * time if the revision is pruned.
+   */
   public long commitTimeMs() {
     return read(() -> snapshots.times().timeOf(lease.revision())).toEpochMilli();
   }
@@ -85,14 +93,14 @@ public final class Snapshot implements AutoCloseable {
   }
 
   /**
-   * Opens the state before the record of this revision, which the caller must close. The revision
-   * must not be 0.
+   * Opens a snapshot of the state just before the revision of this snapshot, which must not be 0.
+   * The caller must close the result.
    */
   public Snapshot previous() {
     return snapshots.before(lease.revision());
   }
 
-  /** The keys that can be read: those that are not pruned at this revision. */
+  /** The keys that can be read, which are the keys that are not pruned at this revision. */
   public KeyRanges exactKeys() {
     return lease.exactKeys();
   }
@@ -106,7 +114,10 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
-  /** Words the refusal of a pruned revision by time, if a time was asked for. */
+  /**
+   * Rewrites the error for a pruned revision in terms of times, if this snapshot was requested by
+   * time.
+   */
   private StoreException asRequested(StoreException pruned) {
     return time != null && pruned.context().get("oldestRevision") instanceof Long oldest
         ? HistoryErrors.timePruned(
@@ -114,7 +125,9 @@ public final class Snapshot implements AutoCloseable {
         : pruned;
   }
 
-  /** Throws {@code MALFORMED_REQUEST} if it was opened by a time before the first commit. */
+  /**
+   * Throws {@code MALFORMED_REQUEST} if this snapshot was opened by a time before the first commit.
+   */
   public void requireRevertTarget() {
     if (time != null && lease.revision() == 0) {
       throw HistoryErrors.revertBeforeFirstCommit(time, read(snapshots.times()::first));
@@ -122,7 +135,8 @@ public final class Snapshot implements AutoCloseable {
   }
 
   /**
-   * Returns this snapshot. Throws {@code REVISION_PRUNED}, and is closed, if no range can be read.
+   * Returns this snapshot. If no range can be read, closes this snapshot and throws {@code
+   * REVISION_PRUNED}.
    */
   public Snapshot requireAnyExact() {
     try {
@@ -165,15 +179,18 @@ public final class Snapshot implements AutoCloseable {
   }
 
   /**
-   * Returns what a commit must write so that only the expiry of {@code key} changes, or null if
-   * there is no such key. For a large value that is a {@linkplain Value#renewal renewal}, so the
-   * commit must conflict with every write of the key after this snapshot.
+   * Returns the value that a commit must write so that only the expiry of {@code key} changes, or
+   * null if there is no such key. For a large value, the result is a {@linkplain Value#renewal
+   * renewal}, so the commit must conflict with every write of the key after this snapshot.
    */
   public @Nullable Value renew(Key key, long expiresAtMs) {
     return read(() -> snapshots.renew(key, lease.revision(), filter, expiresAtMs));
   }
 
-  /** Returns {@code written} as a read sees it: resolved, if it came from {@link #renew}. */
+  /**
+   * Returns {@code written} as a read sees it. A renewal that came from {@link #renew} is resolved
+   * to its value.
+   */
   public Value resolve(Key key, Value written) {
     return read(() -> snapshots.reader().renewals().resolve(key, written));
   }
@@ -205,9 +222,9 @@ public final class Snapshot implements AutoCloseable {
    * The next keys of {@code range} that were put or deleted after {@code since}. Throws
    * REVISION_PRUNED, REVISION_LOST and REVISION_IN_FUTURE as a read at {@code since} does.
    *
-   * <p>A tombstone stays while a version under it is readable, so no key that existed at {@code
-   * since} is missed. A key that was both created and deleted later may be, once it is pruned. A
-   * put that has expired is shown as a delete.
+   * <p>No key that existed at {@code since} is missed, because a tombstone is kept while an older
+   * version of its key is readable. A key that was both created and deleted after {@code since} may
+   * be missed once it is pruned. A put that has expired is shown as a delete.
    */
   public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
     snapshots.requireReached(since);
@@ -245,8 +262,8 @@ public final class Snapshot implements AutoCloseable {
   }
 
   /**
-   * Returns an empty timeline of {@code range}, for use while this snapshot is open. It stops after
-   * the step that reaches {@code maxVersions}.
+   * Returns an empty timeline of {@code range}, for use while this snapshot is open. The timeline
+   * stops after the step that reaches {@code maxVersions}.
    */
   public Timeline timeline(KeyRange range, long maxVersions) {
     return new Timeline(snapshots, range, lease.revision(), maxVersions);

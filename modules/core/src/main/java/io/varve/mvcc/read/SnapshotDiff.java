@@ -16,14 +16,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what is stored in two open snapshots, expired or not: an expiry changes a state only
- * once its delete is committed. Thread-safe.
+ * Compares the stored keys of two open snapshots, including expired keys. An expiry counts as a
+ * difference only once the delete of the key is committed. Thread-safe.
  */
 public final class SnapshotDiff {
   private final Snapshot from;
   private final Snapshot to;
 
-  /** Compares two snapshots. No key differs unless {@code from} is the earlier one. */
+  /**
+   * Compares two snapshots. The comparison finds no differences unless {@code from} is the earlier
+   * snapshot.
+   */
   public SnapshotDiff(Snapshot from, Snapshot to) {
     this.from = from.asOf(Value.NEVER);
     this.to = to.asOf(Value.NEVER);
@@ -39,7 +42,7 @@ public final class SnapshotDiff {
 
   /**
    * Compares the first {@code limit} keys of {@code range} that were written in between, and stops
-   * early once it has read {@code maxBytes}. Throws REVISION_PRUNED unless the range is exact in
+   * early once it has read {@code maxBytes}. Throws REVISION_PRUNED unless the range can be read in
    * both snapshots.
    */
   public DiffPage page(KeyRange range, int limit, long maxBytes) {

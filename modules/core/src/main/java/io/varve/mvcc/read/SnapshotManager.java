@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens snapshots, and refuses revisions and times that cannot be read. Thread-safe. */
 public final class SnapshotManager {
-  /** How far the clock of a client, or of another node, may be ahead of this one. */
+  /** How far the clock of a client, or of another node, may be ahead of the clock of this node. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
   private final SnapshotRegistry registry;
@@ -162,7 +162,8 @@ public final class SnapshotManager {
   }
 
   /**
-   * Opens the state before a revision. Revisions that a crash or a restore took back do not count.
+   * Opens the state before a revision. Revisions that were lost in a crash or discarded by a
+   * restore are skipped.
    */
   Snapshot before(long revision) {
     long previous = revision - 1;
@@ -177,7 +178,9 @@ public final class SnapshotManager {
     return registry.register(revision.value());
   }
 
-  /** Refuses a revision that a crash took back, and one above the newest visible one. */
+  /**
+   * Refuses a revision that was lost in a crash, and a revision above the newest visible revision.
+   */
   void requireReached(Revision revision) {
     state.requireNotClosed();
     lost.require(revision);
@@ -205,7 +208,10 @@ public final class SnapshotManager {
     return new Snapshot(registry.tryRegister(revision, mayShare), this, time);
   }
 
-  /** Refuses a time after both the clock and the newest commit, which may be ahead of the clock. */
+  /**
+   * Refuses a time that is later than both the clock and the newest commit. The newest commit may
+   * be ahead of the clock.
+   */
   private void requireReached(Instant time) {
     Instant earliest = time.minus(MAX_CLOCK_SKEW);
     Instant now = clock.instant();
@@ -215,7 +221,10 @@ public final class SnapshotManager {
     }
   }
 
-  /** Keeps {@code revision} readable, or the newest visible one if it is null. */
+  /**
+   * Keeps {@code revision} readable. If {@code revision} is null, keeps the newest visible revision
+   * readable.
+   */
   public SnapshotRegistry.Lease register(@Nullable Revision revision) {
     return revision == null ? registerNewest(watermarks::visible) : registerAt(revision);
   }

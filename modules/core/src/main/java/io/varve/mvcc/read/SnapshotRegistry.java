@@ -31,7 +31,8 @@ public final class SnapshotRegistry {
   private volatile Published published = new Published(SafePoints.NONE, 0);
 
   /**
-   * When {@link #oldestReaderAgeNanos} was last called: near enough as the start of a later lease.
+   * When {@link #oldestReaderAgeNanos} was last called. A new lease uses this time as an
+   * approximation of its start.
    */
   private volatile long lastLookNanos = System.nanoTime();
 
@@ -90,7 +91,10 @@ public final class SnapshotRegistry {
       return this;
     }
 
-    /** Marks a lease whose holder only retains versions, and never commits on what it read. */
+    /**
+     * Marks a lease whose holder only retains versions, and never commits a transaction based on
+     * its reads.
+     */
     public void retentionOnly() {
       retentionOnly = true;
     }
@@ -101,15 +105,19 @@ public final class SnapshotRegistry {
     }
   }
 
-  /** Registers a reader at {@code revision}; throws {@code REVISION_PRUNED} if no key is exact. */
+  /**
+   * Registers a reader at {@code revision}; throws {@code REVISION_PRUNED} if no key can be read at
+   * that revision.
+   */
   Lease register(long revision) {
     return tryRegister(revision, true).requireAnyExact();
   }
 
   /**
-   * Registers a reader at {@code revision}. If no key is exact there, the lease is already closed.
+   * Registers a reader at {@code revision}. If no key can be read at that revision, the returned
+   * lease is already closed.
    *
-   * @param mayShare whether it also reads what other leases have retained
+   * @param mayShare whether the reader may also read versions that other leases have retained
    */
   Lease tryRegister(long revision, boolean mayShare) {
     Lease lease = new Lease(revision);
@@ -128,8 +136,8 @@ public final class SnapshotRegistry {
 
   /**
    * Throws {@code REVISION_PRUNED} unless a new reader could read {@code range} at {@code
-   * revision}. What passes has been readable ever since, so a check after a read covers the whole
-   * read.
+   * revision}. A range that passes this check has been readable without interruption, so a check
+   * after a read covers the whole read.
    */
   void requireReadable(Revision revision, KeyRange range) {
     if (!exactAt(revision.value(), true).cover(range)) {
@@ -142,8 +150,9 @@ public final class SnapshotRegistry {
   }
 
   /**
-   * Registers a revision again, whatever the safe points are. It must have been registered for
-   * these keys whenever versions could be dropped. The lease only retains versions.
+   * Registers a revision again, regardless of the safe points. The revision must have been
+   * registered for these keys during every period in which versions could be pruned. The returned
+   * lease only retains versions, and must not be used for a commit.
    */
   public Lease resume(long revision, KeyRanges exactKeys) {
     Lease lease = new Lease(revision);
@@ -186,12 +195,15 @@ public final class SnapshotRegistry {
     return published.safePoints;
   }
 
-  /** The smallest revision at which every read is exact. */
+  /** The smallest revision at which every key can be read. */
   public long highestSafePoint() {
     return published.highest;
   }
 
-  /** Publishes safe points where they are higher, and returns what is held after that. */
+  /**
+   * Publishes safe points where they are higher, and returns the revisions that are in use
+   * afterward.
+   */
   public synchronized HeldRevisions raise(SafePoints others) {
     SafePoints raised = safePoints().raise(others);
     published = new Published(raised, raised.highest(KeyRange.ALL));
@@ -223,9 +235,10 @@ public final class SnapshotRegistry {
   }
 
   /**
-   * The age of the oldest reader, except those that only retain versions; 0 if there is none. It
-   * counts from the last call of this method before the reader came: reading the clock for each
-   * reader would cost more than the precision is worth.
+   * Returns the age of the oldest reader, or 0 if there is no reader. Leases that only retain
+   * versions are ignored. The age counts from the last call of this method before the reader
+   * registered, because reading the clock for each reader would cost more than the precision is
+   * worth.
    */
   public long oldestReaderAgeNanos() {
     long now = System.nanoTime();

@@ -44,7 +44,7 @@ public record StateDigest(long keys, String sha256) {
 
   /**
    * Computes the digest of what {@code snapshot} shows, flushed or not. No commit may depend on the
-   * snapshot. Takes no lock, and throws what a scan throws.
+   * snapshot. Takes no lock, and throws the same errors as a scan.
    *
    * @param afterPage called after each page of keys; may throw to end the computation
    */

@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the commits that changed a range, from its retained versions, and counts them by time. It
- * works in steps, and holds nothing of the engine in between. Used by one thread at a time.
+ * Finds the commits that changed a range, from its retained versions, and counts them by time. The
+ * search works in steps, and holds no resources of the engine between steps. Used by one thread at
+ * a time.
  */
 public final class Timeline {
   private static final int STEP_ROWS = 50_000;
@@ -54,11 +55,14 @@ public final class Timeline {
   /**
    * The commits after {@code from} and up to {@code to}.
    *
-   * @param last the revision of the last of them, or null if there is none
+   * @param last the revision of the last commit in the bucket, or null if there is none
    */
   public record Bucket(Instant from, Instant to, int commits, @Nullable Revision last) {}
 
-  /** The safe point of the range: commits below it may be missing, since their versions are. */
+  /**
+   * The safe point of the range. Commits below the safe point may be missing, because their
+   * versions may be pruned.
+   */
   public Revision oldestRevision() {
     return new Revision(Math.min(snapshot, snapshots.registry().safePoints().highest(range)));
   }
@@ -78,8 +82,8 @@ public final class Timeline {
   }
 
   /**
-   * Begins the search for the commits above {@code from} and up to {@code to}, and finds those that
-   * are not flushed. Returns whether a {@link #step} must follow.
+   * Begins the search for the commits above {@code from} and up to {@code to}, and finds the
+   * commits that are not flushed. Returns whether a {@link #step} must follow.
    */
   public boolean begin(Revision from, Revision to) {
     long upTo = Math.min(to.value(), snapshot);
@@ -98,7 +102,10 @@ public final class Timeline {
     return position != null;
   }
 
-  /** A deleted range counts only if it had keys here, as it does once it is flushed. */
+  /**
+   * Whether a record changes a key of the range. A range delete counts only if it deleted existing
+   * keys of the range, so that the result is the same after a flush.
+   */
   private boolean changesRange(LogRecord logged) {
     for (Write write : logged.writes()) {
       if (range.contains(write.key())) {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The run of deleted keys that a scan is skipping, from the last live key or the start of the scan.
- * Skips runs that are known, and remembers new ones. Used by one thread.
+ * Skips runs that are known, and remembers new runs. Used by one thread.
  */
 final class TombstoneRun {
   /** Deleted keys to skip between two lookups of a known run. */
@@ -16,7 +16,10 @@ final class TombstoneRun {
   private final boolean reverse;
   private final long snapshot;
 
-  /** Where it begins in the order of the scan: inclusive upwards, exclusive downwards. */
+  /**
+   * Where the run begins in the order of the scan. The bound is inclusive in an ascending scan, and
+   * exclusive in a descending scan.
+   */
   private @Nullable Key edge;
 
   private long keys;
@@ -29,7 +32,7 @@ final class TombstoneRun {
     this.edge = reverse ? range.end() : range.start();
   }
 
-  /** Returns {@code range} without the run of deleted keys at its start, if one is known. */
+  /** Returns {@code range} without the run of deleted keys at its start, if such a run is known. */
   KeyRange first(KeyRange range) {
     Key start = range.start();
     KeyRange rest =
@@ -42,8 +45,8 @@ final class TombstoneRun {
   }
 
   /**
-   * Skips a deleted key. Returns the rest of {@code range} behind its run if that is known, or
-   * null.
+   * Skips a deleted key. If the key belongs to a known run, returns the rest of {@code range} after
+   * that run; otherwise returns null.
    */
   @Nullable KeyRange dead(Key key, KeyRange range) {
     KeyRange rest =

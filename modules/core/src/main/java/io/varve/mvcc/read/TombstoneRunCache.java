@@ -62,7 +62,7 @@ final class TombstoneRunCache {
     this(memTables, MIN_KEYS);
   }
 
-  /** For tests, which have fewer keys. */
+  /** Creates a cache with a custom minimum run length, for tests, which have fewer keys. */
   TombstoneRunCache(MemTables memTables, int minKeys) {
     this.memTables = memTables;
     this.minKeys = minKeys;
@@ -70,7 +70,8 @@ final class TombstoneRunCache {
 
   /**
    * Returns the rest of {@code range} behind the run that holds {@code key}, in the order of the
-   * scan. Returns null if there is no such run that {@code snapshot} can use, or only a short one.
+   * scan. Returns null if there is no such run that {@code snapshot} can use, or if the run is
+   * short.
    */
   @Nullable KeyRange restAfterRun(Key key, KeyRange range, boolean reverse, long snapshot) {
     Run run = containing(key);
@@ -111,8 +112,8 @@ final class TombstoneRunCache {
   }
 
   /**
-   * Learns that a scan found no live key in {@code range} and skipped {@code keys} deleted ones.
-   * Its {@code snapshot} must still be registered.
+   * Learns that a scan found no live key in {@code range} and skipped {@code keys} deleted keys.
+   * The scan's {@code snapshot} must still be registered.
    */
   void learn(KeyRange range, long keys, long snapshot) {
     Key from = range.first();
@@ -257,8 +258,9 @@ final class TombstoneRunCache {
   }
 
   /**
-   * Splits the run that holds {@code key}. How many keys lie on each side is not known, so each
-   * part counts half of them, and a run that is refilled disappears.
+   * Splits the run that contains {@code key}. Because the number of keys on each side is unknown,
+   * each part is assumed to have half of the keys. A run that is refilled with live keys therefore
+   * eventually disappears.
    */
   @GuardedBy("lock")
   private void splitAt(Key key) {

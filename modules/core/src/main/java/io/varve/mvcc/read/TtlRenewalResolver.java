@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves {@linkplain Value#renewal renewals} to the values that they renew. {@code
- * RetentionFilter} keeps such a value as long as one of its renewals. Thread-safe.
+ * RetentionFilter} keeps such a value as long as it keeps one of the value's renewals. Thread-safe.
  */
 record TtlRenewalResolver(MemTables memTables, StorageService storage) {
-  /** Values up to this size are written again instead: that is cheap, and saves reads a lookup. */
+  /**
+   * Values up to this size are written again instead of being renewed, because that is cheap and
+   * saves each read a lookup.
+   */
   static final int MAX_COPIED_BYTES = 1024;
 
   /**
@@ -32,7 +35,9 @@ record TtlRenewalResolver(MemTables memTables, StorageService storage) {
     return version.isRenewal() ? required(findFlushed(storage, key, version), version) : version;
   }
 
-  /** Returns the value of a renewal, or null if both were pruned a moment ago. */
+  /**
+   * Returns the value of a renewal, or null if the renewal and its value were pruned a moment ago.
+   */
   @Nullable Value find(Key key, Value renewal) {
     VersionNode unflushed = memTables.view().find(key, renewal.renewedRevision());
     return unflushed != null && unflushed.revision() == renewal.renewedRevision()

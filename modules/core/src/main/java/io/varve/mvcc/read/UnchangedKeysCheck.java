@@ -7,8 +7,9 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 
 /**
- * Tells from the log whether two revisions have the same keys. Records such as that of a hold take
- * a revision and change no key. Thread-safe.
+ * Determines from the log whether the keys are the same at two revisions. They can be the same,
+ * because metadata records, such as the record of a hold, take a revision but change no key.
+ * Thread-safe.
  */
 public final class UnchangedKeysCheck {
   /** The first record after {@code after} that changes a key. */
@@ -16,7 +17,10 @@ public final class UnchangedKeysCheck {
 
   private final CommitLog log;
 
-  /** The last result: a watcher that is behind the safe point asks for each of its commits. */
+  /**
+   * The last result. The result is cached because a watcher that is behind the safe point asks
+   * again for each of its commits.
+   */
   private volatile Next known = new Next(-1, 0);
 
   public UnchangedKeysCheck(CommitLog log) {

@@ -186,7 +186,7 @@ record VersionReader(
       return found.size() >= limit || bytes >= maxBytes;
     }
 
-    /** Adds a version, and before it the tombstone of a deleted range that ended it. */
+    /** Adds a version, and before it the tombstone of a deleted range that ended the version. */
     void add(
         long revision, Instant time, @Nullable Attribution attribution, @Nullable Value version) {
       Value value =

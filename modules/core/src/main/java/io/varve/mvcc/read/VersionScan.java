@@ -44,7 +44,7 @@ record VersionScan(
     this(memTables, deleted, storage, ExpiryFilter.NONE);
   }
 
-  /** Returns a scan whose pages and counts leave out what {@code other} hides. */
+  /** Returns a scan whose pages and counts omit the keys that {@code other} hides. */
   VersionScan with(ExpiryFilter other) {
     return new VersionScan(memTables, deleted, storage, other);
   }
@@ -102,8 +102,8 @@ record VersionScan(
 
   /**
    * Scans {@code range} so that its runs of deleted keys are known. Returns whether it reached the
-   * end: it gives up at {@code maxLive} live keys, and after far more keys than the {@code
-   * expected} ones.
+   * end. The scan gives up at {@code maxLive} live keys, or after it has seen far more keys than
+   * {@code expected}.
    */
   boolean cacheTombstoneRuns(KeyRange range, long snapshot, int maxLive, long expected) {
     Count count = new Count(maxLive, tombstoneRun(range, KEYS, snapshot), filter);
@@ -206,8 +206,8 @@ record VersionScan(
     boolean isFull();
 
     /**
-     * Takes a key and its version, which is null if it is deleted. Returns what is left of {@code
-     * range} where more than this key can be left out, else null.
+     * Takes a key and its version, which is null if the key is deleted. If the scan can skip more
+     * than this key, returns the rest of {@code range}; otherwise returns null.
      */
     @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range);
 
@@ -218,7 +218,7 @@ record VersionScan(
     default void endsWith(KeyRange range) {}
   }
 
-  /** Shows keys that were deleted with a range to another pass as deleted. */
+  /** Wraps another visitor, and presents keys that a range delete has removed as deleted keys. */
   private record RangeDeleteFilter(Visitor pass, MemTableView view, long snapshot)
       implements Visitor {
     @Override
@@ -245,7 +245,7 @@ record VersionScan(
     }
   }
 
-  /** Takes live keys, and skips runs of deleted ones. */
+  /** Takes live keys, and skips runs of deleted keys. */
   private abstract static class LiveKeys implements Visitor {
     final TombstoneRun run;
     final ExpiryFilter filter;
@@ -343,7 +343,10 @@ record VersionScan(
     }
   }
 
-  /** Collects a page of keys that were put or deleted above a revision, and finds one more. */
+  /**
+   * Collects a page of keys that were put or deleted above a revision, and finds one more changed
+   * key.
+   */
   static final class Changes implements Visitor {
     private final ScanOptions options;
     private final TtlRenewalResolver renewals;

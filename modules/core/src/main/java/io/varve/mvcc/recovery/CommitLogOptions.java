@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a store keeps its log, and in files of which size.
+ * The location, file size and replication of a store's log.
  *
  * @param directory where the directory of the log is
  * @param segmentBytes the size that its files grow to
@@ -26,7 +26,10 @@ public record CommitLogOptions(
     this(directory, segmentBytes, null, null);
   }
 
-  /** The log of a store in a cluster, or of a standalone one for null. */
+  /**
+   * Returns these options with the replication of a cluster, or without replication if the argument
+   * is null.
+   */
   public CommitLogOptions with(@Nullable LogReplication cluster) {
     return new CommitLogOptions(directory, segmentBytes, cluster, backup);
   }

@@ -49,10 +49,15 @@ public final class LogOpener {
   private final StoreId storeId;
   private final long flushed;
 
-  /** Keeps the log for this store; released when the {@link OpenedLog} is closed. */
+  /**
+   * Reserves the log for this store. The claim is released when the {@link OpenedLog} is closed.
+   */
   private LogDirectory.Claim claim = () -> {};
 
-  /** Why the log that this one replaces is missing, or else what the engine has lost; or null. */
+  /**
+   * Why the replaced log is missing, or else a description of the data that the engine has lost.
+   * Null if nothing is missing.
+   */
   private @Nullable String missing;
 
   /** The log that was read or created last; closed if the start fails. */
@@ -89,7 +94,7 @@ public final class LogOpener {
    * Opens the log, for writing unless commits are missing.
    *
    * @param synced the revision in the file SYNCED
-   * @param before what the store that this one replaces has left, or null
+   * @param before the state that the previous instance of the store has passed on, or null
    * @param lostMetadata describes rows that the engine has lost, or null
    * @param mayWrite whether files may be changed; if not, the log is only read
    */
@@ -186,7 +191,7 @@ public final class LogOpener {
     return opened(log, threads, synced, before);
   }
 
-  /** Creates another log in place of one that is given up for {@code damage}. */
+  /** Creates a new log in place of a log that is abandoned because of {@code damage}. */
   private OpenedLog replaced(
       StoreMeta.LogRow row,
       LogThreads threads,
@@ -204,8 +209,8 @@ public final class LogOpener {
 
   /**
    * Opens the log of a store in a cluster. A log that is damaged or not trusted, or does not reach
-   * the flushed revision, is created again: the cluster has all of its records and sends what came
-   * after.
+   * the flushed revision, is replaced by a new log, because the cluster has all records and sends
+   * the records after the flushed revision.
    */
   private OpenedLog openAsReplica(StoreMeta.LogRow row, LogThreads threads) throws IOException {
     boolean isKept = row.isCreated() && requireNonNull(logs.replication()).trustsOwnLog();
@@ -253,8 +258,9 @@ public final class LogOpener {
   }
 
   /**
-   * Returns a log that has records although its row says that it was not created, or null. The disk
-   * has lost the row then, and the log must not be created again.
+   * Returns the log if it has records although its metadata row says that it was not created, and
+   * otherwise returns null. In that case the disk has lost the update of the row, and the log must
+   * not be created again.
    */
   private @Nullable SegmentedCommitLog findUsed(StoreMeta.LogRow row, LogThreads threads)
       throws IOException {
@@ -286,7 +292,10 @@ public final class LogOpener {
     return new OpenedLog(decorate(log), threads, claim, plan);
   }
 
-  /** Describes which file lacks something that was on stable storage; null if none does. */
+  /**
+   * Describes which file lacks data that was on stable storage, or returns null if no file lacks
+   * such data.
+   */
   private @Nullable String damage(SegmentedCommitLog log, long synced) {
     if (log.bounds().base() > flushed) {
       return beginsAfterFlushed(log);
@@ -312,7 +321,7 @@ public final class LogOpener {
 
   /**
    * Throws {@code STORAGE_CORRUPTED} if a new log would hide the loss of synced commits, unless the
-   * operator has accepted that.
+   * operator has accepted the loss.
    */
   private void requireFlushed(long synced) {
     if (flushed < synced && !acceptDataLoss) {
@@ -333,7 +342,7 @@ public final class LogOpener {
     return log;
   }
 
-  /** Deletes the log that this one replaces, unless an earlier start has done so. */
+  /** Deletes the log that the new log replaces, unless an earlier start has done so. */
   private void deleteReplaced() throws IOException {
     String replaced = meta.replacedLog();
     if (replaced != null) {
@@ -347,8 +356,8 @@ public final class LogOpener {
   }
 
   /**
-   * Whether the store belongs to a cluster. Then its members have the records on stable storage,
-   * and a flush syncs the log here.
+   * Whether the store belongs to a cluster. In a cluster, the members have the records on stable
+   * storage, and the local log is synced by each flush.
    */
   private boolean isReplica() {
     return logs.replication() != null;

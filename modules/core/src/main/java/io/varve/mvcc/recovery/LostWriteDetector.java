@@ -87,8 +87,9 @@ public record LostWriteDetector(StorageService storage, CommitLogOptions logs, P
   }
 
   /**
-   * Returns the id that a store had before it lost all of its metadata, or null if it has not. The
-   * file SYNCED and its log still have the id; with a new one, that log would be ignored.
+   * Returns the id that a store had before it lost all of its metadata, or null if the store has
+   * not lost its metadata. The file SYNCED and the log still have the old id. If the store got a
+   * new id, that log would be ignored.
    */
   public @Nullable StoreId formerStoreId() {
     if (new StoreMeta(storage).storeId() != null || logs.replication() != null) {

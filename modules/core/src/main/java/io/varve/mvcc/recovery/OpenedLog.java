@@ -8,7 +8,7 @@ import io.varve.log.segment.LogThreads;
  * The log of a store that is being opened.
  *
  * @param log takes commits unless the plan says that the store is read-only
- * @param threads its threads, which end after it
+ * @param threads the threads of the log, which end after the log is closed
  * @param claim keeps other stores out until the threads have ended
  * @param plan how the store is recovered
  */

@@ -7,13 +7,14 @@ import io.varve.mvcc.schema.StoreMeta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a start recovers the store from what it found on disk. Pure: reads and writes nothing.
+ * The plan for recovering a store at startup, derived from the findings on disk. Creating a plan
+ * reads and writes nothing.
  *
  * @param recovered the newest commit that is left
- * @param onDisk the newest of them that is on disk
+ * @param onDisk the newest remaining commit that is on disk
  * @param lastAssigned the highest revision that may have been assigned before
  * @param readOnlyReason why the store opens read-only, or null
- * @param lost the revisions that were visible once and are gone, or null
+ * @param lost the revisions that were once visible and are now lost, or null
  * @param isDamaged whether records are missing that were on stable storage
  */
 public record RecoveryPlan(
@@ -25,13 +26,15 @@ public record RecoveryPlan(
     boolean isDamaged) {
 
   /**
-   * What was found on disk.
+   * The findings on disk.
    *
-   * @param flushed the flushed revision, which stands with the flushed versions
+   * @param flushed the flushed revision, which is stored with the flushed versions
    * @param logEnd the revision of the last log record, 0 if there is none
-   * @param carried the last commit that a store before this one has left in the heap, or 0
+   * @param carried the last commit that the previous instance of the store has left in the heap, or
+   *     0
    * @param synced the revision in the file SYNCED
-   * @param ceiling up to where revisions were reserved, and whether readers saw them early
+   * @param ceiling up to where revisions were reserved, and whether readers saw commits before they
+   *     were durable
    * @param damage which file lacks something that was on stable storage, or null
    */
   record Found(
@@ -43,10 +46,10 @@ public record RecoveryPlan(
       @Nullable String damage) {}
 
   /**
-   * Plans a start. What was flushed had been logged before, and what the file SYNCED names had been
-   * synced, so where either is missing, data is lost: the store then opens read-only until the
-   * operator accepts that. Revisions above what was recovered count as lost if a client may have
-   * seen commits there.
+   * Plans the recovery. All flushed commits had been logged, and the revision in the file SYNCED
+   * had been synced, so data is lost if the log does not reach either revision. The store then
+   * opens read-only until the operator accepts the loss. Revisions above the recovered revision
+   * count as lost if a client may have seen commits with those revisions.
    */
   static RecoveryPlan of(Found found, boolean acceptDataLoss) {
     long onDisk = Math.max(found.flushed(), found.logEnd());

@@ -8,15 +8,17 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 
 /**
- * What a store that failed leaves to the one that is opened in its place, in the same process: what
- * it had promised, and, with the log off, the commits that are only in its heap.
+ * The state that a failed store passes on to the store that is opened in its place in the same
+ * process. The state includes the revisions that the failed store had promised to clients and, with
+ * the log turned off, the commits that are only in its heap.
  *
  * @param storeId the id of the store that failed
- * @param durable what the next store must find on disk, or else durable commits were lost
+ * @param durable the revision that the next store must find on disk, or else durable commits were
+ *     lost
  * @param lastAssigned the highest revision that was assigned
  * @param visible the newest visible commit
- * @param unflushedOldestFirst commits in the heap that the next store takes over; none where the
- *     log has them
+ * @param unflushedOldestFirst the commits in the heap that the next store takes over; empty if the
+ *     log has these commits
  */
 public record ReopenState(
     StoreId storeId,

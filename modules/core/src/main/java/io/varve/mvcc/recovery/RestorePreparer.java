@@ -16,7 +16,9 @@ import java.time.Instant;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a copy of a checkpoint into a store of its own, before it is opened as one. */
+/**
+ * Turns the copy of a checkpoint into an independent store, before the copy is opened as a store.
+ */
 public final class RestorePreparer {
   /*
    * The copy has, in SST files, everything up to the revision of the checkpoint; flushes of
@@ -36,15 +38,16 @@ public final class RestorePreparer {
   private RestorePreparer() {}
 
   /**
-   * Prepares {@code copy}; durable when it returns. Throws {@code STORAGE_CORRUPTED} if it is no
-   * copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
+   * Prepares {@code copy}; durable when it returns. Throws {@code STORAGE_CORRUPTED} if the
+   * database is not a copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
    *
-   * @param createdAt when the creation of the checkpoint started: up to then nothing is missing
+   * @param createdAt when the creation of the checkpoint started; the checkpoint has every commit
+   *     up to that time
    * @param now the time of the restore: {@code revision} is held for 24 hours from then, under the
    *     id of the new store
    * @param lastAssigned the highest revision that the replaced store may have assigned
-   * @param replacedLog the name of the log of that store, which is deleted when the new one is
-   *     first opened; null if it is not known
+   * @param replacedLog the name of the log of the replaced store, which is deleted when the new
+   *     store is first opened; null if it is not known
    * @return the new ceiling: the next commit gets a revision above it
    */
   public static Revision prepare(
@@ -71,7 +74,9 @@ public final class RestorePreparer {
     return upTo;
   }
 
-  /** The highest revision that a store may have assigned. It must not be open for writing. */
+  /**
+   * The highest revision that a store may have assigned. The store must not be open for writing.
+   */
   public static long lastAssigned(StorageService storage) {
     long ceiling = new StoreMeta(storage).ceiling().revision();
     return Math.max(ceiling, VersionedKeyCodec.flushed(storage));

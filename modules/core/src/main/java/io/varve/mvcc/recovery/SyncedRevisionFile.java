@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code SYNCED}: store id and last synced revision, one per line, in ASCII. The id is
- * combined with a hash of the revision by exclusive or, so that a changed digit shows. Varve 0.2.0
- * wrote the plain id, and ignores the present form as the file of another store.
+ * combined with a hash of the revision by exclusive or, so that a changed digit is detected. Varve
+ * 0.2.0 wrote the plain id, and ignores the present form, which it takes for the file of another
+ * store.
  *
- * <p>It is written about once a second, never on the way of a commit, and is a lower bound of what
- * a start must find. A log that lost synced records at its end may look valid; this file shows the
- * loss. Thread-safe.
+ * <p>The file is written about once a second, outside the path of commits. Its revision is a lower
+ * bound on the revision that the next start must find. A log that lost synced records at its end
+ * may look valid; this file shows the loss. Thread-safe.
  */
 public final class SyncedRevisionFile {
   private static final String NAME = "SYNCED";
@@ -35,7 +36,9 @@ public final class SyncedRevisionFile {
   private final Path file;
   private final StoreId storeId;
 
-  /** What this run wrote, -1 if nothing. */
+  /**
+   * The revision that this process last wrote to the file, or -1 if it has not written the file.
+   */
   private long written = -1;
 
   public SyncedRevisionFile(Path directory, StoreId storeId) {
@@ -52,8 +55,8 @@ public final class SyncedRevisionFile {
   }
 
   /**
-   * Returns the revision in the file; 0 if there is no file. One that is damaged, or of another
-   * store, counts as missing, and {@code warning} is told so.
+   * Returns the revision in the file, or 0 if there is no file. A file that is damaged or belongs
+   * to another store counts as missing, and is reported to {@code warning}.
    */
   public long read(Consumer<String> warning) {
     Content content = content(directory);
@@ -100,7 +103,9 @@ public final class SyncedRevisionFile {
     return revision * 0x9E3779B97F4A7C15L;
   }
 
-  /** Writes {@code revision} unless this run has written it or a higher one. */
+  /**
+   * Writes {@code revision}, unless this process has already written the same or a higher revision.
+   */
   public synchronized void raiseTo(long revision) {
     if (revision > written) {
       write(revision);

@@ -78,7 +78,10 @@ final class AccountTotals {
     return bytes.get(SLOTS);
   }
 
-  /** Returns the row that goes with the row {@code total}, or null if no account has a record. */
+  /**
+   * Encodes the row that accompanies the row {@code total}, or returns null if no account has a
+   * record.
+   */
   byte @Nullable [] encode(byte[] total) {
     ByteBuffer row = ByteBuffer.allocate(HEAD_BYTES + SLOTS * ACCOUNT_BYTES);
     row.put(total).putLong(firstRevision.get());
@@ -90,7 +93,7 @@ final class AccountTotals {
     return row.position() == HEAD_BYTES ? null : Arrays.copyOf(row.array(), row.position());
   }
 
-  /** Decodes a row. The totals are empty if it is null, or does not go with {@code total}. */
+  /** Decodes a row. The totals are empty if the row is null, or does not match {@code total}. */
   static AccountTotals decode(byte @Nullable [] row, byte[] total) {
     var totals = new AccountTotals();
     if (row == null) {

@@ -26,10 +26,14 @@ import org.jspecify.annotations.Nullable;
  *        | where a number first occurs: length (varint), UTF-8 |
  * </pre>
  *
- * <p>So a commit takes two bytes if its author has occurred before, and three with a known message.
+ * <p>A commit therefore takes two bytes if its author has occurred before, and three with a known
+ * message.
  */
 final class AuthorBlock {
-  /** Both bound what a lookup decodes. */
+  /**
+   * The maximum commits in a row. Together with the limit on bytes, this limit bounds how much a
+   * lookup decodes.
+   */
   private static final int MAX_COMMITS = 512;
 
   private static final int MAX_BYTES = 4096;
@@ -45,7 +49,7 @@ final class AuthorBlock {
   private long lastRevision;
   private int commits;
 
-  /** Adds a commit that follows all others. */
+  /** Adds a commit that is newer than all commits in the block. */
   void add(long revision, Attribution attribution) {
     String message = attribution.message();
     putVarint(2 * (revision - lastRevision) + (message == null ? 0 : 1));

@@ -34,7 +34,7 @@ public record AuthorTable(StorageService storage) {
 
   /**
    * Adds the attributions of a flush to {@code rows}, and returns their bytes. A flush that is
-   * repeated after a crash replaces what the first attempt wrote.
+   * repeated after a crash replaces the rows that the first attempt wrote.
    */
   public long addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
     long flushed = oldestFirst.getFirst().records().get(0).previous();
@@ -58,8 +58,9 @@ public record AuthorTable(StorageService storage) {
 
   /**
    * Removes the commits from {@code fromRevision} to below {@code belowRevision} that {@code
-   * isKept} refuses, in one synced write. Asks in rising order, and reads at most {@code maxRows}
-   * rows. Returns the revision to continue from, which is {@code belowRevision} at the end.
+   * isKept} refuses, in one synced write. Calls the filter in ascending revision order, and reads
+   * at most {@code maxRows} rows. Returns the revision to continue from, which is {@code
+   * belowRevision} at the end.
    */
   public long sweep(long fromRevision, long belowRevision, LongPredicate isKept, int maxRows) {
     StorageBatch rows = new StorageBatch();
@@ -123,8 +124,8 @@ public record AuthorTable(StorageService storage) {
   }
 
   /**
-   * Looks up attributions. Revisions in falling order, as the versions of a key come, decode each
-   * row once. Used by one thread; must be closed.
+   * Looks up attributions. If the revisions are looked up in descending order, which is the order
+   * of the versions of a key, each row is decoded only once. Used by one thread; must be closed.
    */
   public static final class Search implements AutoCloseable {
     private final StorageIterator rows;

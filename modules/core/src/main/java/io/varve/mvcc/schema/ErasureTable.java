@@ -14,8 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The flushed erasures of a store, and how far its own files are clean. Thread-safe: it keeps no
- * state of its own. Rows in {@code meta}, with fields of {@link FieldWriter}:
+ * The flushed erasures of a store, and up to which erasure the files of the store have been
+ * cleared. Thread-safe: it keeps no state of its own. Rows in {@code meta}, with fields of {@link
+ * FieldWriter}:
  *
  * <pre>
  * erasure/ revision, 8 bytes | time in ms since 1970 | range | last superseding revision |
@@ -26,7 +27,7 @@ public record ErasureTable(StorageService storage) {
   private static final byte[] PREFIX = StoreMeta.ascii("erasure/");
   private static final byte[] ERASED_TO_KEY = StoreMeta.ascii("erased-to");
 
-  /** How many finished erasures are listed. The audit log has the older ones. */
+  /** How many finished erasures are listed. The audit log has the older erasures. */
   private static final int MAX_FINISHED = 100;
 
   static StorageBatch put(StorageBatch rows, LogRecord.ErasureOrder order) {
@@ -57,7 +58,10 @@ public record ErasureTable(StorageService storage) {
     return erasures;
   }
 
-  /** The revision of the erasure up to which all are finished in this database; 0 if none is. */
+  /**
+   * The revision up to which all erasures are finished in this database, or 0 if no erasure is
+   * finished.
+   */
   public long erasedTo() {
     return VersionedKeyCodec.revisionOf(storage.get(ColumnFamily.META, ERASED_TO_KEY));
   }

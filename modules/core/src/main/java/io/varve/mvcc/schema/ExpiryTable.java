@@ -30,7 +30,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Lists the versions that expire, in the order in which they do. Thread-safe.
+ * Lists the versions that expire, in the order of their expiry times. Thread-safe.
  *
  * <p>Rows in {@code meta}:
  *
@@ -68,8 +68,9 @@ public final class ExpiryTable {
   private final NavigableSet<Expiry> recent = new ConcurrentSkipListSet<>(FIRST);
 
   /**
-   * No row is below this one. A search begins here, and not at the tombstones of all rows that were
-   * removed. Each flush stores a new array, so that a search notices rows that it may have missed.
+   * A lower bound on the keys of all rows. A search begins at this bound, so that it need not skip
+   * the tombstones of removed rows. Each flush stores a new array, so that a search can notice that
+   * it may have missed rows.
    */
   private final AtomicReference<byte[]> lowest = new AtomicReference<>(PREFIX);
 
@@ -95,7 +96,10 @@ public final class ExpiryTable {
     }
   }
 
-  /** Returns the expiries of a flush, and adds a row for each that it does not supersede. */
+  /**
+   * Returns the expiries of a flush, and adds a row for each expiring version that the same flush
+   * does not supersede.
+   */
   public List<Expiry> addFlushed(StorageBatch rows, ImmutableMemTables immutable) {
     long revision = immutable.lastRevision();
     List<Expiry> flushed =
@@ -130,7 +134,10 @@ public final class ExpiryTable {
     write(rows);
   }
 
-  /** Removes from the heap what {@link #addFlushed} returned. Called once the rows are written. */
+  /**
+   * Removes the expiries that {@link #addFlushed} has returned from the heap. Called once the rows
+   * are written.
+   */
   public void noteFlushed(List<Expiry> flushed) {
     if (!flushed.isEmpty()) {
       byte[] first = row(flushed.getFirst());
@@ -178,7 +185,9 @@ public final class ExpiryTable {
     }
   }
 
-  /** Removes expiries that are done: their keys are deleted, or were written again. */
+  /**
+   * Removes expiries that are no longer needed, because their keys were deleted or written again.
+   */
   public void remove(Collection<Expiry> done) {
     StorageBatch rows = new StorageBatch();
     for (Expiry expiry : done) {
@@ -189,7 +198,10 @@ public final class ExpiryTable {
     write(rows);
   }
 
-  /** Removes the rows of flushed versions that prune is about to remove, if they have any. */
+  /**
+   * Removes the rows of flushed versions that prune is about to remove, if those versions have an
+   * expiry.
+   */
   public void removePruned(List<Expiry> pruned) {
     StorageBatch rows = new StorageBatch();
     for (Expiry expiry : pruned) {

@@ -11,14 +11,20 @@ public record IdempotencyLimits(long maxCount, long maxBytes) {
   /** The limits of the service unless configured otherwise. */
   public static final IdempotencyLimits DEFAULTS = new IdempotencyLimits(5_000_000, 1L << 30);
 
-  /** The bytes that a slot with a short response takes on disk, with its keys, rounded up. */
+  /**
+   * The bytes that a slot with a short response takes on disk, including the keys of its rows,
+   * rounded up.
+   */
   private static final int SLOT_BYTES = 512;
 
-  /** By default, {@code maxBytes} is at most one part in this many of the disk and of the quota. */
+  /**
+   * By default, {@code maxBytes} is at most the size of the disk, and at most the quota, divided by
+   * this number.
+   */
   private static final int SHARE_OF_SPACE = 16;
 
   /**
-   * Returns the value of {@code maxBytes} that applies unless one is set.
+   * Returns the default value of {@code maxBytes}.
    *
    * @param maxStoreBytes the quota; 0 for none
    */

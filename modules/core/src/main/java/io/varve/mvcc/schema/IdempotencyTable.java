@@ -85,8 +85,8 @@ public final class IdempotencyTable {
   private final AtomicLong expiredBytes = new AtomicLong();
 
   /**
-   * Held while rows are written, since they are counted. Lock order: maintenance, then this one.
-   * Fair, so that a waiting flush goes between two steps of the expiry.
+   * Held while rows are written, because the rows are counted. The maintenance lock is taken before
+   * this lock. The lock is fair, so that a waiting flush runs between two steps of the expiry.
    */
   private final ReentrantLock writing = new ReentrantLock(true);
 
@@ -96,7 +96,10 @@ public final class IdempotencyTable {
   /** The accounts of the rows on disk. Replaced under {@link #writing}, read without it. */
   private volatile AccountTotals accounts;
 
-  /** The latest end of a removed record. Raised under {@link #writing}, before the removal. */
+  /**
+   * The latest expiry time of any removed record. Raised under {@link #writing}, before the
+   * removal.
+   */
   private volatile long expiredUpToMs;
 
   /** The ranges of lost commits, whose idempotency records are ignored. */
@@ -126,7 +129,7 @@ public final class IdempotencyTable {
 
   /**
    * Returns the time of the table, in milliseconds since 1970. Every record that {@link #find} has
-   * missed because it expired has ended by this time, even if the clock was set back since.
+   * missed because it expired had expired by this time, even if the clock was set back since.
    */
   public long timeMs() {
     return Math.max(clock.millis(), expiredUpToMs);
@@ -167,8 +170,8 @@ public final class IdempotencyTable {
   }
 
   /**
-   * Returns the idempotency record with this id, or null if there is none or it has expired. Its
-   * commit may not be visible yet, and may never be.
+   * Returns the idempotency record with this id, or null if there is none or it has expired. The
+   * commit of the record may not be visible yet, and may never become visible.
    */
   public @Nullable CommittedIdempotencyRecord find(IdempotencyId id) {
     CommittedIdempotencyRecord found = recent.get(id);
@@ -189,7 +192,10 @@ public final class IdempotencyTable {
     return lostRanges.stream().anyMatch(range -> range.contains(revision));
   }
 
-  /** Returns whether {@code account} may add a record. Slots are admitted by their number alone. */
+  /**
+   * Returns whether {@code account} may add a record. For slots, only the number of records is
+   * checked, not their bytes.
+   */
   public boolean hasCapacity(IdempotencyAccount account) {
     return account.isOfSlots()
         ? hasCount(account, limits.maxSlots())
@@ -318,7 +324,10 @@ public final class IdempotencyTable {
     }
   }
 
-  /** Returns the newest idempotency record of each id: earlier ones can no longer be found. */
+  /**
+   * Returns the newest idempotency record of each id, because earlier records of an id can no
+   * longer be found.
+   */
   private static Collection<CommittedIdempotencyRecord> newestOf(ImmutableMemTables immutable) {
     Map<IdempotencyId, CommittedIdempotencyRecord> newest = new LinkedHashMap<>();
     immutable.forEachRecord(
@@ -333,8 +342,8 @@ public final class IdempotencyTable {
   }
 
   /**
-   * Adds the rows of an idempotency record, unless it has them. Returns what that adds to the
-   * total.
+   * Adds the rows of an idempotency record, unless these rows already exist. Returns the resulting
+   * increase of the total.
    */
   private Total put(StorageBatch rows, CommittedIdempotencyRecord entry, AccountTotals charged) {
     IdempotencyId id = entry.record().id();
@@ -357,9 +366,10 @@ public final class IdempotencyTable {
   }
 
   /**
-   * Rewrites the content of flushed records. A flush may go between its steps.
+   * Rewrites the content of flushed records. A flush may run between the steps of the rewrite.
    *
-   * @param redaction returns other content of the same length, or its argument to leave that alone
+   * @param redaction returns other content of the same length, or its argument to leave the record
+   *     unchanged
    */
   public void redact(UnaryOperator<byte[]> redaction) {
     byte[] from = ROW_PREFIX;

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * The revisions that were visible once and were taken back by a crash or a restore, with the times
- * at which they were current. Thread-safe once loaded.
+ * The revisions that were once visible and were then lost in a crash or discarded by a restore,
+ * with the times at which they were current. Thread-safe once loaded.
  *
  * <p>Rows in {@code meta}; names are ASCII, integers big-endian, and every write is synced:
  *
@@ -27,7 +27,7 @@ import java.util.function.LongFunction;
  * </pre>
  */
 public final class LostRevisionTable {
-  /** The end of a loss whose time no start has noted yet. */
+  /** The end time of a loss until a start has recorded the real end time. */
   private static final long NEVER_OPENED = Long.MAX_VALUE;
 
   private static final byte[] PREFIX = StoreMeta.ascii("lost/");
@@ -35,12 +35,13 @@ public final class LostRevisionTable {
 
   /**
    * A range of lost revisions. The loss begins with the last commit that is left, or with the
-   * creation of the checkpoint that was restored. It ends when the store was opened without the
-   * commits. A time in between cannot be resolved to a revision.
+   * creation of the checkpoint that was restored. The loss ends when the store was opened without
+   * the commits. A time in between cannot be resolved to a revision.
    *
    * @param range the revisions
-   * @param sinceMs up to here nothing is missing, in ms since 1970
-   * @param untilMs when the store was first opened without it, or {@link Long#MAX_VALUE}
+   * @param sinceMs up to this time no commit is missing, in ms since 1970
+   * @param untilMs when the store was first opened without these revisions, or {@link
+   *     Long#MAX_VALUE}
    */
   public record Loss(LostRevisions range, long sinceMs, long untilMs) {}
 
@@ -76,8 +77,8 @@ public final class LostRevisionTable {
   }
 
   /**
-   * Notes a loss; {@link #closeNewLosses} must follow. One that is loaded already stays as it is;
-   * that happens if nothing was committed after it.
+   * Records a loss. {@link #closeNewLosses} must be called afterward. A loss that is already loaded
+   * is left unchanged, which happens if nothing was committed after that loss.
    */
   public void add(LostRevisions range) {
     if (!ranges().contains(range)) {
@@ -86,7 +87,8 @@ public final class LostRevisionTable {
   }
 
   /**
-   * Stores a loss of another store with the same history. It counts from the next {@link #load}.
+   * Stores a loss of another store with the same history. The loss takes effect with the next
+   * {@link #load}.
    */
   public void copy(Loss loss) {
     StorageBatch rows = put(new StorageBatch(), loss.range, loss.sinceMs);
@@ -136,7 +138,7 @@ public final class LostRevisionTable {
     return losses.stream().map(Loss::range).toList();
   }
 
-  /** Throws REVISION_LOST for a revision that was taken back. */
+  /** Throws REVISION_LOST for a revision that was lost. */
   public void require(Revision revision) {
     for (Loss loss : losses) {
       if (loss.range.contains(revision.value())) {
@@ -146,9 +148,9 @@ public final class LostRevisionTable {
   }
 
   /**
-   * Throws REVISION_LOST for a time at which a commit that was taken back may have been the newest.
+   * Throws REVISION_LOST for a time at which a commit that was lost may have been the newest.
    *
-   * @param newest the newest revision that is left of those committed at or before {@code time}
+   * @param newest the newest remaining revision that was committed at or before {@code time}
    * @param timeOf tells when a revision was committed
    */
   public void require(Instant time, long newest, LongFunction<Instant> timeOf) {

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mirrored ranges as of the last ordered or applied record, visible or not. Thread-safe.
  *
- * <p>They change with a {@link LogRecord.MirrorsChange}, which a flush turns into a row of {@code
- * meta}. Formats 3 and 4 store them in the <em>legacy form</em>: an idempotency record that never
- * expires. That form counts only until the first such record.
+ * <p>The ranges change with a {@link LogRecord.MirrorsChange}, which a flush turns into a row of
+ * {@code meta}. Formats 3 and 4 store them in the <em>legacy form</em>: an idempotency record that
+ * never expires. The legacy form applies only until the first log record of that kind.
  */
 public final class MirroredRangeTable {
   private static final IdempotencyId LEGACY_ID = IdempotencyId.of("varve", "mirrored ranges");

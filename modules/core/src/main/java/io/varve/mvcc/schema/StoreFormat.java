@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The version of a store's on-disk format, and the row of {@code meta} that records it. A store has
- * version {@link #INITIAL} until the first record that needs a later one, so that older programs
- * can open it as long as they can read it. Thread-safe.
+ * version {@link #INITIAL} until the first record that needs a later version, so that older
+ * releases of Varve can open the store for as long as possible. Thread-safe.
  */
 public final class StoreFormat {
-  /** The version of a new store, and the oldest one that this program reads. */
+  /** The version of a new store, and the oldest version that this program reads. */
   public static final int INITIAL = 3;
 
   /** The version that adds renewals. */
@@ -47,7 +47,10 @@ public final class StoreFormat {
     return version;
   }
 
-  /** Whether the store is closed to programs that know one retention for all keys. */
+  /**
+   * Whether the format of the store excludes older releases that know only a single retention for
+   * all keys.
+   */
   public boolean hasHistoryRecords() {
     return version >= HISTORY;
   }
@@ -71,7 +74,10 @@ public final class StoreFormat {
     return version >= needed || cluster == null || cluster.allRead(needed);
   }
 
-  /** Raises the version, on stable storage, if {@code commit} needs it. Holds the commit lock. */
+  /**
+   * Raises the version, on stable storage, if {@code commit} needs it. The caller holds the commit
+   * lock.
+   */
   public void raiseFor(Commit commit) {
     if (commit.attribution() != null) {
       raiseForHistory();
@@ -84,7 +90,10 @@ public final class StoreFormat {
     }
   }
 
-  /** Raises the version, on stable storage, if {@code change} needs it. Holds the commit lock. */
+  /**
+   * Raises the version, on stable storage, if {@code change} needs it. The caller holds the commit
+   * lock.
+   */
   public void raiseForMetadata(LogRecord change) {
     if (change instanceof LogRecord.MirrorsChange && version < MIRROR_RECORDS) {
       raiseTo(MIRROR_RECORDS);

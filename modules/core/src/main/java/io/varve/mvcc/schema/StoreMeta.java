@@ -90,14 +90,16 @@ public record StoreMeta(StorageService storage) {
   /**
    * The log of a store.
    *
-   * @param id its id; each log that takes the place of another has the next one
-   * @param isCreated whether it is there; if not, it is created before the first commit
+   * @param id its id; each log that takes the place of another has the next id
+   * @param isCreated whether the log exists; if not, the log is created before the first commit
    */
   public record LogRow(long id, boolean isCreated) {
     private static final LogRow FIRST = new LogRow(1, false);
   }
 
-  /** Creates the rows of a new store, or checks those of an old one. Returns the store id. */
+  /**
+   * Creates the rows of a new store, or checks the rows of an existing store. Returns the store id.
+   */
   public StoreId openOrCreate(StoreId idOfNewStore) {
     byte[] format = get(StoreFormat.key());
     byte[] id = get(STORE_ID_KEY);
@@ -178,7 +180,7 @@ public record StoreMeta(StorageService storage) {
     write(putLog(new StorageBatch(), new LogRow(log.id(), true)));
   }
 
-  /** Replaces a log that is missing with another one, which is still to be created. */
+  /** Replaces a missing log with a new log, which is still to be created. */
   public LogRow replaceLog(LogRow missing) {
     LogRow next = new LogRow(missing.id() + 1, false);
     write(putLog(new StorageBatch(), next));
@@ -217,7 +219,10 @@ public record StoreMeta(StorageService storage) {
     return row == null ? null : MirroredRangeCodec.decode(ByteBuffer.wrap(row));
   }
 
-  /** Adds the row that a record of something other than keys leaves; a commit leaves none here. */
+  /**
+   * Adds the row that stores the effect of a metadata record. For a commit, this method adds no
+   * row.
+   */
   public static StorageBatch putState(StorageBatch rows, LogRecord logged) {
     return switch (logged) {
       case Commit _ -> rows;
@@ -261,8 +266,9 @@ public record StoreMeta(StorageService storage) {
   }
 
   /**
-   * Makes these the rows of another store, which continues from an older state. The previous store
-   * has committed revisions in {@code gone}, or may have. Writes one batch.
+   * Rewrites the rows for a new store, which continues from an older state. {@code gone} contains
+   * the revisions that the previous store has or may have committed after that state. Writes one
+   * batch.
    *
    * @param hold the hold of the restored revision
    */
@@ -289,7 +295,7 @@ public record StoreMeta(StorageService storage) {
     write(rows);
   }
 
-  /** A prune on request was meant for the store that is replaced. */
+  /** Deletes the stored prune orders, because they were meant for the store that is replaced. */
   private void deleteOrders(StorageBatch rows) {
     rows.delete(ColumnFamily.META, PRUNE_ORDER_KEY);
     RetentionState state = retention();
@@ -300,7 +306,10 @@ public record StoreMeta(StorageService storage) {
     }
   }
 
-  /** The stored safe points. The last removal may name higher ones than {@code meta} does. */
+  /**
+   * Returns the stored safe points. The last removal of versions may have stored higher safe points
+   * than {@code meta} has.
+   */
   public SafePoints safePoints() {
     SafePoints ofRemoval =
         safePoints(
@@ -389,8 +398,8 @@ public record StoreMeta(StorageService storage) {
   }
 
   /**
-   * Returns what {@code made} reads from a row. Throws {@code STORAGE_CORRUPTED} if it refuses the
-   * row.
+   * Returns the value that {@code made} reads from a row. Throws {@code STORAGE_CORRUPTED} if
+   * {@code made} rejects the row.
    */
   private static <T> T validated(String name, Supplier<T> made) {
     try {

@@ -38,11 +38,12 @@ public record TimeIndex(StorageService storage) {
   }
 
   /**
-   * Adds the records of a flush to {@code rows}, commits or not: each revision has a time. A flush
-   * that is repeated after a crash replaces what the first attempt wrote.
+   * Adds the records of a flush to {@code rows}, including metadata records, because every revision
+   * has a time. A flush that is repeated after a crash replaces what the first attempt wrote.
    *
-   * <p>Times never fall in the index. They could if the clock was set back while the log was lost;
-   * such commits get the time of the one before.
+   * <p>Times never decrease in the index. A commit can have an earlier time than its predecessor if
+   * the clock was set back while the log was lost, and such a commit gets the time of its
+   * predecessor.
    */
   public void addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
     Row row = removeAbove(rows, oldestFirst.getFirst().records().get(0).previous());
@@ -64,8 +65,8 @@ public record TimeIndex(StorageService storage) {
   }
 
   /**
-   * Removes the commits above {@code revision}, which is that of a commit or 0. Returns the newest
-   * row that is left, or null.
+   * Removes the commits above {@code revision}, which must be the revision of a commit, or 0.
+   * Returns the newest row that is left, or null.
    */
   public @Nullable Row removeAbove(StorageBatch rows, long revision) {
     try (StorageIterator found = storage.iterate(ColumnFamily.META)) {
@@ -111,8 +112,9 @@ public record TimeIndex(StorageService storage) {
   }
 
   /**
-   * Returns the last revision committed at or before {@code timeMs}; 0 if there is none. Where the
-   * millisecond is not known, that is the last one of the second before: never a later commit.
+   * Returns the last revision committed at or before {@code timeMs}; 0 if there is none. If the
+   * milliseconds of that second are unknown, the result is the last revision of the previous
+   * second, so the result is never a later commit.
    */
   public long lastRevisionAt(long timeMs) {
     if (timeMs < 0) {
@@ -146,11 +148,12 @@ public record TimeIndex(StorageService storage) {
   }
 
   /**
-   * Looks up the commit times of revisions in falling order, as the versions of a key come: each
-   * search begins where the last one ended. Used by one thread; must be closed.
+   * Looks up the commit times of revisions in descending order, which is the order of the versions
+   * of a key. Each search begins where the previous search ended. Used by one thread; must be
+   * closed.
    */
   public static final class Search implements AutoCloseable {
-    /** On the row before {@link #found}, once there is one. */
+    /** A cursor that is positioned on the row before {@link #found}, once a row has been found. */
     private final StorageIterator rows;
 
     private @Nullable Row found;
@@ -205,8 +208,9 @@ public record TimeIndex(StorageService storage) {
 
   /**
    * Removes the milliseconds in which {@code kept} has no revision, from the rows of {@code
-   * fromSecond} and later. The first millisecond of the index stays, or a time after it would
-   * resolve to the empty store. So does every row from the last one below {@code belowRevision} on.
+   * fromSecond} and later. The first millisecond of the index is kept, because a later time would
+   * otherwise resolve to the empty store. The last row below {@code belowRevision} and all later
+   * rows are kept too.
    *
    * @return the second to continue from after {@code maxRows} rows, or 0 at the end
    */
@@ -249,11 +253,16 @@ public record TimeIndex(StorageService storage) {
 
   /** A set of revisions. */
   public interface RevisionFilter {
-    /** Whether a revision above the one and up to the other is in the set. */
+    /**
+     * Whether the set contains a revision above the first argument and up to the second argument.
+     */
     boolean hasAny(long above, long upTo);
   }
 
-  /** The last second of which a time may resolve to too early a revision; 0 if there is none. */
+  /**
+   * The last second in which a time may resolve to a revision that is too early, or 0 if there is
+   * no such second.
+   */
   public long thinnedTo() {
     byte[] row = storage.get(ColumnFamily.META, THINNED_KEY);
     return row == null ? 0 : StoreMeta.fields("time-thinned", row, Long.BYTES).getLong();

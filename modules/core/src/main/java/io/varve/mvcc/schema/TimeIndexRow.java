@@ -19,8 +19,8 @@ import java.util.Iterator;
  * | revisions back, varint | milliseconds back, varint |
  * </pre>
  *
- * <p>A row may end after any revision. The time of that revision and of those below it is then
- * known to the second only. A row of 8 bytes knows no millisecond at all.
+ * <p>A row may end after any revision. The time of that revision and of the revisions below it is
+ * then known to the second only. A row of 8 bytes contains no milliseconds at all.
  */
 final class TimeIndexRow {
   private static final int MILLISECONDS = 1000;
@@ -83,7 +83,7 @@ final class TimeIndexRow {
     return Arrays.copyOf(row.array(), row.position());
   }
 
-  /** Adds a commit that follows all others. */
+  /** Adds a commit that is newer than all commits in the row. */
   void add(int millisecond, long revision) {
     Millisecond newest = milliseconds.peek();
     if (newest != null && newest.number() == millisecond) {
@@ -102,8 +102,8 @@ final class TimeIndexRow {
   }
 
   /**
-   * Removes the milliseconds in which {@code kept} has no revision, and returns whether there were
-   * any. {@code previous} is the last revision before this second.
+   * Removes the milliseconds in which {@code kept} has no revision, and returns whether any
+   * millisecond was removed. {@code previous} is the last revision before this second.
    */
   boolean retain(long previous, TimeIndex.RevisionFilter kept) {
     int before = milliseconds.size();

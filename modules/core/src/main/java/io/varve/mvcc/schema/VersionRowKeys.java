@@ -5,12 +5,12 @@ import io.varve.storage.ColumnFamily;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what the key of a raw row of {@link ColumnFamily#VERSIONS} stands for. */
+/** Decodes the key of a raw row of {@link ColumnFamily#VERSIONS}. */
 public final class VersionRowKeys {
 
   private VersionRowKeys() {}
 
-  /** Returns the user key, or null for a reserved row. Those are below all versions. */
+  /** Returns the user key, or null for a reserved row. Reserved rows sort below all versions. */
   public static @Nullable Key key(byte[] row) {
     return isVersion(row) ? VersionedKeyCodec.key(row) : null;
   }

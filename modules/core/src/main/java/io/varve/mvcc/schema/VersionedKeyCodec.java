@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The escape keeps the order of user keys and makes the terminator unambiguous; inverting the
  * revision sorts the newest version first, so that a read at a revision is one seek. A user key has
  * at least one byte, so the smallest version row begins with {@code 00 FF} or more and every
- * reserved row sorts below all of them.
+ * reserved row sorts below all version rows.
  */
 public final class VersionedKeyCodec {
   /**
-   * Reserved row: the highest safe point as of the last removal, 8 bytes. It is also in {@code
-   * meta}. Here it is in the same ingestion as the removal, so that no damage to the engine's WAL
-   * can separate the two.
+   * Reserved row: the highest safe point as of the last removal, 8 bytes. The safe point is also
+   * stored in {@code meta}. This copy is written in the same ingestion as the removal, so that
+   * damage to the engine's WAL cannot separate the safe point from the removal.
    */
   public static final byte[] SAFE_POINT = reserved("floor");
 
@@ -38,7 +38,7 @@ public final class VersionedKeyCodec {
   /** Reserved row: the flushed revision, 8 bytes. */
   public static final byte[] FLUSHED = reserved("flushed");
 
-  /** Below every version and above every reserved row. */
+  /** A row key that sorts below every version and above every reserved row. */
   @SuppressWarnings("MutablePublicArray") // a seek target, never written
   public static final byte[] FIRST_VERSION = {0, 1};
 
@@ -47,19 +47,22 @@ public final class VersionedKeyCodec {
 
   private VersionedKeyCodec() {}
 
-  /** The row of {@code key} at {@code revision}; also where a read at that revision seeks. */
+  /**
+   * Returns the row key of {@code key} at {@code revision}. A read at that revision seeks to the
+   * same row key.
+   */
   public static byte[] encode(Key key, long revision) {
     byte[] row = prefix(key, Long.BYTES);
     ByteBuffer.wrap(row).putLong(row.length - Long.BYTES, ~revision);
     return row;
   }
 
-  /** Below every row of {@code key} and above every row of smaller keys. */
+  /** Returns a row key below every row of {@code key} and above every row of smaller keys. */
   public static byte[] lowerBound(Key key) {
     return prefix(key, 0);
   }
 
-  /** Above every row of {@code key} and below every row of larger keys. */
+  /** Returns a row key above every row of {@code key} and below every row of larger keys. */
   public static byte[] upperBound(Key key) {
     byte[] bound = prefix(key, 0);
     bound[bound.length - 1] = 1;
@@ -76,7 +79,10 @@ public final class VersionedKeyCodec {
     return range.end() == null ? null : lowerBound(range.end());
   }
 
-  /** The user key of a version row. Throws {@code STORAGE_CORRUPTED} if it is none. */
+  /**
+   * The user key of a version row. Throws {@code STORAGE_CORRUPTED} if the row is not a version
+   * row.
+   */
   public static Key key(byte[] row) {
     int escapedLength = prefixLength(row) - TERMINATOR_BYTES;
     if (row[escapedLength] != 0 || row[escapedLength + 1] != 0) {
@@ -93,7 +99,7 @@ public final class VersionedKeyCodec {
     return Key.wrap(length == escapedLength ? key : Arrays.copyOf(key, length));
   }
 
-  /** The revision of a version row. Throws {@code STORAGE_CORRUPTED} if it has none. */
+  /** The revision of a version row. Throws {@code STORAGE_CORRUPTED} if the row has no revision. */
   public static long revision(byte[] row) {
     long revision = ~ByteBuffer.wrap(row).getLong(prefixLength(row));
     if (revision < 1 || revision > Revision.MAX_VALUE) {

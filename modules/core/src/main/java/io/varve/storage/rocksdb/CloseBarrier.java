@@ -7,7 +7,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Admits calls until it is closed; {@link #close} waits until the last one has left. A native call
+ * Admits calls until it is closed; {@link #close} waits until the last call has left. A native call
  * on a closed database crashes the process, so all native calls run inside the barrier.
  */
 final class CloseBarrier {
@@ -73,7 +73,7 @@ final class CloseBarrier {
     }
   }
 
-  /** Refuses new callers and waits, without a time limit, until the last one has left. */
+  /** Refuses new callers and waits, without a time limit, until the last caller has left. */
   void close() {
     closing = true;
     lock.lock();

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code DAMAGED}, which names a damaged SST file. It lets the next opening know the
- * damage before it accepts a write, or begins a compaction that would fail. Thread-safe.
+ * The file {@code DAMAGED}, which names a damaged SST file. The marker tells the engine about the
+ * damage at its next opening, before the engine accepts a write or begins a compaction that would
+ * fail. Thread-safe.
  */
 record CorruptionMarker(Path directory) {
 

@@ -24,7 +24,7 @@ final class InProcessDirectoryLocks {
 
   /**
    * Claims a directory, whether it exists or not. Other paths to the same directory count as the
-   * same one. Throws {@code STORE_LOCKED} if this process has claimed it already, and {@code
+   * same claim. Throws {@code STORE_LOCKED} if this process has claimed it already, and {@code
    * STORAGE_IO}.
    */
   static Claim claim(Path directory) {

@@ -41,7 +41,10 @@ final class ManifestVerifier {
 
   private final Path directory;
 
-  /** The MANIFEST and the oldest write-ahead log when the length was last noted; at first none. */
+  /**
+   * The MANIFEST and the oldest write-ahead log at the time when the length was last recorded.
+   * Initially there are none.
+   */
   private volatile List<Path> noted = List.of();
 
   ManifestVerifier(Path directory) {
@@ -76,7 +79,11 @@ final class ManifestVerifier {
     }
   }
 
-  /** A second MANIFEST is one that a crash has interrupted, so only a single one is offered. */
+  /**
+   * Returns the error for a MANIFEST that cannot be found. The error suggests an existing MANIFEST
+   * only if there is exactly one, because a second MANIFEST is the result of a crash and is
+   * incomplete.
+   */
   private StoreException notFound(@Nullable String named) throws IOException {
     List<String> present;
     try (Stream<Path> files = Files.list(directory)) {

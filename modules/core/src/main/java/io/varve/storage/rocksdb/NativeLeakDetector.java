@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.AbstractNativeReference;
 
 /**
- * Counts the open native objects of this process, to detect leaks: a forgotten one is never freed.
- * With assertions enabled, as in tests, it also records where each was opened. Does not count
- * objects that a try-with-resources closes within one method. Thread-safe.
+ * Counts the open native objects of this process, to detect leaks, because an object that is not
+ * closed is never freed. With assertions enabled, as in tests, it also records where each object
+ * was opened. Does not count objects that a try-with-resources closes within one method.
+ * Thread-safe.
  */
 final class NativeLeakDetector {
   private static final boolean KEEP_STACKS = NativeLeakDetector.class.desiredAssertionStatus();

@@ -23,7 +23,7 @@ public final class OfflineMetaReader {
    * it does not matter which others exist or how large they are.
    *
    * @return null if there is no such row, no database, or one that cannot be read; opening the
-   *     database repairs an unfinished one and explains any other failure
+   *     database repairs an unfinished database and explains any other failure
    */
   public static byte @Nullable [] find(Path directory, byte[] key) {
     try {

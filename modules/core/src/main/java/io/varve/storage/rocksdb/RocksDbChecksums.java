@@ -47,8 +47,8 @@ final class RocksDbChecksums {
   }
 
   /**
-   * Reads directly from the disk where the file system allows that. The page cache would hide
-   * damage, and would lose the pages that readers need.
+   * Reads directly from the disk where the file system allows that. Reading through the page cache
+   * would hide damage, and would evict the pages that readers need.
    */
   private static void verifyBlocks(Path file) throws RocksDBException {
     try {
@@ -92,7 +92,10 @@ final class RocksDbChecksums {
     }
   }
 
-  /** Returns null if the first row cannot be read, or if all can. */
+  /**
+   * Returns the last readable row before the damage. Returns null if the first row cannot be read,
+   * or if all rows can be read.
+   */
   private static byte @Nullable [] lastBeforeDamage(
       SstFileReader reader, ReadOptions options, boolean forward, Consumer<byte[]> intact) {
     byte[] last = null;
@@ -111,8 +114,9 @@ final class RocksDbChecksums {
   }
 
   /**
-   * Opens each SST file in a directory, which reads only its footer, properties and index. RocksDB
-   * blames the MANIFEST for some damage there, without the name of the file.
+   * Opens each SST file in a directory, which reads only its footer, properties and index. This
+   * check finds the damaged file in cases where RocksDB blames the MANIFEST and does not name the
+   * file.
    */
   static void requireSstsOpen(Path directory) {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.sst");

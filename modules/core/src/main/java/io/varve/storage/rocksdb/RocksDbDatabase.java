@@ -131,8 +131,8 @@ record RocksDbDatabase(
   }
 
   /**
-   * Bytes that a compaction of all of level 0 of the versions writes before it frees any. The files
-   * of level 0 overlap, so it rewrites all of them together with the next level.
+   * Bytes that a compaction of all of level 0 of the versions writes before it frees any space. The
+   * files of level 0 overlap, so the compaction rewrites all of them together with the next level.
    */
   long level0CompactionBytes() throws RocksDBException {
     Map<String, String> stats = stats(ColumnFamily.VERSIONS);
@@ -152,7 +152,7 @@ record RocksDbDatabase(
     return db.getMapProperty(family(family), "rocksdb.cfstats");
   }
 
-  /** Reads a number from the statistics, which omit what never happened. */
+  /** Reads a number from the statistics, which omit the counters of events that never happened. */
   private static double number(Map<String, String> stats, String name) {
     return Double.parseDouble(stats.getOrDefault(name, "0"));
   }

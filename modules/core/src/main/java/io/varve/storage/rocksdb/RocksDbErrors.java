@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Translates RocksDB errors into those of the store. */
+/** Translates RocksDB errors into errors of the store. */
 final class RocksDbErrors {
   /** The names of files in RocksDB messages, without the directory. */
   private static final Pattern FILE =
@@ -47,7 +47,10 @@ final class RocksDbErrors {
     return translate("open", e);
   }
 
-  /** Returns the error of an attempt to verify an SST file. Damage can take any code of RocksDB. */
+  /**
+   * Returns the error of an attempt to verify an SST file. RocksDB can report damage with any error
+   * code.
+   */
   static StoreException reading(Path file, RocksDBException e) {
     return code(e) == Status.Code.IOError
         ? StoreErrors.io("read file " + file.getFileName(), text(e), e)

@@ -8,8 +8,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Owns the native objects that live as long as a store. Closes them newest first, since a newer one
- * may use an older one, and then releases the claim on the directory. Used by one thread at a time.
+ * Owns the native objects that live as long as a store. Closes them newest first, because a newer
+ * object may use an older object, and then releases the claim on the directory. Used by one thread
+ * at a time.
  */
 final class RocksDbHandles {
   private final Deque<AbstractNativeReference> newestFirst = new ArrayDeque<>();

@@ -16,7 +16,8 @@ import org.rocksdb.RocksDBException;
  * Stays inside the barrier from its creation until it is closed.
  *
  * <p>RocksDB syncs each file when it is finished and again when it is ingested, then the directory,
- * then the manifest, so a commit is durable when it returns. It does not sync the write-ahead log.
+ * then the manifest, so a commit is durable when it returns. RocksDB does not sync the write-ahead
+ * log.
  */
 final class RocksDbIngest implements SstIngestion {
   /** The parts that all ingestions into one column family share. */

@@ -97,8 +97,8 @@ public final class RocksDbLibrary {
   }
 
   /**
-   * If the variable {@code ROCKSDB_SHAREDLIB_DIR} is set, or the jar does not contain the library,
-   * RocksDB looks for it itself.
+   * Loads the library from the jar. If the variable {@code ROCKSDB_SHAREDLIB_DIR} is set, or the
+   * jar does not contain the library, the search for the library is left to RocksDB.
    */
   private static void loadFromJarOrLibraryPath() {
     boolean carried = RocksDB.class.getClassLoader().getResource(IN_JAR) != null;

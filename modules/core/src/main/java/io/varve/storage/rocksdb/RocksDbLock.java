@@ -24,8 +24,8 @@ public final class RocksDbLock implements AutoCloseable {
   }
 
   /**
-   * Takes the same lock as an open database. Without a database there, other processes are not
-   * locked out. Throws {@code STORE_LOCKED} if this process or another one has the lock.
+   * Takes the same lock as an open database. If the directory has no database, other processes are
+   * not locked out. Throws {@code STORE_LOCKED} if this process or another one has the lock.
    */
   public static RocksDbLock take(Path directory) {
     InProcessDirectoryLocks.Claim claim =

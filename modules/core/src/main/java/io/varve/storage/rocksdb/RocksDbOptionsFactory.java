@@ -43,23 +43,29 @@ final class RocksDbOptionsFactory {
   /** One seek may skip this many removed entries before the caller bounds it. */
   private static final int POINT_READ_MAX_SKIPPED = 64;
 
-  /** A seek reads a block in every file of versions at level 0, so few are left there. */
+  /**
+   * The number of files at level 0 that triggers a compaction of the versions. The number is small
+   * because a seek reads a block in every file at level 0.
+   */
   private static final int LEVEL_0_FILES = 4;
 
-  /** Eight large flushes, which then share one rewrite of the next level. */
+  /**
+   * The number of files at level 0 while compaction is postponed. The files of eight large flushes
+   * then share one rewrite of the next level.
+   */
   private static final int POSTPONED_LEVEL_0_FILES = 16;
 
   /**
    * A block of the metadata ends before a row that would overfill it, if at most this percentage of
-   * it is free; 100 would turn that off. With RocksDB's default of 10, a large row joins the small
-   * rows before it, and each read of one of those reads the large row too.
+   * the block is free; 100 would turn this behavior off. With RocksDB's default of 10, a large row
+   * joins the small rows before it, and each read of a small row then reads the large row too.
    */
   private static final int META_BLOCK_FREE_PERCENT = 99;
 
   /**
-   * The top level of an index stays in memory, and has a key for each part. So a part must hold
-   * many entries even of the longest keys, and entries must share their prefixes: the versions of a
-   * key differ only at their end.
+   * The size of one partition of an index. The top level of an index stays in memory, and has a key
+   * for each partition. A partition must therefore hold many entries even of the longest keys.
+   * Entries must also share their prefixes, because the versions of a key differ only at their end.
    */
   private static final long INDEX_PART_BYTES = 8 * KIB;
 
@@ -68,7 +74,10 @@ final class RocksDbOptionsFactory {
   /** About 1 % of the lookups of a missing row pass the filter. */
   private static final int META_FILTER_BITS_PER_KEY = 10;
 
-  /** The default block cache thus allows 4,096 open files, which hold up to 256 GB. */
+  /**
+   * The bytes of block cache per open file. With the default block cache, this ratio allows 4,096
+   * open files, which hold up to 256 GB.
+   */
   private static final long CACHE_BYTES_PER_OPEN_FILE = 32 * KIB;
 
   private static final int MIN_OPEN_FILES = 256;
@@ -102,8 +111,9 @@ final class RocksDbOptionsFactory {
 
   /**
    * Whether the blocks in use could outgrow the block cache. A seek holds one block of each file at
-   * level 0, and so does a compaction; a block is as large as its largest value. With little memory
-   * there are therefore few seeks at a time, and few such files.
+   * level 0, as does a compaction, and a block is at least as large as its largest value. With
+   * little memory, the store therefore limits the number of concurrent seeks and of files at level
+   * 0.
    */
   boolean hasLittleMemory() {
     return settings.blockCacheBytes() < LITTLE_CACHE_BYTES;
@@ -144,7 +154,10 @@ final class RocksDbOptionsFactory {
         .setAvoidFlushDuringShutdown(true);
   }
 
-  /** Creates options with those that have a name but no setter. Every opening uses them. */
+  /**
+   * Creates database options, starting with the options that can be set only by name. Every opening
+   * of a database uses these options.
+   */
   static DBOptions fromProperties() {
     var properties = new Properties();
     // Opening fails if a write-ahead log that was synced in full is missing or too short.
@@ -215,7 +228,10 @@ final class RocksDbOptionsFactory {
         .setStatsPersistPeriodSec(0);
   }
 
-  /** An open SST file takes a descriptor, and 5.5 KB of native memory beside the block cache. */
+  /**
+   * Returns the limit on open SST files. Each open file takes a file descriptor, and 5.5 KB of
+   * native memory outside the block cache.
+   */
   private int maxOpenFiles() {
     long descriptors =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
@@ -252,7 +268,10 @@ final class RocksDbOptionsFactory {
     return options;
   }
 
-  /** The option of the versions that changes while the database is open. */
+  /**
+   * Returns the compaction trigger of level 0, which is the only option of the versions that
+   * changes while the database is open.
+   */
   MutableColumnFamilyOptions level0Trigger(boolean isPostponed) {
     return MutableColumnFamilyOptions.builder()
         .setLevel0FileNumCompactionTrigger(
@@ -303,7 +322,9 @@ final class RocksDbOptionsFactory {
     return options;
   }
 
-  /** Creates options of a column family with those that have a name but no setter. */
+  /**
+   * Creates the options of a column family, starting with the options that can be set only by name.
+   */
   private static ColumnFamilyOptions familyFromProperties() {
     var properties = new Properties();
     // Evicts all blocks of a file that a compaction has replaced. Otherwise they stay, and even a

@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * @param directory directory of the RocksDB files; created if missing
  * @param blockCacheBytes bytes of the block cache that all column families share
  * @param metaWriteBufferBytes bytes of one memtable of the metadata; write-ahead logs are removed
- *     once they hold twice that
+ *     once they hold twice as many bytes
  * @param maxBackgroundJobs most concurrent flushes and compactions
  * @param sstTargetBytes bytes of entries after which an ingestion begins its next file; also the
  *     target file size of compactions

@@ -8,8 +8,8 @@ import org.rocksdb.StatsLevel;
 import org.rocksdb.TickerType;
 
 /**
- * Reads the counters of RocksDB. Its histograms are off: they read the clock in each operation, and
- * durations are measured above this layer.
+ * Reads the counters of RocksDB. Its histograms are turned off, because they read the clock in each
+ * operation and because durations are measured above this layer.
  */
 record RocksDbStatistics(Statistics nativeObject) {
   /** Creates the counters. {@code handles} closes them after the database, which uses them. */

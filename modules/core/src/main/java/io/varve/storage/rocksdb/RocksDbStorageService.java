@@ -87,8 +87,8 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   /**
-   * Opens a store like {@link #open(RocksDbSettings)}, but gives up what follows damage in its
-   * write-ahead log.
+   * Opens a store like {@link #open(RocksDbSettings)}, but discards the records that follow damage
+   * in its write-ahead log.
    */
   public static RocksDbStorageService openAcceptingLoss(RocksDbSettings settings) {
     return open(settings, true, _ -> {});
@@ -183,8 +183,8 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   /**
-   * Narrows the rows of a damaged SST file to those between the last that can be read from its
-   * beginning, and the last that can be read from its end.
+   * Narrows the rows of a damaged SST file to the rows that lie between the last row that can be
+   * read from the beginning of the file and the last row that can be read backward from its end.
    *
    * @param intact receives the keys of the rows that can be read
    */
@@ -350,7 +350,10 @@ public final class RocksDbStorageService implements StorageService {
     }
   }
 
-  /** Works outside the barrier, since it uses no native object of the database. */
+  /**
+   * Verifies a file. This method runs outside the barrier, because it uses no native object of the
+   * database.
+   */
   @Override
   public void verify(StorageFile file) {
     Path path = directory.path().resolve(file.name());
@@ -369,15 +372,19 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   /**
-   * Whether this is a store as a crash may have left it; its opening has checked the manifest then.
-   * An opening for writing begins a new manifest, and a copy, which has no staging directory, is
-   * complete.
+   * Whether the manifest may end in a torn write, because the store is as a crash may have left it.
+   * In that case the manifest was already checked when the store was opened. A store that was
+   * opened for writing has a new manifest, and a copy, which has no staging directory, has a
+   * complete manifest.
    */
   private boolean mayEndInTornWrite() {
     return readOnly && Files.exists(directory.staging());
   }
 
-  /** The memtable has all that a write-ahead log has, so a flush replaces a damaged one. */
+  /**
+   * Verifies the write-ahead logs. A damaged log is replaced by a flush, because the memtable has
+   * all data that the log has.
+   */
   private void verifyWriteAheadLogs() {
     try {
       RocksDbChecksums.verifyWriteAheadLogs(directory.path());
@@ -444,7 +451,10 @@ public final class RocksDbStorageService implements StorageService {
         });
   }
 
-  /** RocksDB only counts background errors, but refuses each write with the one that stopped it. */
+  /**
+   * Finds out which background error has stopped RocksDB. RocksDB only counts background errors,
+   * but reports the error that stopped it when it refuses a write.
+   */
   private void noteBackgroundError() {
     try (var nothing = new WriteBatch()) {
       db.write(synced, nothing);

@@ -22,9 +22,9 @@ import java.util.zip.CRC32C;
  * follows, although every write was synced. Reads one block at a time, since a MANIFEST, which has
  * the same format, may have any size. Thread-safe.
  *
- * <p>Of the <a
- * href="https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format">format</a> this knows
- * blocks and the head of a record, little-endian:
+ * <p>From the <a
+ * href="https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format">format</a> this class
+ * reads the blocks and the head of a record, little-endian:
  *
  * <pre>
  * masked CRC-32C of type and content, 4 bytes | bytes of the content, 2 | type, 1 | content
@@ -37,12 +37,18 @@ final class WalVerifier {
   private static final int LENGTH_AT = 4;
   private static final int TYPE_AT = 6;
 
-  /** Records of a lower type are whole writes; those of a higher one continue with one. */
+  /**
+   * The record type of the first fragment of a write. A lower type is a whole write, and a higher
+   * type continues a write.
+   */
   private static final int FIRST = 2;
 
   private static final byte FULL = 1;
 
-  /** The record types of files that RocksDB reuses. It reuses none here. */
+  /**
+   * The record types of files that RocksDB reuses. With the options of Varve, RocksDB reuses no
+   * files.
+   */
   private static final Set<Integer> RECYCLABLE = Set.of(5, 6, 7, 8, 11, 131);
 
   private static final int CRC_ROTATION = 15;
@@ -51,11 +57,12 @@ final class WalVerifier {
   private WalVerifier() {}
 
   /**
-   * What a log or a MANIFEST holds.
+   * The result of reading a log or a MANIFEST.
    *
    * @param validBytes the position of the first invalid record, or else the length of the file
    * @param isWhole whether all records are valid
-   * @param hasForeignType whether the first invalid record is of a type that is not written here
+   * @param hasForeignType whether the first invalid record is of a type that RocksDB does not write
+   *     with the options of Varve
    * @param hasLaterRecord whether a valid write follows the first invalid record
    */
   record Content(long validBytes, boolean isWhole, boolean hasForeignType, boolean hasLaterRecord) {
@@ -85,8 +92,8 @@ final class WalVerifier {
   }
 
   /**
-   * Prepares damaged logs to be read up to their damage. A record of a foreign type gets an
-   * ordinary one, so that its checksum decides.
+   * Prepares damaged logs to be read up to their damage. A record of a foreign type is given an
+   * ordinary type, so that its checksum decides whether the record is valid.
    */
   static void acceptDamage(Path directory) throws IOException {
     for (Path file : files(directory)) {
@@ -122,7 +129,7 @@ final class WalVerifier {
     return read(file, maxBytes, false);
   }
 
-  /** After a log that is not whole, no record of a later log counts as valid. */
+  /** Reads a log. If an earlier log is not whole, no record of this log counts as valid. */
   private static Content read(Path file, long maxBytes, boolean followsBrokenLog)
       throws IOException {
     // What RocksDB appends meanwhile is left out: it would follow a record that was read in part.

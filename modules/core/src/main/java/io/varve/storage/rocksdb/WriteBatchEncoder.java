@@ -33,7 +33,9 @@ final class WriteBatchEncoder {
 
   private final Map<ColumnFamily, Integer> familyIds;
 
-  /** Creates an encoder for column families with these ids, except RocksDB's default one. */
+  /**
+   * Creates an encoder for column families with these ids, except RocksDB's default column family.
+   */
   WriteBatchEncoder(Map<ColumnFamily, Integer> familyIds) {
     if (familyIds.containsValue(0)) {
       throw new IllegalArgumentException(

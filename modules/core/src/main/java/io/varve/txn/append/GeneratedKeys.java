@@ -51,7 +51,7 @@ public final class GeneratedKeys {
   /** The prefixes whose lookup was slow. */
   private final Set<Key> toCache = new HashSet<>();
 
-  /** For each prefix, a key that the next generated one must exceed. */
+  /** For each prefix, a key that the next generated key must exceed. */
   private final Map<Key, Key> highest = new HashMap<>();
 
   private List<Key> generated = List.of();
@@ -59,7 +59,7 @@ public final class GeneratedKeys {
   /**
    * Looks up the highest keys.
    *
-   * @param changes the writes of the commit, which end with those of the {@code pending} keys
+   * @param changes the writes of the commit, which end with the writes of the {@code pending} keys
    * @param isAlwaysStored whether the idempotency records of the commit do not name the prefixes
    */
   public GeneratedKeys(
@@ -85,7 +85,8 @@ public final class GeneratedKeys {
   }
 
   /**
-   * Deleted keys count too: a consumer may have stopped at one.
+   * Returns the highest key of the prefix. Deleted keys count too, because a consumer may have
+   * stopped at a deleted key.
    *
    * @param onOtherKeys called if keys of another form have to be skipped
    */
@@ -108,14 +109,15 @@ public final class GeneratedKeys {
     return floor;
   }
 
-  /** The highest key that a commit up to the snapshot gets from its revision. */
+  /** The highest key that any commit up to the snapshot can have derived from its revision. */
   private static Key floor(Snapshot snapshot, Key prefix) {
     return RevisionKey.of(prefix, snapshot.revision().value(), RevisionKey.MAX_NUMBER);
   }
 
   /**
-   * Throws {@code MALFORMED_REQUEST} if only the commit can tell whether {@code range} has the
-   * final form of a pending key. Otherwise it has that form exactly if it has the pending key.
+   * Throws {@code MALFORMED_REQUEST} if only the commit can tell whether {@code range} contains the
+   * final form of a pending key. In all other cases, the range contains the final key if and only
+   * if it contains the pending key.
    */
   public static void requireInsideOrOutside(List<Key> pending, KeyRange range, Snapshot snapshot) {
     for (Key prefix : pending.stream().map(GeneratedKeys::prefix).distinct().toList()) {
@@ -124,7 +126,8 @@ public final class GeneratedKeys {
         if (highest.compareTo(RevisionKey.pending(prefix, 0)) >= 0 || splits(range, highest)) {
           throw StoreErrors.malformed(
               "deleteRange",
-              "The range contains some, but not all, of the keys that this transaction may" + " generate at its commit. Delete the range before the put that generates a key.");
+              "The range contains some, but not all, of the keys that this transaction may generate"
+                  + " at its commit. Delete the range before the put that generates a key.");
         }
       }
     }
@@ -192,8 +195,9 @@ public final class GeneratedKeys {
   }
 
   /**
-   * Returns the keys that are stored with an idempotency record. Empty if its commit generated
-   * none, or if it was a single request and all of them end with its revision. Thread-safe.
+   * Returns the keys that are stored with an idempotency record. The result is empty if the commit
+   * generated no keys, or if the transaction was a single request and all generated keys end with
+   * the revision of the commit. Thread-safe.
    */
   public static List<Key> storedWith(MvccStore store, CommittedIdempotencyRecord named) {
     CommittedIdempotencyRecord stored = store.idempotency().find(idOf(named.record()));

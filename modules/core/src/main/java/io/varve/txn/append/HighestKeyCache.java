@@ -22,7 +22,7 @@ public final class HighestKeyCache {
     return byPrefix.get(prefix);
   }
 
-  /** Adds a prefix. Evicts an arbitrary one if the cache is full. */
+  /** Adds a prefix. Evicts an arbitrary prefix if the cache is full. */
   public void put(Key prefix, Key highest) {
     if (byPrefix.size() >= MAX_PREFIXES && !byPrefix.containsKey(prefix)) {
       byPrefix.remove(byPrefix.keySet().iterator().next());
@@ -30,14 +30,17 @@ public final class HighestKeyCache {
     byPrefix.put(prefix, highest);
   }
 
-  /** Takes account of a commit that is being ordered. Must be called for each one. */
+  /** Takes account of a commit that is being ordered. Must be called for every commit. */
   public void note(List<Write> writes) {
     if (!byPrefix.isEmpty()) {
       raise(byPrefix, writes);
     }
   }
 
-  /** Raises the highest key of each prefix in {@code highest} to that among the writes. */
+  /**
+   * Raises the highest key of each prefix in {@code highest} to the highest key of that prefix
+   * among the writes.
+   */
   static void raise(Map<Key, Key> highest, List<Write> writes) {
     for (Write write : writes) {
       Key key = write.key();

@@ -30,8 +30,8 @@ public final class TransactionBuffer {
   private static final int NO_STEP = -1;
 
   /**
-   * Bounded since every read, and every conflict check with this transaction, looks at each of
-   * them.
+   * The maximum number of deleted ranges. The number is limited because every read, and every
+   * conflict check with this transaction, examines each deleted range.
    */
   private static final int MAX_DELETED_RANGES = 100;
 
@@ -41,16 +41,16 @@ public final class TransactionBuffer {
   private final Set<Key> keysRead = new HashSet<>();
   private final List<KeyRange> rangesRead = new ArrayList<>();
 
-  /** Ranges that were deleted. The remaining writes in each came after the delete. */
+  /** Ranges that were deleted. The remaining writes in such a range were made after the delete. */
   private final List<KeyRange> deletedRanges = new ArrayList<>();
 
   /** {@link #deletedRanges} as a set of keys; null after a change. */
   private @Nullable KeyRanges deletedKeys = KeyRanges.NONE;
 
-  /** Puts whose keys the commit generates, including those that a range has deleted since. */
+  /** Puts whose keys the commit generates, including puts that a range delete has undone since. */
   private final List<Append> appends = new ArrayList<>();
 
-  /** Spans all ranges of which only a part was read, or null. */
+  /** A range that covers all ranges of which only a part was read, or null. */
   private @Nullable KeyRange partlyRead;
 
   /** The earliest expiry of a key that was read, or null. */
@@ -64,8 +64,8 @@ public final class TransactionBuffer {
   private @Nullable TreeMap<Key, Write> ordered;
 
   /**
-   * What each write replaced since {@link #begin} or the first savepoint, newest last. Null outside
-   * of a step if there is no savepoint.
+   * The state that each write replaced since {@link #begin} or the first savepoint, newest last.
+   * Null outside of a step if there is no savepoint.
    */
   private @Nullable List<Replaced> undo;
 
@@ -91,7 +91,7 @@ public final class TransactionBuffer {
   /**
    * A put under its pending key.
    *
-   * @param rangesBefore how many of the deleted ranges came before it
+   * @param rangesBefore how many of the deleted ranges were deleted before this put
    */
   private record Append(Write write, int rangesBefore) {}
 
@@ -128,7 +128,7 @@ public final class TransactionBuffer {
     }
   }
 
-  /** Deletes a range, including the own writes in it. */
+  /** Deletes a range, including this transaction's writes in the range. */
   public void deleteRange(KeyRange range) {
     if (deletedRanges.size() >= MAX_DELETED_RANGES) {
       throw TransactionLimits.transactionTooLarge(
@@ -236,7 +236,7 @@ public final class TransactionBuffer {
     return writes.get(key);
   }
 
-  /** The own writes in a range, by key. */
+  /** This transaction's writes in a range, by key. */
   NavigableMap<Key, Write> writtenIn(KeyRange range) {
     TreeMap<Key, Write> byKey = ordered;
     if (byKey == null) {
@@ -264,7 +264,8 @@ public final class TransactionBuffer {
   }
 
   /**
-   * Notes a read of {@code range} that stopped before {@code rest}, or at the end if that is null.
+   * Notes a read of {@code range} that stopped before {@code rest}, or at the end if {@code rest}
+   * is null.
    */
   public void read(KeyRange range, @Nullable KeyRange rest, boolean reverse) {
     read(OwnWritesScan.covered(range, rest, reverse));
@@ -276,8 +277,8 @@ public final class TransactionBuffer {
   }
 
   /**
-   * Returns the keys on which another attempt may conflict. That includes all of a range of which a
-   * part was read, since the part moves as keys are deleted.
+   * Returns the keys on which another attempt may conflict. If only a part of a range was read, the
+   * result includes the whole range, because that part moves as keys are deleted.
    */
   public List<KeyRange> footprint() {
     List<KeyRange> used = new ArrayList<>(rangesRead);

@@ -32,7 +32,10 @@ public record AdaptiveBatchSettings(
       new AdaptiveBatchSettings(
           1_000, 60_000, 2_000, 50_000, 8L << 20, 0.08, 0.15, 0.30, 6, Duration.ofSeconds(2));
 
-  /** Throws {@link IllegalArgumentException} for bounds in the wrong order or empty steps. */
+  /**
+   * Throws {@link IllegalArgumentException} if a minimum exceeds its maximum, or another parameter
+   * is out of range.
+   */
   public AdaptiveBatchSettings {
     if (minChunk < 1 || maxChunk < minChunk || initialMax < initialMin || maxBytes < 1) {
       throw new IllegalArgumentException(

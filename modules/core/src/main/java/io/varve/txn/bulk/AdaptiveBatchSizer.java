@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.stream.DoubleStream;
 
 /**
- * Sizes chunks by feedback: after each chunk it computes the relative standard deviation (RSD) of
- * the throughput over the last chunks. Up to the target the next chunk grows, above it the next
- * chunk shrinks. Not thread-safe.
+ * Sizes chunks by feedback. After each chunk, the sizer computes the relative standard deviation
+ * (RSD) of the throughput over the last chunks. If the RSD is at most the target, the next chunk
+ * grows; otherwise the next chunk shrinks. Not thread-safe.
  */
 final class AdaptiveBatchSizer {
   private final AdaptiveBatchSettings settings;
@@ -22,8 +22,8 @@ final class AdaptiveBatchSizer {
   private double last;
 
   /**
-   * Sizes a load of {@code expected} entries, 0 if unknown; the first chunk takes an eighth of
-   * them.
+   * Creates a sizer for a load of {@code expected} entries, or 0 if the number is unknown. The
+   * first chunk takes an eighth of the expected entries.
    */
   AdaptiveBatchSizer(AdaptiveBatchSettings settings, long expected) {
     this.settings = settings;
@@ -47,7 +47,7 @@ final class AdaptiveBatchSizer {
     return entries >= chunk || bytes >= settings.maxBytes();
   }
 
-  /** Learns from a chunk that was written, and sizes the next one. */
+  /** Learns from a chunk that was written, and sizes the next chunk. */
   void written(long entries, long nanos) {
     double rate = entries * 1e9 / Math.max(1, nanos);
     rates[measured % rates.length] = rate;
@@ -62,8 +62,8 @@ final class AdaptiveBatchSizer {
   }
 
   /**
-   * Counts a chunk that the delay ended. Its rate is that of the sender, so it does not affect the
-   * size of the next chunk.
+   * Counts a chunk that was ended by the maximum delay. The rate of such a chunk is determined by
+   * the sender, so the chunk does not affect the size of the next chunk.
    */
   void writtenEarly(long entries, long nanos) {
     chunks++;
@@ -79,22 +79,22 @@ final class AdaptiveBatchSizer {
     return chunks;
   }
 
-  /** Entries a second, the mean over all chunks. */
+  /** The mean throughput of all chunks, in entries per second. */
   double averageRate() {
     return measured == 0 ? last : sum / measured;
   }
 
-  /** Entries a second, of the best chunk. */
+  /** The throughput of the fastest chunk, in entries per second. */
   double bestRate() {
     return best;
   }
 
-  /** Entries a second, of the last chunk. */
+  /** The throughput of the last chunk, in entries per second. */
   double lastRate() {
     return last;
   }
 
-  /** Entries a second, the mean over the window. */
+  /** The mean throughput of the chunks in the window, in entries per second. */
   double windowRate() {
     return window().average().orElse(0);
   }
@@ -109,7 +109,9 @@ final class AdaptiveBatchSizer {
     return Math.sqrt(window().map(rate -> (rate - mean) * (rate - mean)).average().orElse(0));
   }
 
-  /** {@link #standardDeviation()} as a part of {@link #windowRate()}; 0 before the second chunk. */
+  /**
+   * {@link #standardDeviation()} as a fraction of {@link #windowRate()}; 0 before the second chunk.
+   */
   double rsd() {
     double mean = windowRate();
     return mean == 0 ? 0 : standardDeviation() / mean;

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries that arrive slowly need not wait for a full chunk. The writer has no thread of its
  * own, so the caller checks {@link #nanosLeft} and calls {@link #commitEarly}.
  *
- * <p>One chunk may be on its way into the log while the next is filled. If a chunk fails, the
- * writer throws, at the latest in {@link #finish}; earlier chunks stay committed. To learn the
- * outcome of a chunk sooner, wait for the revision of the {@link AdaptiveBatchChunk} that the
- * listener receives. To abandon a load, do not call {@link #finish}: the open chunk is dropped.
+ * <p>One chunk may be in the process of being logged while the next chunk is filled. If a chunk
+ * fails, the writer throws, at the latest in {@link #finish}; earlier chunks stay committed. To
+ * learn the outcome of a chunk sooner, wait for the revision of the {@link AdaptiveBatchChunk} that
+ * the listener receives. To abandon a load, do not call {@link #finish}: the open chunk is dropped.
  */
 public final class AdaptiveBatchWriter {
   private final Function<List<Write>, Supplier<Revision>> commit;
@@ -47,13 +47,13 @@ public final class AdaptiveBatchWriter {
   private long entries;
   private Revision last = Revision.ZERO;
 
-  /** Waits for the chunk that is on its way. */
+  /** Waits for the chunk that is being committed. */
   private @Nullable Supplier<Revision> inFlight;
 
   /**
    * @param commit orders a chunk; the supplier it returns waits until the chunk is committed
-   * @param listener receives each chunk, in order, once it is on its way; all earlier chunks are
-   *     committed by then
+   * @param listener receives each chunk, in order, once the chunk is submitted; all earlier chunks
+   *     are committed by then
    */
   AdaptiveBatchWriter(
       Function<List<Write>, Supplier<Revision>> commit,
@@ -123,8 +123,8 @@ public final class AdaptiveBatchWriter {
   }
 
   /**
-   * Nanoseconds until the open chunk should be committed as it is; {@link Long#MAX_VALUE} if there
-   * is none.
+   * Nanoseconds until the open chunk should be committed as it is; {@link Long#MAX_VALUE} if no
+   * chunk is open.
    */
   public long nanosLeft() {
     return chunk.isEmpty()

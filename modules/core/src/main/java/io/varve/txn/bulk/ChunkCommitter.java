@@ -14,25 +14,28 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Commits the chunks of one load. Deletes of missing keys are left out: they create no version, and
- * a chunk with nothing else creates no revision. Used by one thread.
+ * Commits the chunks of one load. Deletes of missing keys are left out, so they create no version,
+ * and a chunk that has only such deletes creates no revision. Used by one thread.
  */
 final class ChunkCommitter {
   private final MvccStore store;
   private final Function<WriteSet, Supplier<Revision>> commit;
 
-  /** The previous chunk, which may not be visible yet. All earlier ones are. */
+  /** The previous chunk, which may not be visible yet. All earlier chunks are visible. */
   private List<Write> before = List.of();
 
-  /** {@code commit} orders writes; the supplier it returns waits until they are committed. */
+  /**
+   * Creates a committer. {@code commit} orders writes, and returns a supplier that waits until the
+   * writes are committed.
+   */
   ChunkCommitter(MvccStore store, Function<WriteSet, Supplier<Revision>> commit) {
     this.store = store;
     this.commit = commit;
   }
 
   /**
-   * Orders a chunk, which has each key once; the supplier returned waits until it is committed. The
-   * caller must have waited for all chunks but the previous one.
+   * Orders a chunk, in which each key occurs once, and returns a supplier that waits until the
+   * chunk is committed. The caller must have waited for all chunks but the previous chunk.
    */
   Supplier<Revision> begin(List<Write> chunk) {
     List<Write> changes = changesOf(chunk);

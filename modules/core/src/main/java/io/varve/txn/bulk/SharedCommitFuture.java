@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * its outcome. Thread-safe.
  */
 final class SharedCommitFuture implements Supplier<Revision> {
-  /** Null once the commit is done, since it holds the whole commit in memory. */
+  /** Null once the commit is done, because the supplier holds the whole commit in memory. */
   @GuardedBy("this")
   private @Nullable Supplier<Revision> commit;
 

@@ -25,12 +25,17 @@ public record Conflict(
     Revision conflictRevision,
     @Nullable String transactionId,
     @Nullable String label) {
-  /** Returns the error for an interactive transaction that these conflicts, at least one, ended. */
+  /**
+   * Returns the error for an interactive transaction that was ended by these conflicts. There must
+   * be at least one conflict.
+   */
   public static StoreException error(List<Conflict> conflicts) {
     return TransactionErrors.endedByConflict(conflicts.getFirst().describe(), conflicts);
   }
 
-  /** Returns the conflict of a transaction that read {@code snapshot} with an expiry. */
+  /**
+   * Returns the conflict between a transaction that read {@code snapshot} and the expiry of a key.
+   */
   public static Conflict with(Expiry expiry, long snapshot) {
     return new Conflict(
         expiry.key(), ConflictKind.EXPIRED, new Revision(snapshot), expiry.revision(), null, null);

@@ -4,7 +4,7 @@ package io.varve.txn.conflict;
 public enum ConflictKind {
   /** Both wrote the key. */
   WRITE_WRITE,
-  /** The other transaction wrote a key that this one had read. */
+  /** The other transaction wrote a key that this transaction had read. */
   READ_WRITE,
   /** The other transaction wrote a key in a range that this one had scanned. */
   RANGE,

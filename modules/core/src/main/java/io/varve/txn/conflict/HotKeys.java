@@ -15,15 +15,19 @@ import java.util.function.Predicate;
  * Counts the keys on which recent transactions conflicted most often, in bounded memory.
  * Thread-safe.
  *
- * <p>Counts as "Space-Saving" does (A. Metwally, D. Agrawal, A. El Abbadi, "Efficient computation
- * of frequent and top-k elements in data streams", 2005): a new key replaces the one with the
- * fewest conflicts and continues from its count. So a key with many conflicts is never missed. Its
- * count may be too high, by {@link Frequent#atMostTooMany} at most, but never too low.
+ * <p>This class uses the "Space-Saving" algorithm (A. Metwally, D. Agrawal, A. El Abbadi,
+ * "Efficient computation of frequent and top-k elements in data streams", 2005): a new key replaces
+ * the key with the fewest conflicts, and continues from the count of that key. A key with many
+ * conflicts is therefore never missed. The count of a key may be too high by at most {@link
+ * Frequent#atMostTooMany}, but is never too low.
  */
 public final class HotKeys {
   static final int MAX_KEYS = 256;
 
-  /** The length of a counting period; {@link #top} covers the current one and the one before. */
+  /**
+   * The length of a counting period; {@link #top} covers the current period and the previous
+   * period.
+   */
   static final Duration WINDOW = Duration.ofMinutes(5);
 
   private final LongSupplier nanoTime;
@@ -40,7 +44,7 @@ public final class HotKeys {
   /**
    * A key and how many conflicts there were on it.
    *
-   * @param inScans how many of them were with a scan of a range that holds the key
+   * @param inScans how many of the conflicts were with a scan of a range that holds the key
    * @param atMostTooMany by how much {@code conflicts} may be too high
    */
   public record Frequent(Key key, long conflicts, long inScans, long atMostTooMany) {
@@ -97,7 +101,7 @@ public final class HotKeys {
 
   /**
    * The keys with the most conflicts in the current and the last period, most conflicts first;
-   * {@code shown} filters them.
+   * {@code shown} filters the keys.
    */
   public synchronized List<Frequent> top(int limit, Predicate<Key> shown) {
     rotateWindow();

@@ -9,10 +9,13 @@ public enum CommitPhase {
   /** Waiting for the commit lock, and for capacity in the log. */
   QUEUE,
   /**
-   * Getting a revision and a place in a memtable; if commits are not synced, also all that follows.
+   * Getting a revision and a place in a memtable. If commits are not synced, this phase also
+   * includes all later phases.
    */
   APPLY,
-  /** Waiting until the record is in the log, and synced if commits are. */
+  /**
+   * Waiting until the record is in the log, and until the record is synced if commits are synced.
+   */
   WAL,
   /** Waking the committing thread once the record is logged. */
   PUBLISH

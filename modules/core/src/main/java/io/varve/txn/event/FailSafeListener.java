@@ -1,8 +1,9 @@
 package io.varve.txn.event;
 
 /**
- * Isolates commits from the exceptions of a listener: the event has already happened, and the
- * thread that writes the log must go on. Exceptions go to the thread's uncaught exception handler.
+ * Isolates commits from the exceptions of a listener, because the event has already happened, and
+ * the thread that writes the log must go on. Exceptions go to the thread's uncaught exception
+ * handler.
  */
 public final class FailSafeListener implements TransactionListener {
   private final TransactionListener next;

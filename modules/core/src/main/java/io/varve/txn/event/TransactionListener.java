@@ -8,8 +8,8 @@ public interface TransactionListener {
   TransactionListener NONE = new TransactionListener() {};
 
   /**
-   * Called when a transaction begins. Returns whether to time the phases of its commit: reading the
-   * clock takes a noticeable part of the time of a small commit.
+   * Called when a transaction begins. Returns whether to time the phases of its commit. Timing is
+   * optional because reading the clock takes a noticeable part of the time of a small commit.
    */
   default boolean begun() {
     return false;

@@ -2,14 +2,14 @@ package io.varve.txn.event;
 
 /** How a transaction ended. */
 public enum TransactionOutcome {
-  /** Its writes are visible, or it had none. */
+  /** The writes of the transaction are visible, or the transaction had no writes. */
   COMMITTED,
-  /** It conflicted with another transaction. */
+  /** The transaction conflicted with another transaction. */
   CONFLICT,
-  /** Its owner rolled it back, or the code in it threw. */
+  /** The owner rolled the transaction back, or the code in the transaction threw an exception. */
   ABORTED,
-  /** It was open for longer than its timeout. */
+  /** The transaction was open for longer than its timeout. */
   EXPIRED,
-  /** Its commit failed, or its outcome is unknown. */
+  /** The commit failed, or its outcome is unknown. */
   ERROR
 }

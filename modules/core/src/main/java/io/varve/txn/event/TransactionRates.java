@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param window the period measured; shorter than requested right after a start
  * @param perSecond transactions that ended, per second
- * @param committedPerSecond those that were committed, per second
- * @param successRatio share of committed transactions among those not rolled back by their owners;
- *     1 if there were none
- * @param p50 the median duration, as precise as the buckets of the histogram; null if none was
- *     timed, as the other percentiles
+ * @param committedPerSecond transactions that were committed, per second
+ * @param successRatio share of committed transactions among the transactions that were not rolled
+ *     back by their owners; 1 if there were none
+ * @param p50 the median duration, as precise as the buckets of the histogram; null, like the other
+ *     percentiles, if no transaction was timed
  * @param p90 the 90th percentile of the durations
  * @param p99 the 99th percentile of the durations
  */

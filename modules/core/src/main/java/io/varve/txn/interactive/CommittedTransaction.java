@@ -10,7 +10,7 @@ import java.util.List;
  * A committed transaction.
  *
  * @param revision of its commit, or of its snapshot if it wrote nothing
- * @param durable the newest revision that survived a power failure when it was committed
+ * @param durable the newest revision that was durable when the transaction was committed
  * @param generatedKeys the keys of {@link WriteView#append}, in order; pending before the commit
  */
 public record CommittedTransaction(

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Remembers for a while how the latest transactions ended. Thread-safe. */
 final class EndedTransactions {
-  /** Heap for the conflicts of all transactions: each may name 16 keys of the maximum size. */
+  /**
+   * The heap for the conflicts of all remembered transactions. The limit is needed because each
+   * transaction may name 16 keys of the maximum size.
+   */
   static final long MAX_CONFLICT_BYTES = HeapShare.of(28, 32 << 20);
 
   /** Heap that a conflict takes beside the bytes of its key. */
@@ -25,11 +28,14 @@ final class EndedTransactions {
   private final long keepMs;
   private final InstantSource clock;
 
-  /** In the order in which they ended. */
+  /** The transactions, in the order in which they ended. */
   @GuardedBy("this")
   private final SequencedMap<TransactionRef, Ended> byRef = new LinkedHashMap<>();
 
-  /** The transactions that have conflicts, in the same order. Only these make room for bytes. */
+  /**
+   * The transactions that have conflicts, in the same order. Only these transactions are evicted
+   * when the limit on bytes is exceeded.
+   */
   @GuardedBy("this")
   private final SequencedSet<TransactionRef> conflicted = new LinkedHashSet<>();
 

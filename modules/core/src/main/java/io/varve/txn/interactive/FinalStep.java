@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param step its number, or {@link TransactionRegistry#UNNUMBERED}
  * @param writes the last writes, which are undone if the transaction stays open
- * @param attribution who commits and why, or null
+ * @param attribution the author and the message of the commit, or null
  * @param guard checks all keys that the commit would write; if it throws, the transaction stays
  *     open
- * @param records makes idempotency records to keep with the commit, from its future response
+ * @param records makes idempotency records to keep with the commit, from the response that the
+ *     commit will have
  * @param isInSlot whether {@code records} returns the record of a client's slot, which then is the
  *     only stored outcome
  * @param standIn lets a lone commit sync the log on its own thread (ADR 25), or null

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An open transaction in the registry. After {@link #enter}, a thread has exclusive use of it until
- * {@link #leave}; methods that do not need this may be called by any thread.
+ * {@link #leave}; methods that do not need exclusive use may be called by any thread.
  */
 final class OpenTransaction {
   private final TransactionRef ref;
@@ -29,14 +29,18 @@ final class OpenTransaction {
   @GuardedBy("this")
   private boolean uncounted;
 
-  /** Whether it began without capacity for an outcome record, so it must commit in a slot. */
+  /**
+   * Whether the transaction began without capacity for an outcome record, and must therefore be
+   * committed in the slot of a client.
+   */
   private volatile boolean needsSlot;
 
   /** The numbered steps that have succeeded. Used by the thread that entered. */
   private long steps;
 
   /**
-   * Whether the slot of a client has the outcome of its commit, in place of a record of its own.
+   * Whether the outcome of the commit is stored in the slot of a client, instead of in a record of
+   * its own.
    */
   private volatile boolean hasOutcomeInSlot;
 
@@ -58,7 +62,10 @@ final class OpenTransaction {
     return transaction;
   }
 
-  /** Enters for a call; returns false while another call runs. */
+  /**
+   * Gives the calling thread exclusive use of the transaction for one call. Returns false while
+   * another call runs.
+   */
   boolean enter() {
     return busy.compareAndSet(false, true);
   }
@@ -91,7 +98,8 @@ final class OpenTransaction {
   }
 
   /**
-   * Subtracts its heap size from {@code total} and stops counting, since it may end during a call.
+   * Subtracts the heap size of the transaction from {@code total}, and stops counting, because the
+   * transaction may end during a call.
    */
   synchronized void uncount(AtomicLong total) {
     if (!uncounted) {
@@ -151,7 +159,7 @@ final class OpenTransaction {
     conflicts = found;
   }
 
-  /** The status to remember after it ended in {@code state}. */
+  /** The status to remember after the transaction has ended in {@code state}. */
   TransactionStatus end(TransactionState state) {
     CommittedTransaction done = commit;
     return done == null
@@ -174,8 +182,8 @@ final class OpenTransaction {
   }
 
   /**
-   * Whether it has ended and its outcome is known here. That of a failed commit is not: the commit
-   * may be in the log.
+   * Whether the transaction has ended and its outcome is known on this node. The outcome of a
+   * failed commit is not known, because the commit may be in the log.
    */
   private boolean isOutcomeKnown(TransactionState state) {
     return switch (state) {

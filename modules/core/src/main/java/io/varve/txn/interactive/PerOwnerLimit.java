@@ -7,7 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Bounds the open transactions of each owner. Remembers only owners that have one. Thread-safe. */
+/**
+ * Bounds the open transactions of each owner. Remembers only owners that have an open transaction.
+ * Thread-safe.
+ */
 final class PerOwnerLimit {
   private final @Nullable Integer max;
   private final Map<String, Integer> taken = new ConcurrentHashMap<>();

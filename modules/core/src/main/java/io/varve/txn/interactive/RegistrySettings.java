@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
  * The limits of a {@link TransactionRegistry}.
  *
  * @param maxTimeout the longest lease that a client may ask for
- * @param maxOpenBytes estimated heap bytes of the reads and writes of open transactions; above it
- *     new transactions, reads and writes are refused
+ * @param maxOpenBytes estimated heap bytes of the reads and writes of open transactions; above this
+ *     limit, new transactions, reads and writes are refused
  * @param keep how long the outcome of a transaction can be queried
  * @param maxEnded how many ended transactions to remember in the heap
- * @param commitTimeout how long to wait for a commit that is on its way
+ * @param commitTimeout how long to wait for a commit that is in progress
  * @param maxPerOwner how many transactions one owner may have open; null for no limit
  */
 public record RegistrySettings(

@@ -43,8 +43,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of interactive transactions, which take many calls. They are found by id and expire
- * with their lease. Thread-safe: a second concurrent call to a transaction is refused.
+ * The registry of interactive transactions, which take many calls. The transactions are found by id
+ * and expire with their lease. Thread-safe: a second concurrent call to a transaction is refused.
  */
 public final class TransactionRegistry {
   /*
@@ -68,8 +68,8 @@ public final class TransactionRegistry {
   private static final int CONTENT_BYTES = 2 * Long.BYTES;
 
   /**
-   * In an idempotency record, stands for the revision of the commit, which is not known when it is
-   * encoded.
+   * A placeholder for the revision of the commit in an idempotency record, because the revision is
+   * not known when the record is encoded.
    */
   private static final long OF_COMMIT = -1;
 
@@ -90,7 +90,7 @@ public final class TransactionRegistry {
   /**
    * Creates a registry over {@code store} and its {@code transactions}.
    *
-   * @param random generates ids; secure enough that they cannot be guessed
+   * @param random generates ids; secure enough that the ids cannot be guessed
    */
   public TransactionRegistry(
       MvccStore store,
@@ -108,8 +108,8 @@ public final class TransactionRegistry {
   }
 
   /**
-   * Begins a transaction of {@code owner} under a new id; one in the options is ignored. Throws as
-   * {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or
+   * Begins a transaction of {@code owner} under a new id. An id in the options is ignored. Throws
+   * as {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or
    * too long, {@code TOO_MANY_REQUESTS} if open transactions take too much heap, and {@code
    * STORE_UNAVAILABLE} if there is no capacity for its outcome.
    */
@@ -148,8 +148,8 @@ public final class TransactionRegistry {
   }
 
   /**
-   * Checks the capacity for the outcome now, because a commit is never refused for it. Returns
-   * whether only a slot can store the outcome.
+   * Checks the capacity for the outcome now, because a commit is never refused for lack of that
+   * capacity. Returns whether only a slot can store the outcome.
    */
   private boolean admitOutcome(String owner, boolean isNumbered) {
     IdempotencyTable table = store.idempotency();
@@ -165,7 +165,10 @@ public final class TransactionRegistry {
     return !table.hasCapacity(requests);
   }
 
-  /** Refuses an owner who has used their share. The manager refuses all owners at the limit. */
+  /**
+   * Refuses an owner who has used their share. Once the total limit is reached, the transaction
+   * manager refuses all owners.
+   */
   private void requireShare(String owner) {
     int limit = transactions.limits().maxActive();
     int used = open.size();
@@ -180,9 +183,10 @@ public final class TransactionRegistry {
   }
 
   /**
-   * Lets {@code work} read and write in a transaction; if it throws, its writes are undone. Throws
-   * {@code TRANSACTION_NOT_FOUND}, {@code TRANSACTION_BUSY}, {@code TRANSACTION_FINISHED}, {@code
-   * TRANSACTION_EXPIRED}, {@code TOO_MANY_REQUESTS} and what the view throws.
+   * Lets {@code work} read and write in a transaction; if {@code work} throws, its writes are
+   * undone. Throws {@code TRANSACTION_NOT_FOUND}, {@code TRANSACTION_BUSY}, {@code
+   * TRANSACTION_FINISHED}, {@code TRANSACTION_EXPIRED}, {@code TOO_MANY_REQUESTS} and the errors of
+   * the view.
    */
   public <T extends @Nullable Object> T call(TransactionRef ref, Function<WriteView, T> work) {
     return call(ref, UNNUMBERED, work);
@@ -190,8 +194,9 @@ public final class TransactionRegistry {
 
   /**
    * Runs {@code work} as {@link #call(TransactionRef, Function)} does, as the step with this
-   * number. The steps that succeed count from 1; any other than the next one throws {@code
-   * WRONG_STEP}. So a request that the network repeats or delays changes nothing.
+   * number. The successful steps are numbered from 1, and any number other than the next number
+   * throws {@code WRONG_STEP}. A request that the network repeats or delays therefore changes
+   * nothing.
    */
   public <T extends @Nullable Object> T call(
       TransactionRef ref, long step, Function<WriteView, T> work) {
@@ -239,13 +244,17 @@ public final class TransactionRegistry {
               + bytes
               + " bytes; the limit is "
               + settings.maxOpenBytes()
-              + ", of which one caller gets at most 90 %. Finish a transaction, or try again" + " later.",
+              + ", of which one caller gets at most 90 %. Finish a transaction, or try again"
+              + " later.",
           settings.maxOpenBytes(),
           RETRY_MS);
     }
   }
 
-  /** Runs {@code work} with exclusive use of an open transaction. Throws if it is over. */
+  /**
+   * Runs {@code work} with exclusive use of an open transaction. Throws if the transaction has
+   * ended.
+   */
   private <T extends @Nullable Object> T runExclusively(
       TransactionRef ref, Function<OpenTransaction, T> work) {
     return runExclusively(
@@ -257,7 +266,8 @@ public final class TransactionRegistry {
   }
 
   /**
-   * Runs {@code work} with exclusive use of an open transaction, or {@code ifEnded} if it is over.
+   * Runs {@code work} with exclusive use of an open transaction, or {@code ifEnded} if the
+   * transaction has ended.
    */
   private <T extends @Nullable Object> T runExclusively(
       TransactionRef ref, Function<OpenTransaction, T> work, Supplier<T> ifEnded) {
@@ -280,7 +290,7 @@ public final class TransactionRegistry {
     }
   }
 
-  /** Moves a transaction to the ended ones if it is over. */
+  /** Moves a transaction to the ended transactions if it has ended. */
   private void noteEnd(OpenTransaction over) {
     TransactionState state = over.transaction().state();
     if (state == TransactionState.ACTIVE || state == TransactionState.COMMITTING) {
@@ -298,7 +308,10 @@ public final class TransactionRegistry {
     }
   }
 
-  /** Whether a commit has ended in a way that is certain, and that no record under its id tells. */
+  /**
+   * Whether the outcome of a commit is certain, but is not stored in any record under the id of the
+   * transaction.
+   */
   private boolean isOnlyKnownHere(OpenTransaction over) {
     return over.hasOutcomeInSlot()
         ? over.isCommitted()
@@ -307,8 +320,8 @@ public final class TransactionRegistry {
 
   /**
    * Commits a transaction; a repeated call returns the same response. Throws {@code
-   * TRANSACTION_CONFLICT}, which ends the transaction, and what {@link #call} and {@link
-   * Transaction#commit} throw.
+   * TRANSACTION_CONFLICT}, which ends the transaction, and the errors of {@link #call} and {@link
+   * Transaction#commit}.
    */
   public CommittedTransaction commit(TransactionRef ref, FinalStep last) {
     return runExclusively(
@@ -322,7 +335,8 @@ public final class TransactionRegistry {
   private CommittedTransaction commit(OpenTransaction called, FinalStep last) {
     if (called.needsSlot() && !last.isInSlot()) {
       throw StoreErrors.malformed(
-          "Varve-Call-Id", "This transaction was begun with numbered=true, so its commit needs this" + " header.");
+          "Varve-Call-Id",
+          "This transaction was begun with numbered=true, so its commit needs this" + " header.");
     }
     Transaction transaction = called.transaction();
     last.writes().accept(transaction);
@@ -456,14 +470,17 @@ public final class TransactionRegistry {
     return TransactionStatus.committed(readCommitRecord(ref.id(), stored));
   }
 
-  /** An empty owner is left out, so that ids stay the same where clients do not authenticate. */
+  /**
+   * Returns the id of the outcome record of a transaction. An empty owner is left out of the id, so
+   * that ids stay the same where clients do not authenticate.
+   */
   private static IdempotencyId recordId(TransactionRef ref) {
     return IdempotencyId.of(ref.owner().isEmpty() ? SCOPE : SCOPE + "/" + ref.owner(), ref.id());
   }
 
   /**
-   * Rolls back transactions whose lease has expired and returns how many. Also forgets those that
-   * ended long ago.
+   * Rolls back transactions whose lease has expired and returns how many. Also forgets the
+   * transactions that ended long ago.
    */
   public int expireOverdue() {
     int expired = 0;

@@ -1,6 +1,6 @@
 package io.varve.txn.ops;
 
-/** How a condition compares the stored operand with the given one. */
+/** How a condition compares the stored operand with the given operand. */
 public enum Comparison {
   EQ,
   NE,
@@ -10,8 +10,8 @@ public enum Comparison {
   GE;
 
   /**
-   * Whether this holds for {@code compared}, the result of comparing the stored operand with the
-   * given one.
+   * Whether this comparison holds for {@code compared}, the result of comparing the stored operand
+   * with the given operand.
    */
   boolean holds(int compared) {
     return switch (this) {

@@ -78,7 +78,7 @@ public sealed interface Condition {
     }
   }
 
-  /** Compares the number of keys in a range. Counts no further than it must. */
+  /** Compares the number of keys in a range. Counts only as many keys as the comparison needs. */
   record OfCount(KeyRange range, Comparison comparison, long count) implements Condition {
     @Override
     public boolean holds(ReadView view) {

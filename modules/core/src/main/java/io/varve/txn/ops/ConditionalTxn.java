@@ -21,23 +21,23 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction in one request: if all conditions hold, it executes one list of operations,
- * otherwise the other. Reads see the writes before them in the list. Plain data; {@link #run} may
- * be called more than once.
+ * A transaction in one request: if all conditions hold, the transaction executes one list of
+ * operations, and otherwise it executes the other list. Reads see the writes before them in the
+ * list. Plain data; {@link #run} may be called more than once.
  *
- * <p>This is the one interpreter of operations: every write of the API goes through {@link #run} or
- * one of the static methods, which read less.
+ * <p>This class is the only interpreter of operations: every write of the API goes through {@link
+ * #run} or one of the static methods, which read less.
  *
  * @param conditions conditions that must all hold; an empty list always does
- * @param success operations to execute if they hold
- * @param failure operations to execute if they do not
- * @param limits bounds of what it reads
+ * @param success operations to execute if the conditions hold
+ * @param failure operations to execute if a condition does not hold
+ * @param limits the limits on what the transaction reads
  */
 public record ConditionalTxn(
     List<Condition> conditions, List<Operation> success, List<Operation> failure, Limits limits) {
   /**
-   * The most keys of a deleted range that are counted by default: more would take longer than the
-   * delete.
+   * The most keys of a deleted range that are counted by default, because counting more keys would
+   * take longer than the delete.
    */
   private static final long COUNTED_KEYS = 1_000;
 
@@ -58,7 +58,10 @@ public record ConditionalTxn(
       this(scanBytes, resultBytes, _ -> {});
     }
 
-    /** The most entries in all results together: a small one takes far more heap than its bytes. */
+    /**
+     * The maximum number of entries in all results together. The number is limited because a small
+     * entry takes far more heap than its bytes.
+     */
     long resultEntries() {
       return Math.max(MIN_RESULT_ENTRIES, resultBytes / RESULT_BYTES_PER_ENTRY);
     }
@@ -69,7 +72,7 @@ public record ConditionalTxn(
 
   /**
    * Checks the conditions and executes one of the lists. Throws NOT_A_NUMBER, NUMBER_OUT_OF_RANGE,
-   * TRANSACTION_TOO_LARGE and what the view throws.
+   * TRANSACTION_TOO_LARGE and the errors of the view.
    */
   public Result run(WriteView view) {
     boolean holds = true;
@@ -93,8 +96,8 @@ public record ConditionalTxn(
   }
 
   /**
-   * Executes {@linkplain Operation#isBlindWrite blind writes}. Unlike {@link #run}, it reads
-   * nothing, so it cannot tell what a delete has found.
+   * Executes {@linkplain Operation#isBlindWrite blind writes}. Unlike {@link #run}, this method
+   * reads nothing, so it cannot tell whether a deleted key existed.
    *
    * @return the pending keys of the appends that no later operation has deleted
    */
@@ -111,9 +114,9 @@ public record ConditionalTxn(
   }
 
   /**
-   * Executes a transaction that consists of one write, and returns whether its key existed. It
-   * reads the {@linkplain WriteView#head head} of the key, but not its value. A missing key is not
-   * deleted, so such a delete creates no revision and never conflicts.
+   * Executes a transaction that consists of one write, and returns whether its key existed. This
+   * method reads the {@linkplain WriteView#head head} of the key, but not its value. A missing key
+   * is not deleted, so such a delete creates no revision and never conflicts.
    *
    * @param precondition receives the head, or null, and throws to refuse the write
    */
@@ -135,7 +138,10 @@ public record ConditionalTxn(
     }
   }
 
-  /** Executes one write without reading. The result of a delete is that of a put. */
+  /**
+   * Executes one write without reading. A delete has the same result as a put, because it is
+   * unknown whether the key existed.
+   */
   public static OperationResult write(Operation operation, WriteView view) {
     switch (operation) {
       case Operation.Append append -> {
@@ -156,14 +162,17 @@ public record ConditionalTxn(
     return WRITTEN;
   }
 
-  /** An append that was deleted gets no key. */
+  /**
+   * Returns the result of an earlier operation as it stands after a range delete. An append that
+   * the delete has undone gets no key.
+   */
   private static OperationResult afterDelete(KeyRange deleted, OperationResult result) {
     return result instanceof OperationResult.Appended(Key pending) && deleted.contains(pending)
         ? WRITTEN
         : result;
   }
 
-  /** Numbers the appends that are left as the commit does, without a gap. */
+  /** Renumbers the remaining appends without a gap, in the same way as the commit does. */
   private static void renumberAppended(List<OperationResult> results) {
     int number = 0;
     for (int i = 0; i < results.size(); i++) {
@@ -207,8 +216,8 @@ public record ConditionalTxn(
     }
 
     /**
-     * Counts up to {@code limit} keys or a few more; the rest is null unless there are further
-     * keys.
+     * Counts up to {@code limit} keys or a few more; the remaining range is null unless there are
+     * further keys.
      */
     private KeyCount count(KeyRange range, long limit) {
       long keys = 0;
@@ -235,7 +244,10 @@ public record ConditionalTxn(
       return new OperationResult.RangeDeleted(counted.keys(), counted.rest() != null);
     }
 
-    /** The last entry may exceed the limit of the results: a job must not block its queue. */
+    /**
+     * Pops entries. The last entry may exceed the limit of the results, because a large job must
+     * not block its queue.
+     */
     private OperationResult pop(Operation.Pop pop) {
       requireResultBytes();
       long bytes = Math.max(1, Math.min(limits.scanBytes(), limits.resultBytes() - resultBytes));

@@ -5,12 +5,15 @@ import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.txn.RevertRequest;
 
-/** An operation of a conditional transaction. CONTRIBUTING.md tells how to add one. */
+/** An operation of a conditional transaction. CONTRIBUTING.md tells how to add an operation. */
 public sealed interface Operation {
-  /** The number of keys from which reading them is long work. */
+  /** The number of keys from which reading the keys counts as long-running work. */
   int MANY_KEYS = 256;
 
-  /** Whether it can write without reading, so that {@link ConditionalTxn#write} takes it. */
+  /**
+   * Whether this operation can write without reading, so that {@link ConditionalTxn#write} accepts
+   * it.
+   */
   default boolean isBlindWrite() {
     return switch (this) {
       case Put _, Append _, Delete _ -> true;
@@ -19,7 +22,7 @@ public sealed interface Operation {
     };
   }
 
-  /** Whether it may look through many keys. */
+  /** Whether this operation may read many keys. */
   default boolean isLong() {
     return switch (this) {
       case Scan _, Count _, DeleteRange _, Revert _ -> true;
@@ -74,7 +77,7 @@ public sealed interface Operation {
   record Count(KeyRange range) implements Operation {}
 
   /**
-   * Deletes all keys of a range, at the cost of one.
+   * Deletes all keys of a range, at the cost of a single delete.
    *
    * @param countAll whether to count all keys first, instead of a thousand at most
    */
@@ -83,6 +86,8 @@ public sealed interface Operation {
   /** Reads the first {@code limit} entries of a range and deletes them. */
   record Pop(KeyRange range, int limit) implements Operation {}
 
-  /** Makes a range what it was in an earlier state. It is the only operation of its transaction. */
+  /**
+   * Sets a range back to an earlier state. A revert must be the only operation of its transaction.
+   */
   record Revert(RevertRequest request) implements Operation {}
 }

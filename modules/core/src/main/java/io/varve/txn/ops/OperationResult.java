@@ -28,7 +28,10 @@ public sealed interface OperationResult {
   /** The result of a count. */
   record Counted(long keys) implements OperationResult {}
 
-  /** The result of deleting a range; {@code more} tells whether it had keys beyond the count. */
+  /**
+   * The result of deleting a range; {@code more} tells whether the range had more keys than were
+   * counted.
+   */
   record RangeDeleted(long keys, boolean more) implements OperationResult {}
 
   /** The result of an append: the key without its revision, see {@link WriteView#append}. */

@@ -2,7 +2,10 @@ package io.varve.txn.options;
 
 /** The isolation level of a transaction. */
 public enum Isolation {
-  /** As if transactions ran one after the other: neither write skew nor phantoms. */
+  /**
+   * Transactions behave as if they ran one after the other. Neither write skew nor phantoms can
+   * occur.
+   */
   SERIALIZABLE,
   /** All reads see one revision and no write is lost; write skew is possible. */
   SNAPSHOT,

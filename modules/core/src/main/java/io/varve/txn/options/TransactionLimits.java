@@ -8,7 +8,7 @@ import io.varve.model.StoreException;
 import io.varve.model.Value;
 
 /**
- * The limits of a transaction, and of all of them together.
+ * The limits of a transaction, and of all transactions together.
  *
  * @param maxOperations most reads and writes of a transaction
  * @param maxBytes most bytes of keys and values that a transaction writes
