@@ -4,6 +4,7 @@ import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.MirrorPosition;
 import io.varve.model.MirroredRange;
+import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionState;

@@ -1,5 +1,6 @@
 package io.varve.mvcc;
 
+import io.varve.log.CommitLog;
 import io.varve.log.LogCursor;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;

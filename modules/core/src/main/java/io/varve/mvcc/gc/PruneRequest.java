@@ -3,6 +3,7 @@ package io.varve.mvcc.gc;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.history.Retention;
+import io.varve.model.history.RetentionPolicy;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
