@@ -50,6 +50,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # The test of the upgrade builds the previous version.
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -1,4 +1,4 @@
-"""Prints the tables of docs/reports/0.2.0/alerts.md from the files of a drill in the current directory. Fails if an alert was missed."""
+"""Prints how soon each alert fired and cleared, from the files of a drill in the current directory. Fails if an alert was missed."""
 import re
 import sys
 
