@@ -27,13 +27,14 @@ public final class BackupMeters implements MeterBinder {
     Gauge.builder("varve.backup.age", () -> backup.age().toMillis() / 1000.0)
         .baseUnit("seconds")
         .description(
-            "Age of the newest moment that the backup can restore; without one, the time since the"
-                + " start")
+            "Age of the newest state that the backup can restore, or the time since"
+                + " the server started if the backup can restore nothing")
         .register(registry);
     Gauge.builder("varve.backup.checkpoint.age", () -> backup.checkpointAge().toMillis() / 1000.0)
         .baseUnit("seconds")
         .description(
-            "Age of the newest checkpoint in the backup; without one, the time since the start")
+            "Age of the newest checkpoint in the backup, or the time since the server"
+                + " started if the backup has no checkpoint")
         .register(registry);
     Map.of("log", logInterval, "checkpoint", checkpointInterval)
         .forEach(
@@ -44,18 +45,18 @@ public final class BackupMeters implements MeterBinder {
                     .description("Configured time between two uploads")
                     .register(registry));
     Gauge.builder("varve.backup.stopped", () -> backup.isStopped() ? 1 : 0)
-        .description("1 if the backup has stopped, because it has other content than this store")
+        .description("1 if the backup has stopped because its content differs from this store")
         .register(registry);
     FunctionCounter.builder(
             "varve.backup.uploaded", backup.counters(), BackupCounters::uploadedBytes)
         .baseUnit("bytes")
-        .description("Bytes of the log and of checkpoints that this node has uploaded")
+        .description("Bytes of the commit log and of checkpoints that this node has uploaded")
         .register(registry);
     FunctionCounter.builder("varve.backup.failures", backup.counters(), BackupCounters::failures)
         .description("Failed attempts to upload, list or delete objects of the backup")
         .register(registry);
     FunctionCounter.builder("varve.backup.gaps", backup.counters(), BackupCounters::gaps)
-        .description("Parts of the log that were trimmed before their upload")
+        .description("Parts of the commit log that were trimmed before they were uploaded")
         .register(registry);
   }
 }

@@ -37,18 +37,22 @@ public final class ClusterMeters implements MeterBinder {
         .register(registry);
     gauge("varve.cluster.lag", cluster -> cluster.lagMs() / MS_PER_SECOND)
         .baseUnit("seconds")
-        .description("Maximum staleness of the state on this node; 0 on the leader")
+        .description(
+            "Upper bound on how far the state of this node is behind the leader; 0 on"
+                + " the leader")
         .register(registry);
     gauge("varve.cluster.reachable", ClusterMeters::reachable)
         .description(
-            "Members that responded to the leader in the last 2 s, itself included; 0 on followers")
+            "Members that responded to the leader in the last 2 s, including the"
+                + " leader; 0 on followers")
         .register(registry);
     gauge("varve.cluster.missing", ClusterMeters::missingEntries)
         .description("Raft log entries that the slowest member lacks; 0 on followers")
         .register(registry);
     Gauge.builder("varve.cluster.failover.problems", node, ClusterMeters::failoverProblems)
         .description(
-            "Problems that would keep the cluster from surviving a failover; 0 unless ready")
+            "Problems that would keep the cluster from surviving a failover; 0 while"
+                + " this node is not ready")
         .register(registry);
     bindStalls(registry);
     bindRepairs(registry);
@@ -74,7 +78,9 @@ public final class ClusterMeters implements MeterBinder {
             "varve.cluster.comparison.undecided",
             node,
             self -> self.isComparisonUndecided() ? 1 : 0)
-        .description("1 if the last comparison of the nodes' digests found no majority")
+        .description(
+            "1 if no majority of the nodes had the same digest in the last comparison"
+                + " of their stores")
         .register(registry);
   }
 

@@ -35,7 +35,9 @@ public final class EvmMeters implements ChainListener {
   private static Counter transactions(String outcome, MeterRegistry registry) {
     return Counter.builder("varve.evm.transactions")
         .tag("outcome", outcome)
-        .description("Transactions of the chain; a failed one is in a block, a refused one is not")
+        .description(
+            "Transactions of the chain, by outcome; a failed transaction is in a"
+                + " block, and a refused transaction is not")
         .register(registry);
   }
 

@@ -64,7 +64,8 @@ public final class JobMeters implements JobListener {
         .baseUnit("seconds")
         .tag("job", job)
         .description(
-            "When the job last succeeded or had nothing to do; initially the start of the process")
+            "When the job last succeeded or had nothing to do; the start of the"
+                + " process if neither has happened yet")
         .register(registry);
     Gauge.builder("varve.job.interval", () -> interval.toMillis() / MS_PER_SECOND)
         .baseUnit("seconds")
@@ -78,7 +79,9 @@ public final class JobMeters implements JobListener {
     return Counter.builder("varve.job.runs")
         .tag("job", job)
         .tag("result", result)
-        .description("Runs by result; skipped if the job was still running")
+        .description(
+            "Runs of the job, by result; a run is skipped if the previous run has not"
+                + " finished")
         .register(registry);
   }
 

@@ -70,7 +70,7 @@ public final class MaintenanceMeters implements MeterBinder {
 
   private void bindCheckpoints(MeterRegistry registry) {
     Gauge.builder("varve.checkpoints", readings, CachedStoreStats::checkpointCount)
-        .description("Number of checkpoints, including corrupt ones")
+        .description("Number of checkpoints, including corrupt checkpoints")
         .register(registry);
     newest("varve.checkpoint", CheckpointManifest::bytes)
         .baseUnit(BYTES)

@@ -39,7 +39,8 @@ public final class MirrorMeters implements MeterBinder {
     Gauge.builder("varve.mirror.lag", mirrors, MirrorMeters::lagSeconds)
         .baseUnit("seconds")
         .description(
-            "Largest lag of a mirror behind its source, without paused and blocked mirrors")
+            "Largest lag of a mirror behind its source; paused and blocked mirrors"
+                + " are not counted")
         .register(registry);
     FunctionCounter.builder("varve.mirror.commits", mirrors, all -> sum(all, Mirror::commits))
         .description("Commits that mirrors have applied from their sources")

@@ -39,7 +39,7 @@ public final class ProcessMeters implements MeterBinder {
         .tag("version", versions.varve())
         .tag("java", versions.java())
         .tag("rocksdb", versions.rocksdb())
-        .description("Always 1; the labels are the running versions")
+        .description("Always 1; the labels contain the versions of Varve, Java and RocksDB")
         .register(registry);
     budgetBytes.forEach(
         (part, bytes) ->
@@ -50,12 +50,15 @@ public final class ProcessMeters implements MeterBinder {
                 .register(registry));
     Gauge.builder("varve.memory.limit", () -> limitBytes)
         .baseUnit(BYTES)
-        .description("VARVE_MEMORY, or else the memory of the container or the machine")
+        .description(
+            "Memory limit of the process: VARVE_MEMORY if it is set, otherwise the"
+                + " memory of the container or the machine")
         .register(registry);
     Gauge.builder("varve.process.rss", ProcessMeters::residentBytes)
         .baseUnit(BYTES)
         .description(
-            "Resident memory of the process, without mapped files, which the kernel can reclaim")
+            "Resident memory of the process, excluding mapped files because the"
+                + " kernel can reclaim them")
         .register(registry);
   }
 

@@ -55,7 +55,8 @@ public final class RevisionMeters implements MeterBinder {
     gauge(
             "varve.commit.queue.length",
             s -> s.transactions().queuedCommits(),
-            "Ordered commits that wait for the commit log")
+            "Commits that have their place in the commit order and wait to be written"
+                + " to the commit log")
         .register(registry);
   }
 
@@ -68,7 +69,7 @@ public final class RevisionMeters implements MeterBinder {
     gauge(
             "varve.revision.durability.lag",
             s -> s.store().countUnflushedAbove(s.store().durable()),
-            "Revisions that can be read and would not survive a power failure")
+            "Number of revisions that can be read but would not survive a power failure")
         .register(registry);
     statusGauge(
             "varve.revision.flushed",
@@ -79,12 +80,12 @@ public final class RevisionMeters implements MeterBinder {
 
   private void bindVersions(MeterRegistry registry) {
     Gauge.builder("varve.keys.estimate", readings, CachedStoreStats::keys)
-        .description("Keys in the store, as of the last count in the background")
+        .description("Number of keys in the store, according to the last background count")
         .register(registry);
     statusGauge(
             "varve.versions.estimate",
             s -> s.engine().estimatedVersions() + s.unflushed().versions(),
-            "Versions of keys in the store, estimated")
+            "Estimated number of versions of all keys in the store")
         .register(registry);
     gauge(
             "varve.memtable",
@@ -108,22 +109,30 @@ public final class RevisionMeters implements MeterBinder {
   private void bindHistory(MeterRegistry registry) {
     history("varve.history", RetentionStatus::historyBytes)
         .baseUnit("bytes")
-        .description("Flushed superseded versions, estimated before compression")
+        .description(
+            "Estimated size of the superseded versions that have been flushed, before"
+                + " compression")
         .register(registry);
     history("varve.history.max", RetentionStatus::maxHistoryBytes)
         .baseUnit("bytes")
-        .description("The bound on history: varve.prune.max-history-bytes, or its default")
+        .description(
+            "Maximum size of superseded versions: varve.prune.max-history-bytes, or"
+                + " its default")
         .register(registry);
     history("varve.history.oldest.timestamp", RevisionMeters::oldestSeconds)
         .baseUnit("seconds")
-        .description("Oldest time at which keys under the default rule are readable; 0 if any")
+        .description(
+            "Oldest time at which the keys under the default retention rule can be"
+                + " read; 0 if their whole history can be read")
         .register(registry);
     for (boolean isDefault : new boolean[] {true, false}) {
       history(
               "varve.history.shortened",
               s -> ranges(s, isDefault).anyMatch(RetentionStatus.Range::isShortened) ? 1 : 0)
           .tag("rule", isDefault ? "default" : "prefix")
-          .description("1 if history is shorter than its keep-age for lack of space, else 0")
+          .description(
+              "1 if history was shortened to less than its keep-age to save space,"
+                  + " otherwise 0")
           .register(registry);
     }
   }
@@ -175,7 +184,8 @@ public final class RevisionMeters implements MeterBinder {
     age("varve.gc.hold.age", value)
         .tag("holder", kind)
         .description(
-            "Age of the oldest holder of this kind that retains old versions; 0 if there is none")
+            "Age of the oldest hold, scan page or transaction that retains old"
+                + " versions; 0 if there is none")
         .register(registry);
   }
 

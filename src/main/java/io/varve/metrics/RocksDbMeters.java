@@ -35,7 +35,10 @@ public final class RocksDbMeters implements MeterBinder {
   }
 
   private void bindFiles(MeterRegistry registry) {
-    gauge("l0.files", StorageStats::level0Files, "SST files of versions at level 0")
+    gauge(
+            "l0.files",
+            StorageStats::level0Files,
+            "Number of SST files at level 0 that contain versions of keys")
         .register(registry);
     gauge(
             "pending.compaction",

@@ -35,7 +35,8 @@ public record SecurityMeters(
     Gauge.builder("varve.certificate.expiry.timestamp", certificates::firstExpirySeconds)
         .baseUnit("seconds")
         .description(
-            "When the first certificate of a key in an SSL bundle expires; 0 if there is none")
+            "Earliest expiry among the certificates that belong to private keys in"
+                + " SSL bundles; 0 if there is none")
         .register(registry);
   }
 }

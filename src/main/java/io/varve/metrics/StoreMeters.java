@@ -35,7 +35,7 @@ public final class StoreMeters implements MeterBinder {
     for (StoreState state : StoreState.values()) {
       Gauge.builder("varve.engine.state", () -> sessions.state() == state ? 1 : 0)
           .tag("state", state.name().toLowerCase(Locale.ROOT))
-          .description("1 for the current state of the store, 0 for the others")
+          .description("1 for the current state of the store, 0 for every other state")
           .register(registry);
     }
     FunctionCounter.builder("varve.engine.reopenings", sessions, StoreManager::reopenings)

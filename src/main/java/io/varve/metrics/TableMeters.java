@@ -37,7 +37,8 @@ public final class TableMeters implements MeterBinder {
         int index = i;
         Gauge.builder("varve.table.used", () -> source.tables().get(index).used())
             .tag("table", tables.get(i).table())
-            .description("Entries or bytes in a table that the server keeps for its callers")
+            .description(
+                "Entries or bytes in use in a table, such as the table of open transactions")
             .register(registry);
         Gauge.builder("varve.table.limit", () -> source.tables().get(index).limit())
             .tag("table", tables.get(i).table())

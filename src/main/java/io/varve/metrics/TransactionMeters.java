@@ -50,7 +50,8 @@ public final class TransactionMeters implements TransactionListener {
         (kind, count) ->
             counter("varve.txn.conflicts", count)
                 .tag("kind", lowerCase(kind))
-                .description("Conflicts at commit, by the kind of the first one found")
+                .description(
+                    "Conflicts at commit, by the kind of the first conflict that was found")
                 .register(registry));
     FunctionCounter.builder("varve.txn.slow", slow, SlowTransactionLog::count)
         .description("Transactions that took longer than a second")

@@ -10,8 +10,10 @@ import org.springframework.util.unit.DataSize;
 /**
  * Settings of the audit log.
  *
- * @param file file of the audit log; standard output by default
- * @param maxTotalSize total size of rotated files, above which the oldest are deleted
+ * @param file file to which the audit log is written. By default, the audit log is written to
+ *     standard output
+ * @param maxTotalSize maximum total size of the rotated audit log files. Above this size, the
+ *     oldest files are deleted
  */
 @ConfigurationProperties("varve.audit")
 public record AuditProperties(@Nullable Path file, @DefaultValue("1GB") DataSize maxTotalSize) {

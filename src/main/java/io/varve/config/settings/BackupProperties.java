@@ -17,14 +17,18 @@ import org.springframework.util.unit.DataSize;
 /**
  * Settings of the continuous backup. Credentials come from the default chain of the AWS SDK.
  *
- * @param url where the backup goes: s3://bucket/path or file:/directory; no backup by default
- * @param endpoint URL of an S3-compatible server, also for varve.restore; AWS by default
- * @param region region of the bucket; by default AWS_REGION, or else us-east-1
- * @param interval time between two checkpoints in the backup
- * @param logInterval time between two uploads of the commit log; what a lost disk can cost
- * @param keepAge how far back a restore can reach
- * @param maxLogBytes size up to which the log is kept while the backup fails; by default 4GB, less
- *     on small disks
+ * @param url location of the continuous backup: s3://bucket/path or file:/directory. By default,
+ *     there is no continuous backup
+ * @param endpoint URL of an S3-compatible server, which is also used for a URL in varve.restore. By
+ *     default, Amazon S3 is used
+ * @param region region of the bucket. The default is the value of AWS_REGION, or us-east-1 if that
+ *     variable is not set
+ * @param interval time between two uploads of a checkpoint to the backup
+ * @param logInterval time between two uploads of the commit log. If the disk is lost, the commits
+ *     since the last upload are lost
+ * @param keepAge how far into the past the backup can restore the store
+ * @param maxLogBytes maximum size of the commit log that is kept for later upload while uploads
+ *     fail. The default is 4GB, or less on a small disk
  */
 @ConfigurationProperties("varve.backup")
 public record BackupProperties(
@@ -56,7 +60,8 @@ public record BackupProperties(
     if (location.namesStore()) {
       throw new FailureAnalyzedException(
           "varve.backup.url ends with a store id.",
-          "Remove it: each store gets a directory of its own below the URL.");
+          "Remove the store id from the URL. Varve creates a directory for each"
+              + " store below the URL.");
     }
     return new BackupSettings(location, interval, keepAge, uploadDirectory);
   }
@@ -74,7 +79,7 @@ public record BackupProperties(
   }
 
   /**
-   * Returns what keeps the log for the backup.
+   * Returns the pin that keeps the commit log from being trimmed before it is uploaded.
    *
    * @param diskBytes the size of the log's disk
    * @param maxStoreBytes the size that the store may reach; 0 for no limit

@@ -11,9 +11,10 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 /**
  * Settings of checkpoints, which are copies of the store.
  *
- * @param dir directory of the checkpoints; "checkpoints" in varve.data-dir by default
- * @param interval time between two scheduled checkpoints; 0s for none
- * @param keep scheduled checkpoints to retain; those created on request always stay
+ * @param dir directory of the checkpoints. The default is "checkpoints" in varve.data-dir
+ * @param interval time between two scheduled checkpoints. With 0s, no checkpoints are scheduled
+ * @param keep number of scheduled checkpoints to retain. A checkpoint that was created on request
+ *     is never deleted automatically
  * @param verify whether each checkpoint is verified after it is created
  */
 @ConfigurationProperties("varve.checkpoint")

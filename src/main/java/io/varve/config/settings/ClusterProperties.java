@@ -27,22 +27,29 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Settings of a cluster, whose nodes replicate one store. Not bound for a standalone store without
- * a members file.
+ * Settings of a cluster, whose nodes replicate one store. These settings are not bound if the store
+ * is standalone and has no members file.
  *
  * @param enabled whether this node is a member of a cluster
- * @param name name of the cluster, the same on all members
- * @param nodeId id of this node among the members
- * @param members initial members, each as id=host:port; append /port if the others must use another
- *     HTTP port than the node's own
- * @param membersFile file of members that the leader applies continually; replaces enabled and
- *     members
- * @param dir directory of the Raft log; "raft" in varve.data-dir by default
- * @param electionTimeout how long a follower waits for its leader before starting an election
- * @param leaderLease whether the leader serves reads for 100 ms after a majority's confirmation
- * @param stopTimeout how long a stopping node waits for a majority without it
- * @param sslBundle SSL bundle with which nodes authenticate each other; required beyond loopback
- * @param allowUnencrypted whether nodes may communicate beyond loopback without an SSL bundle
+ * @param name name of the cluster, which must be the same on all members
+ * @param nodeId id of this node, as it appears in the list of members
+ * @param members initial members of the cluster, each written as id=host:port. Append /port to a
+ *     member if the other nodes must reach its HTTP API on a different port than the port on which
+ *     it listens
+ * @param membersFile file that lists the members, used instead of varve.cluster.enabled and
+ *     varve.cluster.members. When the file changes, the leader adds and removes members to match it
+ * @param dir directory of the Raft log. The default is "raft" in varve.data-dir
+ * @param electionTimeout how long a follower waits for a message from the leader before it starts
+ *     an election
+ * @param leaderLease whether the leader may serve reads for 100 ms after a majority has confirmed
+ *     its leadership, without asking the majority again
+ * @param stopTimeout how long a node that was told to stop keeps working while the other nodes
+ *     would have no majority without it
+ * @param sslBundle name of the SSL bundle with which the nodes authenticate each other. It is
+ *     required if a member has an address other than loopback, unless
+ *     varve.cluster.allow-unencrypted is set
+ * @param allowUnencrypted whether nodes may communicate without an SSL bundle on addresses other
+ *     than loopback
  */
 @ConfigurationProperties("varve.cluster")
 public record ClusterProperties(
@@ -170,8 +177,8 @@ public record ClusterProperties(
     if (texts.size() % 2 == 0) {
       throw invalidMembers(
           texts,
-          "The number of members must be odd: an even number tolerates no more failures than the"
-              + " odd one below it.");
+          "The number of members must be odd: a cluster with an even number"
+              + " tolerates no more failures than a cluster with one member less.");
     }
     List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
     if (all.stream().map(Member::id).distinct().count() < all.size()) {

@@ -10,14 +10,18 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.unit.DataSize;
 
 /**
- * etcd's v3 API. Its port has the address, the TLS and the callers of the HTTP API.
+ * Settings of the etcd v3 API. The etcd port uses the same address, TLS settings and callers as the
+ * HTTP API.
  *
- * @param enabled serves the API; in a cluster, set it on all nodes
- * @param port port for gRPC and the JSON gateway, which is also on server.port
- * @param prefix prefix of the keys that hold its data, which only this API may write
- * @param advertiseUrl URL of the port in the list of members; by default derived from the address
- *     of this node
- * @param maxRequestBytes maximum size of a write
+ * @param enabled whether the server offers the etcd v3 API. In a cluster, set the same value on all
+ *     nodes
+ * @param port port for gRPC and for etcd's JSON gateway. The JSON gateway is also served on
+ *     server.port
+ * @param prefix prefix of the keys in which the etcd API stores its data. Ordinary writes of the
+ *     HTTP API are refused for these keys
+ * @param advertiseUrl URL of this node's etcd port that clients see in the list of members. By
+ *     default, the URL is derived from the address of this node
+ * @param maxRequestBytes maximum size of a write request to the etcd API
  * @param progressNotifyInterval time between two progress notifications to an idle watch
  */
 @ConfigurationProperties("varve.etcd")

@@ -20,20 +20,22 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 
 /**
- * Settings of the chain of this service.
+ * Settings of the Ethereum chain that this service can run.
  *
  * @param enabled whether the service runs a chain of Ethereum contracts
- * @param chain name of the chain, in its prefix evm/NAME/ and endpoint /v1/evm/NAME
+ * @param chain name of the chain. The chain's keys have the prefix evm/NAME/, and its endpoint is
+ *     /v1/evm/NAME
  * @param chainId chain id with which transactions are signed (EIP-155)
- * @param fork hard fork: shanghai, cancun, prague or osaka
- * @param dev whether the chain has publicly known funded accounts, and the controls of Hardhat and
- *     anvil
- * @param stateRoot whether the chain maintains a Merkle-Patricia trie, for state roots and
- *     eth_getProof
+ * @param fork hard fork whose rules the chain follows: shanghai, cancun, prague or osaka
+ * @param dev whether this is a development chain, which has funded accounts with publicly known
+ *     keys and offers the control methods of Hardhat and anvil
+ * @param stateRoot whether the chain maintains a Merkle-Patricia trie, which state roots and
+ *     eth_getProof require
  * @param directWrites whether the key-value API may write the keys of the chain
- * @param port additional port that serves only JSON-RPC, at the path /
- * @param balances genesis balances in wei, by address
- * @param code runtime bytecode in block 0, in hex, by address
+ * @param port additional port that serves only JSON-RPC, at the path /. By default, there is no
+ *     such port
+ * @param balances initial balances in block 0, as a map from address to an amount in wei
+ * @param code contracts that exist in block 0, as a map from address to runtime bytecode in hex
  */
 @ConfigurationProperties("varve.evm")
 public record EvmProperties(
@@ -75,9 +77,9 @@ public record EvmProperties(
   /**
    * Settings of blocks.
    *
-   * @param interval time between two blocks; 0 mines each transaction at once
-   * @param gasLimit maximum gas of a block
-   * @param baseFee fixed base fee in wei per gas
+   * @param interval time between two blocks. With 0, each transaction is mined at once
+   * @param gasLimit maximum gas that the transactions of one block may use
+   * @param baseFee base fee of every block, in wei per gas
    */
   public record Block(
       @DefaultValue("0s") Duration interval,

@@ -20,7 +20,7 @@ import org.springframework.util.unit.DataSize;
  *
  * @param keyBytes maximum size of a key
  * @param valueBytes maximum size of a value
- * @param perCaller the rates of each caller
+ * @param perCaller the rate limits of each caller
  */
 @ConfigurationProperties("varve.limits")
 public record LimitsProperties(
@@ -28,11 +28,13 @@ public record LimitsProperties(
     @DefaultValue("8MB") DataSize valueBytes,
     @DefaultValue PerCaller perCaller) {
   /**
-   * The rates of each caller on this node. Without authentication all callers count as one.
+   * The rate limits of each caller on this node. Without authentication, all clients count as one
+   * caller.
    *
-   * @param requestsPerSecond maximum API requests per second per caller; unlimited by default
-   * @param bytesPerSecond maximum uncompressed body bytes per second per caller; unlimited by
-   *     default
+   * @param requestsPerSecond maximum number of API requests per second for each caller. By default,
+   *     there is no limit
+   * @param bytesPerSecond maximum number of body bytes per second for each caller, counted without
+   *     compression. By default, there is no limit
    */
   public record PerCaller(@Nullable Long requestsPerSecond, @Nullable DataSize bytesPerSecond) {
     /** How much time of unused rate a caller may spend at once. */

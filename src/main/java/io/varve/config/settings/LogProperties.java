@@ -14,13 +14,16 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.unit.DataSize;
 
 /**
- * The commit log: where its files are, and how much of it is retained once it is flushed and
- * pruned. It is trimmed when either bound is exceeded.
+ * Settings of the commit log: its directory, and how many of its records are retained after they
+ * have been flushed and pruned. The log is trimmed when it exceeds either the age limit or the size
+ * limit.
  *
- * @param dir directory of the commit log; "log" in varve.data-dir by default
- * @param segmentBytes size of a log segment; by default 64MB, less on small disks
- * @param keepAge how long flushed records stay in the log
- * @param keepBytes size above which the log is trimmed; by default 1GB, less on small disks
+ * @param dir directory of the commit log. The default is "log" in varve.data-dir
+ * @param segmentBytes size of one file of the commit log. The default is 64MB, or less on a small
+ *     disk
+ * @param keepAge how long records stay in the commit log although their data has been flushed
+ * @param keepBytes size of the commit log above which its oldest flushed records are removed. The
+ *     default is 1GB, or less on a small disk
  */
 @ConfigurationProperties("varve.log")
 public record LogProperties(

@@ -16,8 +16,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 /**
  * Settings of mirrors, which copy ranges of other stores.
  *
- * @param mirrors mirrors by name, each with url, prefix, into, token-file, ssl-bundle, enabled,
- *     overwrite
+ * @param mirrors mirrors that copy ranges of other stores, by name. Each mirror has the settings
+ *     url, prefix, into, token-file, ssl-bundle, enabled and overwrite
  */
 @ConfigurationProperties("varve")
 public record MirrorProperties(@DefaultValue Map<String, Mirror> mirrors) {
@@ -29,11 +29,11 @@ public record MirrorProperties(@DefaultValue Map<String, Mirror> mirrors) {
    * The source of one mirror, and where its keys are stored.
    *
    * @param url URL of the source, or several URLs of the nodes of a cluster
-   * @param tokenFile file with the token for the source, if it requires one
+   * @param tokenFile file that contains the token for the source, if the source requires a token
    * @param sslBundle name of the SSL bundle (spring.ssl.bundle) to connect with
    * @param prefix prefix of the keys in the source, as text, or as base64url after "b64:"
-   * @param into prefix of the keys in this store; the same as in the source by default
-   * @param enabled whether the mirror runs; the range stays read-only in any case
+   * @param into prefix of the keys in this store. The default is the prefix in the source
+   * @param enabled whether the mirror runs. Its range is read-only even if the mirror does not run
    * @param overwrite whether keys that exist in the range when the mirror starts may be deleted
    */
   public record Mirror(

@@ -10,8 +10,9 @@ import org.springframework.util.unit.DataSize;
 /**
  * Settings of the scrub, which verifies all files in the background.
  *
- * @param interval minimum time between the starts of two scrubs; 0s for none
- * @param rate average bytes per second that the scrub reads
+ * @param interval minimum time between the starts of two scrubs, which search the store's files for
+ *     corruption. With 0s, no scrub runs
+ * @param rate average number of bytes per second that the scrub reads
  */
 @ConfigurationProperties("varve.scrub")
 public record ScrubProperties(

@@ -28,23 +28,23 @@ import org.springframework.util.unit.DataSize;
 /**
  * Settings of the store.
  *
- * @param dataDir directory of the store; created if it does not exist
+ * @param dataDir directory of the store. It is created if it does not exist
  * @param wal whether and how commits are logged
  * @param rocksdb settings of the storage engine
  * @param memtable limits on the memtables
  * @param cache the read cache
  * @param flush when memtables are written to SST files
- * @param prune which superseded versions stay
+ * @param prune which superseded versions are retained
  * @param idempotency limits on idempotency records
  * @param holds limits on holds
  * @param disk limits on the disk space of the store
- * @param recovery what a start does after a crash
- * @param restore checkpoint, backup file or URL of a backup that replaces the store once, at the
- *     start
- * @param restoreTo time or revision to which the URL in varve.restore is restored; the newest by
- *     default
- * @param restoreIfEmpty whether varve.restore only fills a new store or cluster, and is otherwise
- *     ignored
+ * @param recovery how the server starts after a crash
+ * @param restore checkpoint, backup file or URL of a continuous backup that replaces the store when
+ *     the server starts. Later starts with the same value do not restore again
+ * @param restoreTo time or revision to restore from the continuous backup that varve.restore names.
+ *     The default is the newest state in the backup
+ * @param restoreIfEmpty whether varve.restore applies only to a new store or a new cluster. If
+ *     true, varve.restore is ignored when a store already exists
  */
 @ConfigurationProperties("varve")
 public record StoreProperties(
@@ -74,9 +74,11 @@ public record StoreProperties(
   /**
    * The durability of the commit log.
    *
-   * @param enabled whether commits are logged; if not, a crash loses unflushed data
-   * @param sync whether the log is synced on each "commit" or at an "interval"
-   * @param syncInterval time between two syncs of the log with sync "interval"
+   * @param enabled whether commits are written to the commit log. If false, a crash loses the data
+   *     that has not been flushed
+   * @param sync when the commit log is synced to disk: "commit" syncs before each commit is
+   *     acknowledged, and "interval" syncs periodically
+   * @param syncInterval time between two syncs of the commit log if varve.wal.sync is "interval"
    */
   public record Wal(
       @DefaultValue("true") boolean enabled,
@@ -102,8 +104,9 @@ public record StoreProperties(
    * Settings of the storage engine.
    *
    * @param blockCache native memory for the block cache of RocksDB
-   * @param metaWriteBuffer native memory of one RocksDB memtable for metadata
-   * @param maxBackgroundJobs concurrent compactions and flushes of RocksDB
+   * @param metaWriteBuffer native memory for one of RocksDB's own memtables, which buffer metadata
+   * @param maxBackgroundJobs maximum number of compactions and flushes that RocksDB runs at the
+   *     same time
    */
   public record RocksDb(
       @DefaultValue("128MB") DataSize blockCache,
@@ -120,8 +123,8 @@ public record StoreProperties(
   /**
    * Limits on the memtables, which hold unflushed data.
    *
-   * @param maxBytes heap for unflushed data, at which writes stall; must exceed
-   *     varve.flush.max-bytes
+   * @param maxBytes maximum heap memory for unflushed data. At this size, writes wait for a flush.
+   *     The value must be greater than varve.flush.max-bytes
    */
   public record MemTable(@DefaultValue("256MB") DataSize maxBytes) {
     public MemTable {
@@ -133,7 +136,7 @@ public record StoreProperties(
   /**
    * The read cache.
    *
-   * @param maxBytes heap for the read cache of flushed versions
+   * @param maxBytes maximum heap memory for the cache of versions that were read from SST files
    */
   public record Cache(@DefaultValue("64MB") DataSize maxBytes) {
     public Cache {
@@ -143,12 +146,14 @@ public record StoreProperties(
   }
 
   /**
-   * When memtables are written to SST files: at the first of these limits.
+   * Settings of flushes, which write memtables to SST files. A flush starts as soon as the
+   * interval, the size or the number of commits is reached.
    *
    * @param interval time between two scheduled flushes
-   * @param maxBytes heap of unflushed data that triggers a flush
+   * @param maxBytes amount of unflushed data in the heap that triggers a flush
    * @param maxCommits number of unflushed commits that triggers a flush
-   * @param minBytes size below which scheduled flushes of logged data wait up to two minutes
+   * @param minBytes amount of unflushed data below which a scheduled flush is skipped, until the
+   *     data is two minutes old. This applies only if the commit log is enabled
    */
   public record Flush(
       @DefaultValue("60s") Duration interval,
@@ -165,16 +170,20 @@ public record StoreProperties(
   }
 
   /**
-   * Which superseded versions are retained, and when the others are removed. The store remembers
-   * its retention, so a setting that is left out keeps the value that it had.
+   * Settings of prune: which superseded versions are retained, and how often the remaining versions
+   * are removed. The store remembers its retention, so a setting that is left out keeps its
+   * previous value.
    *
    * @param interval time between two scheduled prunes
-   * @param keepVersions newest versions of each key that are retained at any age; 10 if never set
-   * @param keepAge how long a version is retained after it was superseded; 7d if never set
-   * @param maxHistoryBytes bound on superseded versions; if never set, 10GB or a quarter of the
-   *     quota or the disk, and only for keys whose keep-age was never set
-   * @param rules list of prefix, keep-age and keep-versions, of which the longest matching prefix
-   *     decides; an empty list removes all rules
+   * @param keepVersions number of newest versions of each key that are retained regardless of their
+   *     age. If the setting was never set, the number is 10
+   * @param keepAge how long a version is retained after a newer version has superseded it. If the
+   *     setting was never set, the time is 7d
+   * @param maxHistoryBytes maximum total size of superseded versions. If the setting was never set,
+   *     the limit is 10GB, or a quarter of varve.disk.max-store-bytes or of the disk if that is
+   *     less. This default limit applies only to keys whose keep-age was never set
+   * @param rules retention rules, each with prefix, keep-age and keep-versions. A key follows the
+   *     rule with the longest matching prefix. An empty list removes all rules
    */
   public record Prune(
       @DefaultValue("60s") Duration interval,
@@ -217,7 +226,7 @@ public record StoreProperties(
   /**
    * The retention of the keys with a prefix.
    *
-   * @param prefix the prefix, as text or as "b64:" and base64url
+   * @param prefix the prefix, written as text, or as "b64:" followed by base64url
    * @param keepVersions replaces varve.prune.keep-versions for these keys
    * @param keepAge replaces varve.prune.keep-age for these keys
    */
@@ -257,8 +266,10 @@ public record StoreProperties(
    * @param keepRequests how long the response to a request with an Idempotency-Key is stored
    * @param keepTransactions how long the outcome of an interactive transaction is stored
    * @param maxCount maximum number of stored responses and transaction outcomes
-   * @param maxBytes maximum size of responses and outcomes, and of client slots; by default 1GB, at
-   *     most a 16th of the quota or the disk
+   * @param maxBytes maximum total size of the stored responses and transaction outcomes. The same
+   *     limit applies separately to the responses that are stored for the slots of client
+   *     libraries. The default is 1GB, or a 16th of varve.disk.max-store-bytes or of the disk if
+   *     that is less
    */
   public record Idempotency(
       @DefaultValue("24h") Duration keepRequests,
@@ -285,9 +296,9 @@ public record StoreProperties(
 
   /**
    * Limits on holds, which protect revisions from pruning. While a revision is held, its data stays
-   * on disk. So does the log, from the first commit that changed any of that data.
+   * on disk. The commit log is retained too, from the first commit that changed any of that data.
    *
-   * @param maxTtl maximum lifetime of a hold without renewal
+   * @param maxTtl maximum time for which a hold protects its revision without being renewed
    */
   public record Holds(@DefaultValue("7d") Duration maxTtl) {
     public Holds {
@@ -299,8 +310,10 @@ public record StoreProperties(
   /**
    * Limits on the disk space of the store.
    *
-   * @param reserve free space below which writes get 507; at most an eighth of the disk
-   * @param maxStoreBytes store size at which writes get 507; 0 for no limit
+   * @param reserve free disk space below which writes are refused with status 507. The reserve in
+   *     effect is at most an eighth of the disk
+   * @param maxStoreBytes size of the store (its quota) at which writes are refused with status 507.
+   *     With 0, there is no limit
    */
   public record Disk(
       @DefaultValue("1GB") DataSize reserve, @DefaultValue("0B") DataSize maxStoreBytes) {
@@ -312,11 +325,12 @@ public record StoreProperties(
   }
 
   /**
-   * The start after a crash.
+   * Settings for starting after a crash or a loss of data.
    *
-   * @param acceptDataLoss whether to accept writes although durable commits are lost or await
-   *     repair
-   * @param leaveCluster whether a store started standalone may leave a cluster with other members
+   * @param acceptDataLoss whether the store accepts writes although durable commits are missing
+   *     from it, or although it is waiting for a repair from its cluster
+   * @param leaveCluster whether a node may start as a standalone store although its cluster has
+   *     other members
    */
   public record Recovery(
       @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveCluster) {}

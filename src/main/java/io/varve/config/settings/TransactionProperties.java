@@ -17,9 +17,10 @@ import org.springframework.util.unit.DataSize;
  * Limits and defaults of transactions.
  *
  * @param timeout how long a transaction may stay open before it is rolled back
- * @param maxActivePerCaller maximum open interactive transactions per caller; unlimited by default
- * @param maxOperations maximum reads and writes of one transaction
- * @param maxBytes maximum bytes of keys and values that one transaction writes
+ * @param maxActivePerCaller maximum number of interactive transactions that one caller may have
+ *     open. By default, there is no limit
+ * @param maxOperations maximum number of reads and writes in one transaction
+ * @param maxBytes maximum total size of the keys and values that one transaction writes
  */
 @ConfigurationProperties("varve.transaction")
 public record TransactionProperties(

@@ -8,8 +8,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Limits on watchers.
  *
- * @param maxWatchers maximum open watch streams; each takes one of server.tomcat.max-connections
- * @param maxWatchersPerCaller maximum open watch streams per caller
+ * @param maxWatchers maximum number of open watches. Each watch uses one of the connections that
+ *     server.tomcat.max-connections allows
+ * @param maxWatchersPerCaller maximum number of watches that one caller may have open
  */
 @ConfigurationProperties("varve.watch")
 public record WatchProperties(
