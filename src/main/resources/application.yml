@@ -22,25 +22,25 @@ spring:
 
 # --- HTTP server ---
 server:
-  # Loopback only. Another address requires a decision about access: see docs/operate/deployment.md.
+  # Loopback only. Another address requires authentication or varve.security.allow-anonymous: see docs/operate/deployment.md.
   address: 127.0.0.1
   # Port of the API, the console and, unless management.server.port is set, the Actuator. Both ports have the probes.
   port: 8080
-  # Clients cannot choose their address by X-Forwarded-For, which Spring Boot would trust on Kubernetes. "native" trusts it.
+  # Ignores X-Forwarded-For, so that clients cannot fake their address. Spring Boot would trust it on Kubernetes; "native" does too.
   forward-headers-strategy: none
   # A stopping server finishes running requests.
   shutdown: graceful
-  # Fits the longest key with every byte percent-encoded. Also bounds the memory of an unauthenticated request.
+  # Large enough for the longest key with every byte percent-encoded. Also limits the memory of an unauthenticated request.
   max-http-request-header-size: 32KB
   compression:
-    # Responses in gzip for clients that accept it. Never watches, or single entries, which have a strong ETag.
+    # Compresses responses with gzip for clients that accept it, except watches and single entries, which have a strong ETag.
     enabled: true
     # Prefixes of the media types that are compressed.
     mime-types: text/, application/json, application/x-ndjson, application/openmetrics-text
-    # Smaller responses take about as many packets either way.
+    # Smaller responses are not compressed, because compression would save hardly any packets.
     min-response-size: 1KB
   tomcat:
-    # Connections beyond max-connections, whose default follows the heap, that wait in the queue of the operating system.
+    # How many connections the operating system queues once max-connections is reached. That limit depends on the heap size.
     accept-count: 100
     # Tomcat's default. The longest response headers are an ETag and a location.
     max-http-response-header-size: 8KB
@@ -61,13 +61,13 @@ logging:
   level:
     # No line for each request of an unknown path.
     org.springframework.web.servlet.PageNotFound: error
-    # Nor for each invalid Accept header.
+    # No line for each invalid Accept header.
     org.springframework.boot.webmvc.autoconfigure.WelcomePageHandlerMapping: error
-    # Steps of a start that tell an operator nothing.
+    # Hides the steps of the start that are of no use to an operator.
     org.apache.catalina.core: warn
     org.springframework.boot.web.context.servlet: warn
     org.springframework.web.servlet.DispatcherServlet: warn
-    # Tomcat quotes the header, cookie or request line that it cannot parse, which may have a token.
+    # Tomcat quotes the header, cookie or request line that it cannot parse, which may contain a token.
     org.apache.coyote: warn
     org.apache.tomcat.util.http: warn
     # Ratis warns several times a second about each node that does not respond.
@@ -133,7 +133,7 @@ management:
   metrics:
     distribution:
       slo:
-        # Histogram bounds, the same as for transactions, so that the two can be compared.
+        # The same histogram bounds as for transactions, so that requests and transactions can be compared.
         http.server.requests: 500us,1ms,2500us,5ms,10ms,25ms,50ms,100ms,250ms,500ms,1s,2500ms,5s,10s
   endpoint:
     health:
@@ -149,7 +149,7 @@ management:
           refused: 503
       group:
         liveness:
-          # The process works; the store does not matter here.
+          # Reports only whether the process works, regardless of the state of the store.
           include: livenessState
         readiness:
           # The service accepts requests, and the store serves reads.
@@ -176,7 +176,7 @@ varve:
     sync: commit
 
 ---
-# --- Profile "wal-off": a crash loses what is not flushed, for data that can be recreated ---
+# --- Profile "wal-off": a crash loses unflushed data, so use it only for data that can be recreated ---
 spring:
   config:
     activate:
@@ -189,7 +189,7 @@ varve:
   flush:
     # Time between two flushes, which bounds the loss.
     interval: 10s
-    # No flush is skipped for having little to write.
+    # A scheduled flush runs even if there is little to write.
     min-bytes: 0B
 
 ---
@@ -205,7 +205,7 @@ logging:
       # Elastic Common Schema.
       console: ecs
     json:
-      # The names of the schema for trace ids.
+      # Uses the field names that the schema defines for trace ids and span ids.
       rename:
         traceId: trace.id
         spanId: span.id
@@ -228,7 +228,7 @@ varve:
     # Twenty funded accounts whose keys are public, the controls of Hardhat and anvil, and access for pages on localhost.
     dev: true
   prune:
-    # The state of each block stays readable for so long.
+    # How long the state of each block stays readable.
     keep-age: 30d
 
 ---

@@ -41,7 +41,7 @@ async function poll() {
   }
   return await call('GET', '/readyz').catch(nullIf(503)) === null
     ? {tone: 'bad', label: 'Not ready', detail: 'This node does not serve requests now.'}
-    : {tone: 'good', label: 'Ready', detail: 'Its health is shown to the role observer.'};
+    : {tone: 'good', label: 'Ready', detail: 'Details of the health need the role metrics or higher.'};
 }
 
 /** Reads the server's verdict on its health for a caller who may not read the status. */

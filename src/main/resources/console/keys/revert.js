@@ -39,7 +39,7 @@ async function revertEtcdKey(key, revision, now, version) {
   const range = {start: key, end: `${key}\0`};
   const plan = await revertRange(range, revision, {dryRun: true});
   if (!(plan.added + plan.changed + plan.removed)) {
-    throw plan.leftAlone ? Problem.of('This key is on a lease, now or then, so it stays.') : nothingToRevert(revision);
+    throw plan.leftAlone ? Problem.of('This key cannot be reverted, because it has a lease now or had one at that revision.') : nothingToRevert(revision);
   }
   const summary = html`${keyName(key)} gets this change, as a new version.`;
   const answer = await preview(revision, summary, [{key, before: now, after: version}]);
@@ -85,7 +85,7 @@ export async function undoCommit(revision, differences) {
   }
   const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
   const body = html`
-    <p>One new commit takes it back: ${counts(plan)} Later changes of other keys stay. ${leftAlone(plan)}</p>
+    <p>One new commit undoes this commit: ${counts(plan)} Later changes of other keys stay. ${leftAlone(plan)}</p>
     ${scope.whole ? html`<p><b>The commit may also have changed keys whose history is gone. They stay.</b></p>` : nothing}
     ${differenceList(undone)}
     ${textField('Message', 'message', {value: `Undo revision ${revision}`})}`;
@@ -99,7 +99,7 @@ export async function undoCommit(revision, differences) {
 const counts = plan => `${whole(plan.added)} added, ${whole(plan.changed)} changed, ${whole(plan.removed)} removed.`;
 
 const leftAlone = plan =>
-  plan.leftAlone ? `Left alone, as locks, claims, leases or mere renewals: ${counted(plan.leftAlone, 'key')}.` : '';
+  plan.leftAlone ? `Not reverted (locks, claims, leases, or keys that were only renewed): ${counted(plan.leftAlone, 'key')}.` : '';
 
 /** Brings back the keys with a prefix that the commit of `revision` has deleted. */
 export async function undoDeletion(prefix, revision) {

@@ -127,7 +127,7 @@ export class Timeline {
 
   template() {
     if (!this.#commits) {
-      return card('Timeline', emptyState('lock', 'No timeline', 'Enter a prefix whose keys you may all read.'));
+      return card('Timeline', emptyState('lock', 'No timeline', 'Enter a prefix under which you may read every key.'));
     }
     const actions = html`
       ${button('Previous change', () => attempt(() => this.#step(-1)), {iconName: 'left'})}

@@ -90,7 +90,7 @@ export class ValueViewer {
     return html`
       <div class="bar">
         ${choice('Value format', formats, format, choose)}
-        ${isCut ? html`<span class="note">The first ${size(SHOWN_BYTES)} are shown. Download has all.</span>` : nothing}
+        ${isCut ? html`<span class="note">The first ${size(SHOWN_BYTES)} are shown. Download the value to see all of it.</span>` : nothing}
       </div>
       ${valueContent(entry, 'Value', format)}`;
   }

@@ -133,7 +133,7 @@ async function releaseHold({id, revision}) {
 function holdsCard() {
   const release = hold => button('Release …', acting(() => releaseHold(hold)), {kind: 'danger'});
   const row = hold => [hold.label, hold.revision, timeView(hold.expiresAt), release(hold)];
-  const empty = emptyState('lock', 'No holds', 'A hold keeps a revision readable, whatever the retention.');
+  const empty = emptyState('lock', 'No holds', 'A hold keeps a revision readable, even beyond the retention.');
   return card('Holds', html`
     ${loaded(holds, all => table('Holds', ['Label', 'Revision', 'Expires', 'Actions'], all.map(row), empty))}
     <form class="card-footer fields" @submit=${submitting(createHold)}>

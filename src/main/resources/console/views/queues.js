@@ -193,7 +193,7 @@ export function template() {
   const view = found => [omissions(found), queuesCard(found), deadLetters ? deadLettersCard() : nothing, locksCard(found)];
   const time = summary.value ? html`<span class="note">As of ${timeOfDay(summary.value.time)}</span>` : nothing;
   return html`
-    ${pageHeader('Locks and queues', 'Who holds a lock, and how far the workers are.', html`
+    ${pageHeader('Locks and queues', 'The holders of locks, and the jobs that wait in queues.', html`
       ${time} ${button('Refresh', acting(refresh), {iconName: 'refresh'})}`)}
     <form class="bar" role="search" @submit=${submitting(fields => go('queues', fields))}>
       ${searchField('Prefix', 'prefix', at.prefix, {iconName: 'folder'})}

@@ -126,10 +126,10 @@ async function dryRun() {
 }
 
 const REASONS = {
-  WRITE_WRITE: 'both wrote this key',
-  READ_WRITE: 'the other one wrote what this one had read',
-  RANGE: 'the other one wrote a key in a range that this one had read',
-  TOO_OLD: 'this one is too old to be checked',
+  WRITE_WRITE: 'both transactions wrote this key',
+  READ_WRITE: 'another transaction wrote this key after this transaction had read it',
+  RANGE: 'another transaction wrote a key in a range that this transaction had read',
+  TOO_OLD: 'this transaction is too old to be checked for conflicts',
   EXPIRED: 'this key expired before the commit',
 };
 
@@ -161,7 +161,7 @@ function outcomeView() {
       ${callout('bad', 'Conflict: nothing was written. Run it again to read the newest state.')}
       <ul class="stack">${conflicts.map(conflictView)}</ul>`);
   }
-  const branch = response.succeeded ? 'The comparisons held: success ran.' : 'A comparison did not hold: failure ran.';
+  const branch = response.succeeded ? 'All comparisons held, so the success branch ran.' : 'A comparison did not hold, so the failure branch ran.';
   return padded(html`
     ${callout(response.succeeded ? 'good' : 'warn', html`<strong>${title}.</strong> ${branch}`)}
     ${codeBlock('Response', highlight(JSON.stringify(response, null, 2)))}`);

@@ -51,9 +51,9 @@ final class BackupConfiguration {
       throw new InvalidConfigurationPropertyValueException(
           "varve.restore-to",
           store.restoreTo(),
-          "It needs the URL of a continuous backup in varve.restore. After a restore, remove both"
-              + " settings: without this one, varve.restore would name the newest moment, and"
-              + " restore again.");
+          "It needs the URL of a continuous backup in varve.restore. After a"
+              + " restore, remove both settings. If you remove only varve.restore-to, the"
+              + " next start restores again, to the newest moment of the backup.");
     }
     return source != null && ArchiveFile.isPath(source)
         ? new ArchiveFile(Path.of(source), new CheckpointReader(engine))

@@ -90,10 +90,11 @@ final class CheckpointConfiguration {
       throw new InvalidConfigurationPropertyValueException(
           "varve.restore",
           store.checkpointToRestore(),
-          "A node of a cluster cannot restore a checkpoint or a backup, since the other nodes would"
-              + " have another store. Restore it with varve.cluster.enabled=false and"
-              + " varve.recovery.leave-cluster=true, then start a new cluster from it. For a new"
-              + " cluster, set varve.restore-if-empty=true.");
+          "A node of a cluster cannot restore a checkpoint or a backup, because its"
+              + " store would then differ from the other nodes. Restore it with"
+              + " varve.cluster.enabled=false and varve.recovery.leave-cluster=true, then"
+              + " start a new cluster from the restored store. For a new cluster, set"
+              + " varve.restore-if-empty=true.");
     }
     boolean restores =
         store.checkpointToRestore() != null

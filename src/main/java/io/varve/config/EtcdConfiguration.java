@@ -54,7 +54,8 @@ final class EtcdConfiguration {
   OwnedRange etcdRange(EtcdProperties etcd, MvccSettings store) {
     if (store.durability().visibleBeforeDurable()) {
       throw new FailureAnalyzedException(
-          "The etcd API needs commits that are synced, but the durability is %s: a crash would take back revisions that clients hold."
+          ("The etcd API needs commits that are synced, but the durability is %s: a"
+                  + " crash could lose revisions that clients have already seen.")
               .formatted(store.durability()),
           "Use the profile wal-on with varve.wal.sync=commit, or turn varve.etcd.enabled off.");
     }

@@ -138,7 +138,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
     }
     if (isInUse) {
       throw new FailureAnalyzedException(
-          "The store has keys below %s, where the etcd API would keep its own."
+          "The store has keys below %s, where the etcd API would store its own keys."
               .formatted(etcd.prefix()),
           "Set varve.etcd.prefix to an unused prefix, or move those keys. Nothing was changed.");
     }

@@ -17,8 +17,9 @@ final class RetentionCheck {
         throw new FailureAnalyzedException(
             "The retention rule for %s covers only a part of %s, the keys of the %s."
                 .formatted(rule.prefix(), range.prefix(), range.owner()),
-            ("Set varve.prune.rules with the prefix %s in its place, or without that rule. The"
-                    + " store remembers its rules; --varve.prune.rules= removes all of them.")
+            ("In varve.prune.rules, change the prefix of that rule to %s, or remove"
+                    + " the rule. The store remembers its rules; --varve.prune.rules= removes"
+                    + " all of them.")
                 .formatted(range.prefix()));
       }
     }

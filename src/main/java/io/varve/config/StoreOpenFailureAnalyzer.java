@@ -35,9 +35,10 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
                   + " (VARVE_DATA_DIR) to another directory."),
           Map.entry(
               ErrorCode.STORAGE_CORRUPTED,
-              "Start once with --varve.restore= and the URL or file of a backup, or the name of a"
-                  + " checkpoint. Keep a copy of the damaged directory until that is done. If a"
-                  + " start has restored the same one before, delete the file db/RESTORED first."),
+              "Start once with --varve.restore= and the URL or file of a backup, or the"
+                  + " name of a checkpoint. Keep a copy of the damaged directory until the"
+                  + " restore has succeeded. If an earlier start has restored the same backup"
+                  + " or checkpoint, delete the file db/RESTORED first."),
           Map.entry(
               ErrorCode.CHECKPOINT_NOT_FOUND,
               "Set varve.restore (VARVE_RESTORE) to the name of a directory in"
@@ -50,7 +51,8 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
           Map.entry(ErrorCode.BACKUP_NOT_FOUND, OTHER_BACKUP),
           Map.entry(ErrorCode.BACKUP_DAMAGED, OTHER_BACKUP),
           Map.entry(
-              ErrorCode.BACKUP_UNAVAILABLE, "Correct that, and start again. Nothing was changed."),
+              ErrorCode.BACKUP_UNAVAILABLE,
+              "Correct the problem with the backup, and start again. Nothing was changed."),
           Map.entry(
               ErrorCode.DISK_FULL,
               "Free disk space or enlarge the volume, and start again. Nothing was changed."),

@@ -22,8 +22,8 @@ record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOf
   private static final int FOOTER_BYTES = 53;
 
   private static final String REPAIR =
-      "Delete the file db/SCRUB, if there is one, and start the node. It finds the damage, and"
-          + " copies the store from another node.";
+      "Delete the file db/SCRUB if it exists, and start the node. The node"
+          + " finds the damage, and copies the store from another node.";
 
   /** The remedy for a store that cannot be used as it is. */
   String replace() {
@@ -69,8 +69,9 @@ record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOf
     }
     return isReadable
         ? replace()
-            + " To save the readable keys first, start as usual and run varve export. If some keys"
-            + " are affected, run it with --end below them, and again with --start above them."
+            + " To save the readable keys first, start as usual and run varve export."
+            + " If some keys are affected, run the export twice: with --end below the"
+            + " affected keys, and with --start above them."
         : replace();
   }
 

@@ -18,12 +18,13 @@ final class SstDamage {
   static String describe(RocksDbStorageService storage, StorageFile file) {
     StorageFile.Rows all = file.rows();
     if (all == null) {
-      return "No key: an upgrade has left this file, and nothing reads it.";
+      return "No key: this file was left over from an upgrade, and is never read.";
     }
     if (all.family() == ColumnFamily.META) {
       StorageFile.Rows lost = storage.locateDamage(file.name(), all, _ -> {});
-      return ("No key, but the rows from \"%s\" to \"%s\" of the metadata, which has expiries,"
-              + " holds, commit times and idempotency records.")
+      return ("No key. The damage is in the metadata, in the rows from \"%s\" to"
+              + " \"%s\". The metadata contains expiries, holds, commit times and"
+              + " idempotency records.")
           .formatted(table(lost.first()), table(lost.last()));
     }
     LongSummaryStatistics revisions = new LongSummaryStatistics();
@@ -38,7 +39,8 @@ final class SstDamage {
     Key first = VersionRowKeys.key(lost.first());
     String keys =
         last == null
-            ? "No key, but the flushed and the pruned revision."
+            ? "No key. The damage is in the records of the flushed revision and the"
+                + " pruned revision."
             : first == null
                 ? "The keys up to \"%s\".".formatted(last)
                 : "The keys from \"%s\" to \"%s\".".formatted(first, last);

@@ -69,14 +69,15 @@ public record AccessRules(
 
   private void logIssuer(JwtSettings jwt) {
     log.info(
-        "Access: requests need a JSON Web Token of {} for {}. Health needs none.{}",
+        "Access: requests need a JSON Web Token of {} for {}. Health checks need" + " no token.{}",
         jwt.describe(),
         jwt.audiences(),
         plainTextWarning());
     if (jwt.issuerUri() == null) {
       log.warn(
-          "Access: varve.security.jwt.issuer-uri is not set, so tokens of any issuer are accepted"
-              + " if one of the keys has signed them. Set it to the issuer.");
+          "Access: varve.security.jwt.issuer-uri is not set, so tokens of any"
+              + " issuer are accepted if they are signed with one of the configured keys."
+              + " Set issuer-uri to the issuer of your tokens.");
     }
     if (jwt.hasKeysInPlainText()) {
       log.warn(
@@ -147,7 +148,7 @@ public record AccessRules(
           "Create one with the command new-token, and add what it prints to the settings.");
     }
     log.info(
-        "Access: requests need a token; the tokens are {}. Health needs none.{}",
+        "Access: requests need a token; the tokens are {}. Health checks need no" + " token.{}",
         tokens.describe(),
         plainTextWarning());
     List<String> expired = tokens.expired(clock.instant());

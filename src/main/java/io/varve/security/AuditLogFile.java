@@ -49,8 +49,8 @@ public final class AuditLogFile implements AutoCloseable {
     if (!appender.isStarted()) {
       throw new SecuritySettingsException(
           "The audit log cannot be written to " + file + ".",
-          "Set varve.audit.file to a file in a directory that the service may write to, or leave"
-              + " it out: then the audit log goes to the standard output.");
+          "Set varve.audit.file to a file in a directory that the service may write"
+              + " to, or remove the setting to write the audit log to standard output.");
     }
     Logger logger = context.getLogger(LOGGER);
     logger.setAdditive(false);

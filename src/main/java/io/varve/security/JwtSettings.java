@@ -22,18 +22,24 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The issuer whose JSON Web Tokens are accepted, and the claims that they must have.
  *
- * @param issuerUri issuer, exactly as tokens name it; also used to discover its keys
- * @param jwkSetUri URL of the issuer's key set, in place of discovery
- * @param publicKeyLocation PEM file with the issuer's public key, in place of a key set
- * @param audiences accepted audiences; a token must have one of them
+ * @param issuerUri URI of the issuer, exactly as it appears in the "iss" claim of tokens. The URI
+ *     is also used to discover the issuer's keys
+ * @param jwkSetUri URL of the issuer's key set. If it is set, the keys are not discovered through
+ *     issuer-uri
+ * @param publicKeyLocation PEM file with the issuer's public key, used instead of a key set
+ * @param audiences accepted audiences. A token must name at least one of these audiences
  * @param algorithms accepted signature algorithms: RS256 to RS512, PS256 to PS512, ES256 to ES512
  * @param principalClaim claim that identifies the caller
- * @param rolesClaim claim with the roles; dots select nested claims
- * @param rolesPrefix prefix of Varve's roles in that claim
- * @param prefixesClaim claim with the key prefixes that the caller is limited to
- * @param writePrefixesClaim claim with the narrower key prefixes that a writer may write
- * @param prefixesRequired whether a token without prefixes grants no keys, rather than all
- * @param clockSkew tolerated difference from the clock of the issuer
+ * @param rolesClaim claim that contains the caller's roles. Use dots to name a nested claim
+ * @param rolesPrefix prefix that marks Varve's roles in the roles claim. Roles without this prefix
+ *     are ignored
+ * @param prefixesClaim claim that contains the key prefixes to which the caller is limited
+ * @param writePrefixesClaim claim that contains the key prefixes that a writer may write, if the
+ *     writer may write fewer keys than it may read
+ * @param prefixesRequired whether a token needs the prefixes claim to access keys. If false, a
+ *     token without that claim may access all keys
+ * @param clockSkew tolerated difference between the clock of this server and the clock of the
+ *     issuer
  */
 public record JwtSettings(
     @Nullable String issuerUri,

@@ -10,21 +10,25 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Who may use the service. {@link AccessRules} checks these settings, and {@link
- * UnknownPropertyCheck} rejects unknown keys.
+ * Settings of authentication and authorization. {@link AccessRules} checks these settings, and
+ * {@link UnknownPropertyCheck} rejects unknown keys.
  *
  * @param mode how clients authenticate: "none", "token" or "jwt"
- * @param allowAnonymous whether the service may listen beyond loopback with mode "none"
- * @param reloadInterval how often tokens are reloaded from the configuration files; 0 for never
- * @param allowedOrigins origins that browsers may call from (CORS), such as "https://app.example"
- * @param allowedHosts further host names by which clients may call the service in mode "none", such
- *     as "varve.example.com" or "*.example.com"
- * @param tokens tokens by name, each with sha256, roles, prefixes, write-prefixes, expires-at,
- *     certificate-subject
+ * @param allowAnonymous whether the server may listen on an address other than loopback although
+ *     varve.security.mode is "none"
+ * @param reloadInterval how often the tokens are reloaded from the configuration files. With 0,
+ *     they are never reloaded
+ * @param allowedOrigins origins of the web pages that may call the API from a browser (CORS), such
+ *     as "https://app.example"
+ * @param allowedHosts additional host names by which clients may call the server if
+ *     varve.security.mode is "none", such as "varve.example.com" or "*.example.com"
+ * @param tokens accepted tokens, by name. Each token has the settings sha256, roles, prefixes,
+ *     write-prefixes, expires-at and certificate-subject
  * @param jwt the issuer and the claims of mode "jwt"
- * @param issuers further JWT issuers by name, each with the settings of varve.security.jwt
- * @param forwarders certificate subjects of cluster nodes, by name, that may forward certificate
- *     callers
+ * @param issuers additional JWT issuers, by name. Each issuer has the same settings as
+ *     varve.security.jwt
+ * @param forwarders certificate subjects of the cluster's nodes, by name. Only these nodes may
+ *     forward the requests of callers that authenticate with a client certificate
  */
 @ConfigurationProperties(SecurityProperties.PREFIX)
 public record SecurityProperties(

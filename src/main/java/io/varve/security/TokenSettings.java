@@ -47,10 +47,11 @@ public record TokenSettings(
       "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
   private static final String HOW_TO_HASH =
-      "Set it to what this prints, up to the first space: printf %s \"$TOKEN\" | sha256sum";
+      "Set it to the output of this command, up to the first space: printf %s"
+          + " \"$TOKEN\" | sha256sum";
   private static final String HOW_TO_LIMIT =
-      "Write each as text, such as users/, or as base64url of bytes, such as b64:AAE. Leave the"
-          + " setting out where there is no limit.";
+      "Write each prefix as text, such as users/, or as base64url of bytes,"
+          + " such as b64:AAE. To allow all keys, leave the setting out.";
 
   /**
    * Returns one entry for each hash; throws {@link SecuritySettingsException} if the settings are
@@ -150,7 +151,10 @@ public record TokenSettings(
     }
     if (roles.stream().noneMatch(Role::appliesToKeys)) {
       throw new SecuritySettingsException(
-          "The setting " + setting + " limits a token whose roles are not about keys.",
+          "The setting "
+              + setting
+              + " limits the keys of a token, but the roles of that token give no access"
+              + " to keys.",
           "Remove it, or give the token the role reader or writer.");
     }
     return prefixes.stream().map(prefix -> parsedPrefix(setting, prefix, maxBytes)).toList();
@@ -187,8 +191,11 @@ public record TokenSettings(
     if (prefixes != null
         && !writePrefixes.stream().allMatch(key -> prefixes.stream().anyMatch(key::startsWith))) {
       throw new SecuritySettingsException(
-          "The setting " + setting + " has a prefix outside of those that the token may read.",
-          "A writer also reads its keys. Add the prefix to the setting prefixes, or remove it.");
+          "The setting "
+              + setting
+              + " has a prefix outside of the prefixes that the token may read.",
+          "A token must be able to read the keys that it writes. Add the prefix to"
+              + " the setting prefixes, or remove it from write-prefixes.");
     }
   }
 

@@ -167,7 +167,10 @@ final class TokenSettingsTest {
         .hasMessage(start + "has a prefix that is longer than any key may be.");
     assertThat(owner(token("reader", List.of("12345678"), null)).allowsSome(Action.READ)).isTrue();
     assertThat(refusal(token("admin,metrics", List.of("a/"), null)))
-        .hasMessage(start + "limits a token whose roles are not about keys.");
+        .hasMessage(
+            start
+                + "limits the keys of a token, but the roles of that token give no access to"
+                + " keys.");
   }
 
   @Test
@@ -176,7 +179,7 @@ final class TokenSettingsTest {
     assertThat(refusal(token("reader", null, List.of("a/"))))
         .hasMessage(start + "needs the role writer, which the token lacks.");
     assertThat(refusal(token("writer", List.of("a/"), List.of("a/b", "a"))))
-        .hasMessage(start + "has a prefix outside of those that the token may read.");
+        .hasMessage(start + "has a prefix outside of the prefixes that the token may read.");
     assertThat(refusal(token("writer", null, List.of())))
         .hasMessage(start + "is present but empty.");
   }

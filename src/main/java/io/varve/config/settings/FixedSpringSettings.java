@@ -167,7 +167,7 @@ final class FixedSpringSettings implements EnvironmentPostProcessor {
 
   private static FailureAnalyzedException refusal(String setting, String reason) {
     return new FailureAnalyzedException(
-        "Varve cannot run with %s, since %s.".formatted(setting, reason),
+        "Varve cannot run with %s, because %s.".formatted(setting, reason),
         "Remove the setting for this service.");
   }
 

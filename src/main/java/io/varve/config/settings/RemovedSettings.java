@@ -36,30 +36,35 @@ final class RemovedSettings {
           entry("varve.limits.bytes-in-flight", "The limit is up to a quarter of the heap."),
           entry(
               "varve.limits.concurrency.*",
-              "The limits follow the heap; GET /v1/limits shows them."),
+              "The limits are derived from the heap size; GET /v1/limits shows them."),
           entry("varve.limits.page-bytes", "The limit is up to 4 MB."),
           entry("varve.limits.page-entries", "The limit is 10,000."),
           entry("varve.limits.per-caller.burst", "The burst is 2 s."),
           entry("varve.limits.request-body-timeout", "The timeout is 30 s."),
           entry(
               "varve.limits.request-bytes",
-              "The limit is 24 MB, and follows the heap and varve.transaction.max-bytes."),
+              "The limit is 24 MB, adjusted to the heap size and to"
+                  + " varve.transaction.max-bytes."),
           entry(
               "varve.limits.result-bytes",
-              "The limit is 16 MB, and follows the heap and varve.transaction.max-bytes."),
+              "The limit is 16 MB, adjusted to the heap size and to"
+                  + " varve.transaction.max-bytes."),
           entry(
               "varve.limits.threads.*",
-              "The threads follow the processors; GET /v1/limits shows them."),
+              "The numbers of threads are derived from the number of processors; GET"
+                  + " /v1/limits shows them."),
           entry("varve.outcomes.max-bytes", "Use varve.idempotency.max-bytes."),
           entry("varve.outcomes.max-count", "Use varve.idempotency.max-count."),
           entry("varve.overlay.*", "Use varve.memtable.max-bytes."),
           entry("varve.page.*", "The revision of a scan stays readable for 60 s after each page."),
           entry(
-              "varve.prune.budget", "A prune takes up to 5 s, and the next one resumes its work."),
+              "varve.prune.budget",
+              "A prune takes up to 5 s, and the next prune resumes its work."),
           entry("varve.recovery.leave-group", "Use varve.recovery.leave-cluster."),
           entry("varve.rocksdb.sst-target-size", "SST files have 64 MB, and less on a small disk."),
           entry(
-              "varve.stall.*", "Writes are delayed from 64 files at level 0 or 16 GB to compact."),
+              "varve.stall.*",
+              "Writes are delayed once level 0 has 64 files, or 16 GB wait for compaction."),
           entry("varve.testing.*", "The values of production apply."),
           entry(
               "varve.tracing.endpoint",

@@ -89,16 +89,17 @@ final class ArchiveController {
   @Operation(
       summary = "Download a backup",
       description =
-          "Creates a checkpoint of the newest state, verifies it, and sends it as a tar file that"
-              + " ends with its manifest and checksums. The response starts once the whole store"
-              + " has been read. No checkpoint stays behind. Requires `admin`, and `reader` on all"
+          "Creates a checkpoint of the newest state, verifies it, and sends it as a"
+              + " tar file that ends with its manifest and checksums. The response starts"
+              + " once the whole store has been read. The checkpoint is deleted"
+              + " afterwards. Requires the role `admin`, and the role `reader` on all"
               + " keys. A node of a cluster sends its own files.")
   @Parameter(
       name = "consistency",
       description =
-          "For a node of a cluster. With `latest`, the backup has all writes that any node"
-              + " acknowledged before the request. With `local` it has the state of this node,"
-              + " which needs no leader.",
+          "Applies only in a cluster. With `latest`, the backup contains all writes"
+              + " that any node acknowledged before the request. With `local`, the backup"
+              + " contains the state of this node, and the call works without a leader.",
       schema =
           @Schema(
               type = "string",
@@ -168,11 +169,11 @@ final class ArchiveController {
   @Operation(
       summary = "Restore an uploaded backup",
       description =
-          "Verifies the archive, and then replaces the store with it, as the restore of a"
-              + " checkpoint does. The body may have any size"
-              + " that fits on the disk. With `Expect: 100-continue`, a wrong store id or a lack"
-              + " of space is reported before the body is sent. Requires `admin`, and `writer` on"
-              + " all keys.")
+          "Verifies the archive, and then replaces the store with its content, in"
+              + " the same way as a restore of a checkpoint. The body may have any size"
+              + " that fits on the disk. With `Expect: 100-continue`, a wrong store id or"
+              + " a lack of space is reported before the body is sent. Requires `admin`,"
+              + " and `writer` on all keys.")
   @Parameter(
       name = "If-Match",
       in = ParameterIn.HEADER,

@@ -65,9 +65,10 @@ final class BackupsController {
   @Operation(
       summary = "List the continuous backup",
       description =
-          "Asks the storage at `varve.backup.url` which moments of which stores it can restore.")
+          "Lists the stores that have a backup at `varve.backup.url`, and the"
+              + " periods that can be restored for each store.")
   @ApiErrors({ErrorCode.BACKUP_NOT_FOUND, ErrorCode.BACKUP_UNAVAILABLE})
-  @ApiResponse(responseCode = "200", description = "What can be restored.")
+  @ApiResponse(responseCode = "200", description = "The stores and periods that can be restored.")
   @Requires(Requires.Permission.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   BackupsJson listBackups() {
@@ -85,10 +86,11 @@ final class BackupsController {
   @Operation(
       summary = "Restore the continuous backup to a moment",
       description =
-          "Builds the state of a time or a revision beside the store, and then replaces the store"
-              + " with it. The store gets a new id, and its next revision is above all earlier"
-              + " ones. The backup of the replaced store stays. The request must name the store"
-              + " that it replaces, by `If-Match` or in the body.")
+          "Builds the state of a time or a revision in a separate directory, and"
+              + " then replaces the store with that state. The store gets a new id, and"
+              + " its next revision is higher than all earlier revisions. The backup of"
+              + " the replaced store is kept. The request must name the id of the store"
+              + " that it replaces, in `If-Match` or in the body.")
   @Parameter(
       name = "If-Match",
       in = ParameterIn.HEADER,
@@ -130,7 +132,7 @@ final class BackupsController {
     if (backup == null) {
       throw StoreErrors.of(
           ErrorCode.BACKUP_NOT_FOUND,
-          "This server has no continuous backup. Set varve.backup.url to begin one.");
+          "This server has no continuous backup. Set varve.backup.url to start one.");
     }
     return backup;
   }

@@ -9,18 +9,19 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Schema(name = "Backups", description = "What the continuous backup can restore.")
+@Schema(name = "Backups", description = "The content of the continuous backup.")
 record BackupsJson(
-    @Schema(description = "Where the backup is.", example = "s3://backups/varve") String url,
+    @Schema(description = "The location of the backup.", example = "s3://backups/varve") String url,
     @Schema(
             description =
-                "Why the uploads of this node fail or have stopped, which stores cannot be"
-                    + " restored, and which parts of the log are missing; absent if all is well.",
+                "The problems of the backup: why the uploads of this node fail or have"
+                    + " stopped, which stores cannot be restored, and which parts of the commit"
+                    + " log are missing. Omitted if there is no problem.",
             example =
                 "Cannot use the backup at s3://backups/varve. The server responded with 403"
                     + " (AccessDenied).")
         @Nullable String error,
-    @Schema(description = "The stores that have backed up there, the oldest first.")
+    @Schema(description = "The stores that have a backup at this location, the oldest first.")
         List<Store> stores) {
 
   @Schema(name = "BackupStore", description = "The backup of one store.")
@@ -29,7 +30,7 @@ record BackupsJson(
       @Schema(description = "Whether this is the open store.", example = "true") boolean current,
       @Schema(description = "The complete checkpoints, the oldest first.")
           List<CheckpointSummary> checkpoints,
-      @Schema(description = "The moments that can be restored, the oldest first.")
+      @Schema(description = "The periods that can be restored, the oldest first.")
           List<Range> ranges) {
 
     static Store of(BackupCatalog catalog, StoreId open) {
@@ -51,15 +52,23 @@ record BackupsJson(
 
   @Schema(name = "BackupCheckpoint", description = "A checkpoint in a backup.")
   record CheckpointSummary(
-      @Schema(description = "Its time and revision.", example = "20261124T104500Z-r913") String id,
-      @Schema(description = "The revision whose state it contains.", example = "913") long revision,
-      @Schema(description = "When it was created.", example = "2026-11-24T10:45:00Z")
+      @Schema(
+              description =
+                  "The id of the checkpoint, which consists of its time and its revision.",
+              example = "20261124T104500Z-r913")
+          String id,
+      @Schema(description = "The revision whose state the checkpoint contains.", example = "913")
+          long revision,
+      @Schema(
+              description = "The time when the checkpoint was created.",
+              example = "2026-11-24T10:45:00Z")
           Instant createdAt,
-      @Schema(description = "The size of its files, in bytes.", example = "1048576") long bytes) {}
+      @Schema(description = "The size of the checkpoint's files, in bytes.", example = "1048576")
+          long bytes) {}
 
   @Schema(
       name = "BackupRange",
-      description = "Moments that can all be restored; the bounds are included.")
+      description = "A period in which every moment can be restored, including both bounds.")
   record Range(
       @Schema(description = "The oldest revision.", example = "913") long fromRevision,
       @Schema(description = "The oldest time.", example = "2026-11-24T10:45:00Z") Instant fromTime,
@@ -68,14 +77,15 @@ record BackupsJson(
 
   @Schema(
       name = "BackupRestoreRequest",
-      description = "The store that is replaced, and the moment that replaces it.")
+      description = "The store to replace, and the moment to restore.")
   record Restore(
       @Schema(
               description = "The id of the open store. Required unless `If-Match` contains it.",
               example = "3f2a9c01d4e5b678")
           @Nullable String storeId,
       @Schema(
-              description = "The store whose backup is restored; by default the open one.",
+              description =
+                  "The id of the store whose backup is restored. The default is the open store.",
               example = "3f2a9c01d4e5b678")
           @Nullable String from,
       @Schema(

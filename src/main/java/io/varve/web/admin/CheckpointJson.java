@@ -25,29 +25,34 @@ final class CheckpointJson {
   @Schema(
       name = "Checkpoint",
       description =
-          "A checkpoint. If its manifest cannot be read, it is corrupt, and only the id is"
-              + " present.")
+          "A checkpoint. If its manifest cannot be read, the checkpoint is corrupt,"
+              + " and only `id` is present.")
   record Details(
       @Schema(
               description = "The id, which is also the name of its directory.",
               example = "20261124T104500Z-r913")
           String id,
-      @Schema(description = "The revision whose state it contains.", example = "913")
+      @Schema(description = "The revision whose state the checkpoint contains.", example = "913")
           @Nullable Long revision,
-      @Schema(description = "The size of its database files, in bytes.", example = "1048576")
+      @Schema(
+              description = "The size of the checkpoint's database files, in bytes.",
+              example = "1048576")
           @Nullable Long bytes,
-      @Schema(description = "The number of keys at its revision.", example = "4200")
+      @Schema(description = "The number of keys at the checkpoint's revision.", example = "4200")
           @Nullable Long keys,
-      @Schema(description = "The time when its creation started.", example = "2026-11-24T10:45:00Z")
+      @Schema(
+              description = "The time when the creation of the checkpoint started.",
+              example = "2026-11-24T10:45:00Z")
           @Nullable Instant createdAt,
       @Schema(
               description =
-                  "`MANUAL` for a checkpoint created on request, `SCHEDULED` for one of the timer."
-                      + " Of the latter, only a limited number is retained.",
+                  "`MANUAL` for a checkpoint that was created on request, `SCHEDULED` for a"
+                      + " checkpoint that was created on a schedule. Only a limited number of"
+                      + " scheduled checkpoints is retained.",
               example = "MANUAL")
           @Nullable CheckpointOrigin origin,
       @Schema(
-              description = "The id of the store that it was created from.",
+              description = "The id of the store from which the checkpoint was created.",
               example = "3f2a9c01d4e5b678")
           @Nullable String storeId,
       @Schema(
@@ -56,12 +61,12 @@ final class CheckpointJson {
           @Nullable Long ceiling,
       @Schema(description = "The version of the on-disk format.", example = "2")
           @Nullable Integer formatVersion,
-      @Schema(description = "The version of RocksDB that wrote it.", example = "11.8.1")
+      @Schema(description = "The version of RocksDB that wrote the checkpoint.", example = "11.8.1")
           @Nullable String engineVersion,
-      @Schema(description = "The version of the program that wrote it.", example = "0.1.0")
+      @Schema(description = "The version of Varve that wrote the checkpoint.", example = "0.1.0")
           @Nullable String varveVersion,
       @Schema(
-              description = "A SHA-256 hash over all keys and values at its revision.",
+              description = "A SHA-256 hash over all keys and values at the checkpoint's revision.",
               example = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08")
           @Nullable String contentSha256) {
     static Details of(Checkpoint checkpoint) {
@@ -101,15 +106,18 @@ final class CheckpointJson {
               description = "The problems that were found.",
               example = "[\"File db/000012.sst was changed.\"]")
           List<String> problems,
-      @Schema(description = "The number of its files.", example = "14") long files,
-      @Schema(description = "The size of its files, in bytes.", example = "1048576") long bytes,
+      @Schema(description = "The number of files in the checkpoint.", example = "14") long files,
+      @Schema(description = "The size of the checkpoint's files, in bytes.", example = "1048576")
+          long bytes,
       @Schema(
-              description = "The number of keys at its revision; 0 if a file is corrupt.",
+              description =
+                  "The number of keys at the checkpoint's revision; 0 if a file is corrupt.",
               example = "4200")
           long keys,
       @Schema(
               description =
-                  "The revision whose state it contains; 0 if the manifest cannot be read.",
+                  "The revision whose state the checkpoint contains; 0 if the manifest"
+                      + " cannot be read.",
               example = "913")
           long revision,
       @Schema(description = "The duration of the verification, in milliseconds.", example = "380")
@@ -135,19 +143,22 @@ final class CheckpointJson {
           String storeId,
       @Schema(description = "The revision whose state the store has now.", example = "913")
           long revision,
-      @Schema(description = "The next commit gets a revision above this one.", example = "1049489")
+      @Schema(
+              description = "The next commit gets a higher revision than this number.",
+              example = "1049489")
           long ceiling,
       @Schema(
               description =
-                  "The id of a new checkpoint with the replaced store, which stays until you delete"
-                      + " it. Omitted if the continuous backup has that store, if it was empty, or"
-                      + " if the restore was forced.",
+                  "The id of a new checkpoint that contains the replaced store. The"
+                      + " checkpoint is kept until you delete it. Omitted if the continuous"
+                      + " backup contains the replaced store, if that store was empty, or if the"
+                      + " restore was forced.",
               example = "20261125T080010Z-r4200")
           @Nullable String replacedCheckpoint,
       @Schema(
               description =
-                  "The damage that the restore has met in the backup, and whether that has cost the"
-                      + " newest state; omitted if there was none.",
+                  "The damage that the restore found in the backup, and whether the newest"
+                      + " state was lost because of it. Omitted if no damage was found.",
               example = "[\"Object 3f2a9c01d4e5b678/files/9f86 of the backup is missing.\"]")
           @Nullable List<String> warnings) {
     static Restored of(RestoredCheckpoint restored, @Nullable String replacedCheckpoint) {

@@ -128,12 +128,13 @@ final class CheckpointsController {
   @Operation(
       summary = "Restore a checkpoint",
       description =
-          "Verifies the checkpoint and replaces the store with a copy of it. The replaced store"
-              + " stays in the continuous backup, or else in a new checkpoint. The store gets a new"
-              + " id, and its next revision is above all earlier ones. Other requests get 503"
-              + " meanwhile. The request must name the store that it replaces, by `If-Match` or in"
-              + " the body. So a repeated request is refused, because another store is open by"
-              + " then.")
+          "Verifies the checkpoint and replaces the store with a copy of it. The"
+              + " replaced store is kept in the continuous backup, or otherwise in a new"
+              + " checkpoint. The store gets a new id, and its next revision is higher"
+              + " than all earlier revisions. Other requests get 503 during the restore."
+              + " The request must name the id of the store that it replaces, in"
+              + " `If-Match` or in the body. A repeated request is therefore refused,"
+              + " because the store has a new id by then.")
   @ApiParams.CheckpointId
   @Parameter(
       name = "If-Match",

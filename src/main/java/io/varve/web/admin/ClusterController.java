@@ -58,7 +58,8 @@ final class ClusterController {
   private ClusterNode member() {
     if (member == null) {
       throw StoreErrors.of(
-          ErrorCode.NOT_FOUND, "This store is in no cluster: varve.cluster.enabled is not set.");
+          ErrorCode.NOT_FOUND,
+          "This store is not part of a cluster, because varve.cluster.enabled is not set.");
     }
     return member;
   }
@@ -66,8 +67,8 @@ final class ClusterController {
   @Operation(
       summary = "Read the state of the cluster",
       description =
-          "Returns the nodes of the cluster and its leader, as this node knows them. A standalone"
-              + " store has neither.")
+          "Returns the nodes of the cluster and its leader, as this node knows"
+              + " them. A standalone store has no nodes and no leader.")
   @ApiResponse(responseCode = "200", description = "The state of the cluster.")
   @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -80,8 +81,9 @@ final class ClusterController {
   @Operation(
       summary = "Add a node to the cluster",
       description =
-          "The node must be running and in no cluster. The call waits until the node has a copy of"
-              + " the store. It also adds a former member again that has lost its disk.")
+          "The node must be running, and must not belong to a cluster. The call"
+              + " waits until the node has a copy of the store. Use the same call to add"
+              + " a former member again after it has lost its disk.")
   @ApiResponse(responseCode = "204", description = "The node is a member.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @PostMapping(path = MEMBERS, consumes = MediaType.APPLICATION_JSON_VALUE)
@@ -115,7 +117,7 @@ final class ClusterController {
 
   @Operation(
       summary = "Remove a node from the cluster",
-      description = "The node keeps its files but takes part in nothing any more.")
+      description = "The removed node keeps its files, but no longer takes part in the cluster.")
   @Parameter(
       name = "id",
       in = ParameterIn.PATH,
@@ -132,7 +134,9 @@ final class ClusterController {
 
   @Operation(
       summary = "Transfer the leadership to another node",
-      description = "A node that is stopped transfers its leadership automatically.")
+      description =
+          "You need not call this before you stop a node, because a stopping leader"
+              + " transfers its leadership automatically.")
   @ApiResponse(responseCode = "204", description = "Another node leads the cluster.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @Requires(Requires.Permission.OPERATE)
@@ -145,10 +149,11 @@ final class ClusterController {
   @Operation(
       summary = "Compare the stores of the nodes",
       description =
-          "Every node computes a digest of its keys and values at the same revision, which reads"
-              + " its whole store. A node that differs from the majority stops serving, and takes a"
-              + " copy from another node. The call waits for the digests, but not for that repair."
-              + " Any node runs the comparison itself.")
+          "Every node reads its whole store and computes a digest of its keys and"
+              + " values at the same revision. A node whose digest differs from the"
+              + " majority stops serving, and copies the store from another node. The"
+              + " call waits for the digests, but not for such a repair. The node that"
+              + " receives the call runs the comparison, even if it is not the leader.")
   @ApiResponse(
       responseCode = "200",
       description = "The result. A difference is reported here, not as an error.")
@@ -176,15 +181,17 @@ final class ClusterController {
               example = "n2")
           @Nullable String leader,
       @Schema(
-              description = "The maximum age of the newest state on this node; 0 on the leader.",
+              description =
+                  "An upper bound on how far the state of this node is behind the leader; 0"
+                      + " on the leader.",
               example = "PT0.05S")
           @Nullable Duration lag,
       @Schema(description = "The nodes of the cluster.") List<MemberJson> members,
       @Schema(
               description =
-                  "What would keep the cluster from serving after the loss of a node, as sentences"
-                      + " for operators. Empty if this node knows of nothing; omitted for a"
-                      + " standalone store.",
+                  "The problems that would keep the cluster from serving after the loss of"
+                      + " a node, as sentences for operators. Empty if this node knows of no"
+                      + " problem; omitted for a standalone store.",
               example = "[\"Node n2 cannot reach the HTTP API of node n3 at 10.0.0.3:8080.\"]")
           @Nullable List<String> failoverProblems) {
     static ClusterJson of(ClusterStatus status, List<String> failoverProblems) {
@@ -207,7 +214,8 @@ final class ClusterController {
               description = "The address for connections from other nodes.",
               example = "10.0.0.1:9600")
           String address,
-      @Schema(description = "The address of this API.", example = "10.0.0.1:8080") String http,
+      @Schema(description = "The address of the node's HTTP API.", example = "10.0.0.1:8080")
+          String http,
       @Schema(
               description =
                   "The entries of the Raft log that the node has not confirmed yet; only the"
@@ -216,8 +224,8 @@ final class ClusterController {
           @Nullable Long missing,
       @Schema(
               description =
-                  "The time since the node last responded; omitted if this node has no contact with"
-                      + " it.",
+                  "The time since the node last responded; omitted if the responding node"
+                      + " has no contact with it.",
               example = "PT0.012S")
           @Nullable Duration silent,
       @Schema(
@@ -250,13 +258,13 @@ final class ClusterController {
               description = "The address for connections from other nodes.",
               example = "10.0.0.4:9600")
           @Nullable String address,
-      @Schema(description = "The address of this API.", example = "10.0.0.4:8080")
+      @Schema(description = "The address of the node's HTTP API.", example = "10.0.0.4:8080")
           @Nullable String http) {}
 
   @Schema(description = "The node that should lead the cluster.")
   record NextLeader(
       @Schema(
-              description = "The id of the node. By default the cluster chooses one.",
+              description = "The id of the node. By default, the cluster chooses a node.",
               example = "n2")
           @Nullable String to) {}
 
@@ -276,7 +284,7 @@ final class ClusterController {
     }
   }
 
-  @Schema(name = "ComparedNode", description = "The part of one node in a comparison.")
+  @Schema(name = "ComparedNode", description = "The result of the comparison for one node.")
   record NodeJson(
       @Schema(description = "The id of the node.", example = "n1") String id,
       @Schema(

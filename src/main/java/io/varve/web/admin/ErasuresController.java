@@ -63,10 +63,11 @@ final class ErasuresController {
   @Operation(
       summary = "Erase old versions",
       description =
-          "Orders every node to remove the old versions of a key or a prefix from all its files."
-              + " The work continues after the response; `GET /v1/admin/erasures` tells when it is"
-              + " done. The commit log is trimmed up to now, for all keys. Requires `admin`, and"
-              + " with `all` also `writer` on the keys.")
+          "Orders every node to remove the old versions of a key or a prefix from"
+              + " all its files. The work continues after the response, and `GET"
+              + " /v1/admin/erasures` shows when it is done. The commit log is trimmed up"
+              + " to the present, which affects all keys. Requires the role `admin`. With"
+              + " `all`, the call also requires the role `writer` on the keys.")
   @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.RANGE_IS_MIRRORED, ErrorCode.RANGE_IS_RESERVED})
   @ApiResponse(
       responseCode = "202",
@@ -97,8 +98,8 @@ final class ErasuresController {
   @Operation(
       summary = "List the erasures",
       description =
-          "Lists the pending erasures and the last 100 others, with what each one waits for. Any"
-              + " node of a cluster responds.")
+          "Lists all pending erasures and the last 100 finished erasures, and shows"
+              + " what each pending erasure waits for. Any node of a cluster can respond.")
   @ApiResponse(responseCode = "200", description = "The erasures.")
   @GetMapping(path = "/v1/admin/erasures", produces = MediaType.APPLICATION_JSON_VALUE)
   Listing listErasures() {
@@ -124,8 +125,9 @@ final class ErasuresController {
     List<String> copies = new ArrayList<>();
     if (backup != null) {
       copies.add(
-          ("The continuous backup at %s has the data until about %s, and for good below the ids of"
-                  + " earlier stores. A restore to before revision %s brings it back.")
+          ("The continuous backup at %s contains the data until about %s. The"
+                  + " backups of earlier stores at that location contain it until you delete"
+                  + " them. A restore to before revision %s brings the data back.")
               .formatted(
                   backup.location(),
                   backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS),
@@ -155,31 +157,46 @@ final class ErasuresController {
 
   @Schema(name = "Erasure", description = "An erasure.")
   record ErasureJson(
-      @Schema(description = "The revision of its order, which identifies it.", example = "914")
+      @Schema(
+              description =
+                  "The revision at which the erasure was ordered, which identifies the erasure.",
+              example = "914")
           long revision,
       @Schema(
-              description = "`done` once no member holds a copy.",
+              description =
+                  "The state of the erasure: `done` once no member holds a copy of the data.",
               allowableValues = {"pending", "done"},
               example = "pending")
           String state,
-      @Schema(description = "Its key; omitted if it has a prefix.", example = "secrets/stripe")
+      @Schema(
+              description = "The erased key; omitted if a prefix is erased.",
+              example = "secrets/stripe")
           @Nullable Bytes key,
-      @Schema(description = "Its prefix; omitted if it has a key.", example = "users/42/")
+      @Schema(
+              description = "The erased prefix; omitted if a single key is erased.",
+              example = "users/42/")
           @Nullable Bytes prefix,
-      @Schema(description = "When it was ordered.", example = "2026-11-24T10:45:00Z") Instant time,
-      @Schema(description = "What it waits for; empty once it is done.")
+      @Schema(
+              description = "The time when the erasure was ordered.",
+              example = "2026-11-24T10:45:00Z")
+          Instant time,
+      @Schema(
+              description =
+                  "The remaining copies that the erasure waits for; empty once the erasure"
+                      + " is done.")
           List<ObstacleJson> waitingFor,
       @Schema(
-              description = "Where copies remain that Varve cannot erase.",
+              description = "The places where copies remain that Varve cannot erase.",
               example = "[\"Backup files have the data until you delete them.\"]")
           List<String> copiesOutside) {}
 
   @Schema(
       name = "ErasureObstacle",
-      description = "Something that still holds a copy, or may hold one.")
+      description = "An object that still holds a copy of the data, or may hold a copy.")
   record ObstacleJson(
       @Schema(
-              description = "What it is. A `HOLD` and a `CHECKPOINT` stay until you remove them.",
+              description =
+                  "The kind of the object. A `HOLD` or a `CHECKPOINT` stays until you remove it.",
               example = "HOLD")
           Erasure.Obstacle.Kind kind,
       @Schema(
@@ -187,7 +204,7 @@ final class ErasuresController {
               example = "3f2a9c01d4e5b678")
           @Nullable String name,
       @Schema(
-              description = "What it is and how it ends, in words.",
+              description = "A description of the object, and of how its copy will be removed.",
               example = "Hold 3f2a9c01d4e5b678 keeps revision 905.")
           String detail) {}
 }

@@ -61,9 +61,9 @@ final class HoldsController {
   @Operation(
       summary = "Hold a revision",
       description =
-          "Keeps the revision readable until the hold expires or is released, regardless of prune"
-              + " and across restarts. With the commit log off, a crash that loses the"
-              + " revision ends the hold.")
+          "Keeps the revision readable until the hold expires or is released. The"
+              + " hold protects the revision from prune, and survives restarts. If the"
+              + " commit log is off and a crash loses the revision, the hold ends.")
   @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
   @ApiResponse(responseCode = "201", description = "The revision is held.")
   @ApiResponseHeaders("Location")
@@ -98,7 +98,7 @@ final class HoldsController {
 
   @Operation(
       summary = "Renew a hold",
-      description = "The new duration starts now; it may be shorter than the old one.")
+      description = "The new duration starts now, and may be shorter than the previous duration.")
   @ApiParams.HoldId
   @ApiResponse(responseCode = "200", description = "The hold was renewed.")
   @PutMapping(
@@ -111,7 +111,7 @@ final class HoldsController {
 
   @Operation(
       summary = "Release a hold",
-      description = "The next prune may remove the versions that were retained for it.")
+      description = "The next prune may remove the versions that were retained for the hold.")
   @ApiParams.HoldId
   @ApiResponse(responseCode = "204", description = "The hold was released.")
   @DeleteMapping(path = PATH + "/{id}")
@@ -146,8 +146,8 @@ final class HoldsController {
           Instant expiresAt,
       @Schema(
               description =
-                  "The keys that the hold keeps readable, if others were already pruned at its"
-                      + " revision; otherwise omitted.")
+                  "The ranges that the hold keeps readable. Present only if other keys were"
+                      + " already pruned at the held revision.")
           @Nullable List<BoundsJson> ranges) {
     static HoldJson of(Hold hold) {
       return new HoldJson(

@@ -30,7 +30,9 @@ final class JobJson {
           long keys,
       @Schema(description = "The number of versions written.", example = "4800") long versions,
       @Schema(
-              description = "The number of versions skipped because nothing needs them any more.",
+              description =
+                  "The number of versions that were not written because they were already"
+                      + " obsolete.",
               example = "200")
           long collapsedVersions,
       @Schema(
@@ -84,8 +86,7 @@ final class JobJson {
                   "The log contains no records below this revision; 0 if it was never trimmed.",
               example = "300")
           long logTrimmedToRevision,
-      @Schema(description = "Whether prune has processed everything that it can.", example = "true")
-          boolean complete,
+      @Schema(description = "Whether prune has no work left.", example = "true") boolean complete,
       @Schema(description = "The duration of the last prune, in milliseconds.", example = "120")
           long lastDurationMs,
       @Schema(
@@ -120,7 +121,9 @@ final class JobJson {
           @Nullable String lastId,
       @Schema(description = "The revision of the last checkpoint.", example = "913")
           long lastRevision,
-      @Schema(description = "The size of its database files, in bytes.", example = "1048576")
+      @Schema(
+              description = "The size of the last checkpoint's database files, in bytes.",
+              example = "1048576")
           long lastBytes,
       @Schema(description = "The duration of the last attempt, in milliseconds.", example = "240")
           long lastDurationMs,

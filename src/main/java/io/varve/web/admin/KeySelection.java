@@ -40,7 +40,7 @@ record KeySelection(Key key, boolean isPrefix) {
       if (range.isSplitBy(key)) {
         throw StoreErrors.malformed(
             field,
-            "This covers only a part of the keys of the %s. Name the prefix %s."
+            "This covers only a part of the keys of the %s. Use the prefix %s."
                 .formatted(range.owner(), range.prefix()));
       }
     }

@@ -30,8 +30,8 @@ record LimitsJson(
         long requestBytes,
     @Schema(
             description =
-                "The maximum size of the keys and values in one response to a transaction or a"
-                    + " history, in bytes.",
+                "The maximum size of the keys and values in the response to one"
+                    + " transaction or one history request, in bytes.",
             example = "16777216")
         long resultBytes,
     @Schema(description = "The maximum number of entries on a page.", example = "10000")
@@ -79,8 +79,8 @@ record LimitsJson(
         Duration idempotencyKeep,
     @Schema(
             description =
-                "The size in bytes above which a response is stored for its idempotency key for ten"
-                    + " minutes only.",
+                "The size in bytes above which the response to a request with an"
+                    + " idempotency key is stored for only ten minutes.",
             example = "65536")
         int idempotencyResponseBytes,
     @Schema(description = "The maximum length of a label, in characters.", example = "128")
@@ -103,20 +103,26 @@ record LimitsJson(
             example = "100")
         @Nullable Integer transactionsPerCaller,
     @Schema(
-            description = "The requests per second of each caller; omitted if there is no limit.",
+            description =
+                "The maximum number of requests per second for each caller; omitted if"
+                    + " there is no limit.",
             example = "1000")
         @Nullable Long requestRatePerCaller,
     @Schema(
-            description = "The bytes per second of each caller; omitted if there is no limit.",
+            description =
+                "The maximum number of bytes per second for each caller; omitted if there"
+                    + " is no limit.",
             example = "10485760")
         @Nullable Long byteRatePerCaller,
     @Schema(
             description =
-                "The prefix that only the etcd API and reverts write; omitted if that API is off.",
+                "The prefix of the keys that only the etcd API and reverts may write;"
+                    + " omitted if the etcd API is off.",
             example = "etcd/")
         @Nullable String etcdPrefix,
     @Schema(description = "The limits on concurrent calls.") ConcurrencyJson concurrency,
-    @Schema(description = "The numbers of threads for long work.") PoolSettings threads) {
+    @Schema(description = "The sizes of the thread pools for long-running work.")
+        PoolSettings threads) {
   /** A copy of the settings, whose validation must not appear in the OpenAPI document. */
   @Schema(
       name = "Concurrency",

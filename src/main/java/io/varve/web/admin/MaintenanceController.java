@@ -75,12 +75,15 @@ final class MaintenanceController {
   @Operation(
       summary = "Remove old versions",
       description =
-          "Removes versions that are neither retained nor held. The body and all of its fields are"
-              + " optional. Without `key`, `prefix`, `keepVersions` and `keepAge`, the retention in"
-              + " force applies. With any of them, the call needs the role `admin`, except in a dry"
-              + " run, and touches keys under a retention rule only if `prefix` names them. A"
-              + " `prefix` that is not that of a rule also needs the right to read its keys. In a"
-              + " cluster, the leader runs the call, and every node follows.")
+          "Removes versions that neither the retention nor a hold protects. The"
+              + " body and all of its fields are optional. Without `key`, `prefix`,"
+              + " `keepVersions` and `keepAge`, the retention in force applies. With any"
+              + " of these fields, the call requires the role `admin` unless it is a dry"
+              + " run, and it prunes keys under a retention rule only if `prefix` names"
+              + " those keys. If `prefix` is not the prefix of a rule, the caller must"
+              + " also be allowed to read the keys with that prefix. In a cluster, the"
+              + " leader runs the call, and every other node then prunes the same"
+              + " versions.")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "200", description = "The result of this prune.")
   @PostMapping(
@@ -141,8 +144,8 @@ final class MaintenanceController {
       @Schema(description = "Only this key.", example = "config/timeout") @Nullable Bytes key,
       @Schema(
               description =
-                  "Only keys with this prefix, except those under a rule for a longer one. The"
-                      + " default is all keys that no rule matches.",
+                  "Only keys with this prefix, except keys under a retention rule for a"
+                      + " longer prefix. The default is all keys that no rule matches.",
               example = "sessions/")
           @Nullable Bytes prefix,
       @Schema(

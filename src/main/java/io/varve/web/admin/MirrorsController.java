@@ -42,8 +42,8 @@ final class MirrorsController {
   @ApiResponse(
       responseCode = "200",
       description =
-          "Mirrors that run come first, then those that keep a range but are not in the"
-              + " settings.")
+          "Lists the running mirrors first, followed by the mirrors that still own"
+              + " a range but are no longer in the settings.")
   @Requires(Requires.Permission.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   AllMirrors listMirrors() {
@@ -64,8 +64,8 @@ final class MirrorsController {
   @Operation(
       summary = "Resume a mirror",
       description =
-          "Also continues a blocked mirror, once the cause is fixed, and one that a restore of this"
-              + " store has paused.")
+          "Resumes a paused mirror, including a mirror that was paused by a restore"
+              + " of this store. Also resumes a blocked mirror once the cause is fixed.")
   @MirrorName
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/resume")
@@ -77,8 +77,9 @@ final class MirrorsController {
   @Operation(
       summary = "Compare the range of a mirror with its source",
       description =
-          "Writes what differs, and then continues from there. This also accepts a source that was"
-              + " restored or replaced: keys that it does not have are deleted.")
+          "Writes the differences to this store, and then continues to follow the"
+              + " source. Use this call to accept a source that was restored or replaced."
+              + " Keys that the source does not have are deleted.")
   @MirrorName
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/resync")
@@ -123,7 +124,9 @@ final class MirrorsController {
           Bytes into,
       @Schema(description = "The state of the mirror.", example = "FOLLOWING") MirrorState state,
       @Schema(
-              description = "Why the mirror does not follow; omitted while it does.",
+              description =
+                  "The reason why the mirror is not following its source; omitted while the"
+                      + " mirror is following.",
               example = "The mirror was paused by an operator.")
           @Nullable String reason,
       @Schema(
@@ -136,15 +139,20 @@ final class MirrorsController {
           @Nullable Long revision,
       @Schema(
               description =
-                  "The delay of the newest commit or, if the range is not up to date, the time"
-                      + " since it was; omitted for a disabled mirror.",
+                  "How long the newest commit took to arrive from the source. If the range"
+                      + " is not up to date, the time since it was last up to date. Omitted for a"
+                      + " disabled mirror.",
               example = "PT0.012S")
           @Nullable Duration lag,
       @Schema(description = "The number of commits applied since the start.", example = "1024")
           long commits,
       @Schema(description = "The number of keys that these commits changed.", example = "1600")
           long changes,
-      @Schema(description = "How many times the range was compared since the start.", example = "1")
+      @Schema(
+              description =
+                  "How many times the range was compared with the source since the server"
+                      + " started.",
+              example = "1")
           long copies) {
     static MirrorJson of(MirrorStatus status) {
       MirrorPosition position = status.position();

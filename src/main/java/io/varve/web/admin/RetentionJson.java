@@ -28,8 +28,9 @@ record RetentionJson(
         long historyBytes,
     @Schema(
             description =
-                "The bound on history, in bytes. Unless it was set, it applies only to keys whose"
-                    + " `keepAge` was not set either.",
+                "The maximum size of history, in bytes. If"
+                    + " `varve.prune.max-history-bytes` was never set, this limit applies only"
+                    + " to keys whose `keepAge` was never set either.",
             example = "10737418240")
         long maxHistoryBytes,
     @Schema(
@@ -38,8 +39,9 @@ record RetentionJson(
         boolean shortened,
     @Schema(
             description =
-                "The default rule, and then the rules for prefixes. These are shown to operators,"
-                    + " and to callers that may read keys with the prefix.")
+                "The default rule, followed by the rules for prefixes. A rule for a"
+                    + " prefix is shown only to operators and to callers that may read keys"
+                    + " with that prefix.")
         List<Rule> rules) {
   static RetentionJson of(RetentionStatus status, Caller caller) {
     List<Rule> rules =
@@ -66,8 +68,7 @@ record RetentionJson(
 
   @Schema(
       name = "RetentionRule",
-      description =
-          "A retention rule, and the history of the keys for which it is the longest match.")
+      description = "A retention rule, and the history of the keys that follow this rule.")
   record Rule(
       @Schema(description = "The prefix; omitted for the default rule.", example = "config/")
           @Nullable Bytes prefix,
@@ -83,16 +84,24 @@ record RetentionJson(
               example = "10")
           int keepVersions,
       @Schema(
-              description = "The oldest revision at which all of these keys can be read; 0 if any.",
+              description =
+                  "The oldest revision at which all keys under this rule can be read; 0 if"
+                      + " they can be read at every revision.",
               example = "400")
           long oldestRevision,
       @Schema(
-              description = "The time of that revision; omitted for revision 0.",
+              description = "The time of `oldestRevision`; omitted for revision 0.",
               example = "2026-11-24T06:00:00Z")
           @Nullable Instant oldestTime,
-      @Schema(description = "Their share of `historyBytes`.", example = "65536") long historyBytes,
       @Schema(
-              description = "Whether their history is shorter than `keepAge` for lack of space.",
+              description =
+                  "The estimated size of the history of the keys under this rule, in bytes.",
+              example = "65536")
+          long historyBytes,
+      @Schema(
+              description =
+                  "Whether the history of the keys under this rule is shorter than"
+                      + " `keepAge` for lack of space.",
               example = "false")
           boolean shortened) {
     static Rule of(RetentionPolicy.Applied rule, List<RetentionStatus.Range> ranges) {

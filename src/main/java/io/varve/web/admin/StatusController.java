@@ -151,7 +151,7 @@ final class StatusController {
         limits);
   }
 
-  @Schema(name = "NodeHealth", description = "The verdict on a node.")
+  @Schema(name = "NodeHealth", description = "The health of a node.")
   record HealthJson(
       @Schema(
               description = "`DEGRADED` if the node serves reads, but something needs attention.",
@@ -168,8 +168,8 @@ final class StatusController {
 
   @Schema(
       description =
-          "How far the SST files lag behind. With the commit log off, a crash would lose"
-              + " this much.")
+          "The data that has not been flushed to SST files. If the commit log is"
+              + " off, a crash loses this data.")
   record Lag(
       @Schema(description = "The number of revisions that are not flushed.", example = "13")
           long revisions,
@@ -182,7 +182,7 @@ final class StatusController {
 
   @Schema(
       name = "LostRange",
-      description = "A range of revisions that a crash or a restore took back.")
+      description = "A range of revisions that were lost in a crash or undone by a restore.")
   record LostRangeJson(
       @Schema(description = "The last revision before the range.", example = "700") long above,
       @Schema(description = "The last revision of the range.", example = "710") long upTo) {
@@ -193,14 +193,18 @@ final class StatusController {
 
   @Schema(
       name = "Table",
-      description = "How full a table is that the server keeps for its callers.")
+      description =
+          "The usage of a table in which the server keeps state for its callers,"
+              + " such as open transactions.")
   record TableJson(
       @Schema(description = "The name of the table.", example = "idempotency_records") String name,
       @Schema(
-              description = "Its entries, or its bytes if the name ends with `_bytes`.",
+              description =
+                  "The number of entries in the table, or the number of bytes if the name"
+                      + " ends with `_bytes`.",
               example = "1200")
           long used,
-      @Schema(description = "The value of `used` at which it is full.", example = "5000000")
+      @Schema(description = "The value of `used` at which the table is full.", example = "5000000")
           long limit) {
     static TableJson of(TableUsage usage) {
       return new TableJson(usage.table(), usage.used(), usage.limit());
@@ -209,12 +213,12 @@ final class StatusController {
 
   @Schema(description = "The current statistics of the service.")
   record StatusResponse(
-      @Schema(description = "The verdict on this node.") HealthJson health,
-      @Schema(description = "The version of the program.", example = "0.1.0") String version,
+      @Schema(description = "The health of this node.") HealthJson health,
+      @Schema(description = "The version of Varve.", example = "0.1.0") String version,
       @Schema(description = "The id of the store.", example = "3f2a9c01d4e5b678") String storeId,
       @Schema(description = "The state of the store.", example = "OPEN") StoreState state,
       @Schema(
-              description = "Why the store is not open; omitted if it is.",
+              description = "The reason why the store is not open; omitted if the store is open.",
               example = "A sync failed.")
           @Nullable String stateReason,
       @Schema(
@@ -234,13 +238,15 @@ final class StatusController {
           long flushedRevision,
       @Schema(
               description =
-                  "The oldest revision at which every read is exact. Some keys may reach further"
-                      + " back: see `retention`.",
+                  "The oldest revision at which every key can be read. Some keys may be"
+                      + " readable at older revisions: see `retention`.",
               example = "400")
           long prunedToRevision,
       @Schema(description = "The retention in force, and how far history reaches.")
           RetentionJson retention,
-      @Schema(description = "The ranges of revisions that crashes or restores took back.")
+      @Schema(
+              description =
+                  "The ranges of revisions that were lost in crashes or undone by restores.")
           List<LostRangeJson> lostRanges,
       @Schema(
               description =
@@ -258,7 +264,7 @@ final class StatusController {
               description = "The estimated number of stored versions of all keys.",
               example = "5100")
           long versions,
-      @Schema(description = "How far the SST files lag behind.") Lag lag,
+      @Schema(description = "The data that has not been flushed to SST files.") Lag lag,
       @Schema(
               description =
                   "The estimated heap usage of the memtables, which hold the unflushed data, in"
@@ -279,10 +285,12 @@ final class StatusController {
           TransactionRatesJson transactions,
       @Schema(description = "The number of open transactions.", example = "2")
           int activeTransactions,
-      @Schema(description = "The number of revisions that are in use.", example = "1")
+      @Schema(description = "The number of revisions that readers are using.", example = "1")
           int openSnapshots,
       @Schema(
-              description = "The oldest revision in use, or the newest revision if none is.",
+              description =
+                  "The oldest revision that a reader is using, or the newest revision if"
+                      + " there is no reader.",
               example = "905")
           long oldestSnapshotRevision,
       @Schema(
@@ -296,7 +304,9 @@ final class StatusController {
       @Schema(description = "The totals of all flushes.") JobJson.Flush flush,
       @Schema(description = "The totals of all prunes.") JobJson.Prune prune,
       @Schema(description = "The totals of all checkpoints.") JobJson.Checkpoints checkpoints,
-      @Schema(description = "The tables that the server keeps for its callers.")
+      @Schema(
+              description =
+                  "The usage of the tables in which the server keeps state for its callers.")
           List<TableJson> tables,
       @Schema(description = "The limits in force.") LimitsJson limits) {}
 }

@@ -21,8 +21,9 @@ record TransactionRatesJson(
         double committedPerSecond,
     @Schema(
             description =
-                "The share of committed transactions, from 0 to 1, without those that their clients"
-                    + " rolled back; 1 if there were none.",
+                "The share of transactions that were committed, from 0 to 1. Transactions"
+                    + " that their clients rolled back are not counted. The value is 1 if there"
+                    + " were no transactions.",
             example = "0.997")
         double successRatio,
     @Schema(

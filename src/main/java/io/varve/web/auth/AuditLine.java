@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 @Schema(
     description =
-        "A line of the audit log: a call that requires the role `operator` or `admin`, or one that"
-            + " was refused.")
+        "A line of the audit log. It records a call that requires the role"
+            + " `operator` or `admin`, or a call that was refused.")
 record AuditLine(
     @Schema(
             description = "The reason for the line: `admin` or `refused`.",
@@ -28,8 +28,8 @@ record AuditLine(
         @Nullable String path,
     @Schema(
             description =
-                "The action that was refused, or else `operate` or `administer`; omitted if the"
-                    + " call failed before it was authorized.",
+                "The action that was refused, or `operate` or `administer` for a call"
+                    + " that was allowed. Omitted if the call failed before it was authorized.",
             example = "administer")
         @Nullable String action,
     @Schema(
@@ -53,8 +53,8 @@ record AuditLine(
         @Nullable Map<String, String> parameters,
     @Schema(
             description =
-                "The number of refusals that this line stands for, if a caller or an address has"
-                    + " exceeded 100 in a minute.",
+                "The number of refusals that this line summarizes. Present only if a"
+                    + " caller or an address had more than 100 refusals in a minute.",
             example = "4200")
         @Nullable Long count) {
 

@@ -44,7 +44,8 @@ final class CallerController {
   @Operation(
       summary = "Read the newest lines of the audit log",
       description =
-          "Returns up to 200 lines, newest first. The list starts at the start of this node.")
+          "Returns up to 200 lines, newest first. Only lines that were written"
+              + " since this node started are available.")
   @ApiResponse(responseCode = "200", description = "The newest lines.")
   @Requires(Requires.Permission.ADMINISTER)
   @GetMapping(path = "/v1/admin/audit", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -71,8 +72,8 @@ final class CallerController {
           String action,
       @Schema(
               description =
-                  "The ranges of keys that it covers; omitted for actions that do not concern"
-                      + " keys.")
+                  "The ranges of keys on which the caller may perform the action; omitted"
+                      + " for actions that do not concern keys.")
           @Nullable List<BoundsJson> ranges) {
     private static Right of(Principal principal, Action action) {
       KeyRanges keys = principal.of(action);

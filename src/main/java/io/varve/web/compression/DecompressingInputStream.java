@@ -177,7 +177,8 @@ public final class DecompressingInputStream extends ArrayInputStream {
       if (bytesWithoutOutput > MAX_BYTES_WITHOUT_OUTPUT
           || bytes > MAX_BYTES_WITHOUT_OUTPUT + MAX_INPUT_RATIO * outputBytes) {
         throw StoreErrors.malformed(
-            FIELD, "The body is far longer compressed than decompressed. Send it uncompressed.");
+            FIELD,
+            "The compressed body is far longer than its content. Send the body" + " uncompressed.");
       }
       return count;
     }

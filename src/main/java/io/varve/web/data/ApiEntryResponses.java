@@ -16,9 +16,10 @@ import java.lang.annotation.Target;
 @ApiResponse(
     responseCode = "200",
     description =
-        "The value, byte for byte, with its content type. Or the entry as an object: with"
-            + " `form=entry`, with `Accept: application/vnd.varve.entry+json`, or, if the value"
-            + " itself is not JSON, with `Accept: application/json`.",
+        "By default, the stored bytes of the value, with its content type. The"
+            + " response is the entry as a JSON object instead if the request has"
+            + " `form=entry` or `Accept: application/vnd.varve.entry+json`, or if it"
+            + " has `Accept: application/json` and the value itself is not JSON.",
     content = {
       @Content(
           mediaType = "application/octet-stream",

@@ -64,8 +64,9 @@ final class BatchController {
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Write many keys",
       description =
-          "Applies puts, deletes and range deletes in one commit, without conditions. If several"
-              + " concern the same key, the last one counts.")
+          "Applies puts, deletes and range deletes in one commit, without"
+              + " conditions. If several operations concern the same key, the last"
+              + " operation takes effect.")
   @Idempotent
   @ApiErrors({ErrorCode.KEY_TOO_LARGE, ErrorCode.VALUE_TOO_LARGE})
   @ApiResponse(
@@ -140,7 +141,9 @@ final class BatchController {
       @Schema(description = "Puts, deletes and range deletes, in order.")
           @Nullable List<@Nullable OperationJson> operations,
       @Schema(
-              description = "A label for the commit, which conflicts show to other clients.",
+              description =
+                  "A label for the commit. Other clients see the label when they conflict"
+                      + " with this commit.",
               example = "billing",
               maxLength = FieldValidation.MAX_LABEL_LENGTH)
           @Nullable String label) {}

@@ -46,8 +46,8 @@ final class DeleteRangeController {
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Delete a range",
       description =
-          "Deletes all keys of the range in one commit, which costs the same for a million keys as"
-              + " for one. If the range is empty, no revision is created.")
+          "Deletes all keys of the range in one commit, whose cost does not depend"
+              + " on the number of keys. If the range is empty, no revision is created.")
   @ApiParams.Range
   @Parameter(
       name = "all",
@@ -103,7 +103,7 @@ final class DeleteRangeController {
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long durableRevision,
       @Schema(
-              description = "The number of deleted keys, as far as they were counted.",
+              description = "The number of deleted keys that were counted. See `more`.",
               example = "12")
           long keys,
       @Schema(

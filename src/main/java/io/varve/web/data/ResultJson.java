@@ -150,7 +150,7 @@ public record ResultJson(
   @Schema(description = "The result of a range delete.")
   record DeleteRangeResult(
       @Schema(
-              description = "The number of deleted keys, as far as they were counted.",
+              description = "The number of deleted keys that were counted. See `more`.",
               example = "12")
           long keys,
       @Schema(

@@ -71,12 +71,13 @@ final class RevertController {
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Revert a range or a commit",
       description =
-          "Makes the range what it was at a revision or a time, in one new commit, with content"
-              + " types and expiries. With `commit`, takes back only that commit. Keys of locks,"
-              + " claims and etcd's leases, and keys that were only renewed, stay as they are. Any"
-              + " other key whose expiry has passed counts as absent. If nothing differs, no"
-              + " revision is created. A revert that is larger than a transaction is refused"
-              + " whole.")
+          "Returns the range to its state at a revision or a time, including"
+              + " content types and expiries, in one new commit. With `commit`, the call"
+              + " undoes only that commit. The keys of locks, claims and etcd leases are"
+              + " not changed, and neither are keys of which only the expiry was renewed."
+              + " Any other key whose expiry has passed counts as absent. If nothing"
+              + " differs, no revision is created. If the revert exceeds the limits of a"
+              + " transaction, it is refused and nothing is written.")
   @ApiErrors({
     ErrorCode.PRECONDITION_FAILED,
     ErrorCode.NOT_FOUND,
@@ -180,7 +181,7 @@ final class RevertController {
     }
   }
 
-  @Schema(description = "The writes of a revert.")
+  @Schema(description = "A summary of the writes of a revert.")
   record RevertResponse(
       @Schema(
               description =
@@ -192,7 +193,7 @@ final class RevertController {
       @Schema(description = "The newest revision that survives a power failure.", example = "913")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long durableRevision,
-      @Schema(description = "The revision whose state is brought back.", example = "905")
+      @Schema(description = "The revision whose state is restored.", example = "905")
           long revertedTo,
       @Schema(description = "The number of keys that are created again.", example = "1") long added,
       @Schema(description = "The number of keys that are overwritten.", example = "100")
@@ -200,20 +201,21 @@ final class RevertController {
       @Schema(description = "The number of keys that are deleted.", example = "2") long removed,
       @Schema(
               description =
-                  "The number of keys that differ and stay as they are: those of locks, claims and"
-                      + " etcd's leases, and those that were only renewed.",
+                  "The number of keys that differ but are not changed: the keys of locks,"
+                      + " claims and etcd leases, and keys of which only the expiry was renewed.",
               example = "0")
           long leftAlone,
       @Schema(description = "The bytes of the keys and values that are written.", example = "4096")
           long bytes,
       @Schema(
               description =
-                  "True if a dry run finds the revert larger than a transaction; otherwise"
-                      + " omitted.",
+                  "True if a dry run finds that the revert exceeds the limits of a"
+                      + " transaction; otherwise omitted.",
               example = "true")
           @Nullable Boolean tooLarge,
       @Schema(
-              description = "The first 20 keys that a dry run would write; otherwise omitted.",
+              description =
+                  "The first 20 keys that the revert would write; present only for a dry run.",
               example = "[\"config/timeout\"]")
           @Nullable List<Bytes> firstKeys) {
     static RevertResponse of(RevertSummary summary, boolean isDryRun, long revision, long durable) {

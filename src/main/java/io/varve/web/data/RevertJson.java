@@ -17,8 +17,8 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 @Schema(
     name = "Revert",
     description =
-        "A range, and the earlier state to bring back: by `revision` or by `at`. Or else a `commit`"
-            + " to take back.")
+        "The range to revert, and its earlier state as `revision` or `at`."
+            + " Alternatively, a `commit` to undo.")
 record RevertJson(
     @Schema(description = "Only keys that begin with this prefix.", example = "config/")
         @JsonDeserialize(using = BoundReader.class)
@@ -31,9 +31,10 @@ record RevertJson(
         @Nullable Bytes end,
     @Schema(
             description =
-                "`true` reverts every key. Required if the prefix is empty or missing, and there"
-                    + " are no bounds. With `commit`, it leaves out the keys whose history is"
-                    + " pruned or erased there, which otherwise get 410.",
+                "`true` reverts every key. Required if the prefix is empty or missing and"
+                    + " there are no bounds. Together with `commit`, `true` skips the keys"
+                    + " whose history at that commit is pruned or erased; without it, such keys"
+                    + " cause a 410 response.",
             example = "false")
         @Nullable Boolean whole,
     @Schema(description = "The revision to go back to.", minimum = "0", example = "905")
@@ -46,15 +47,16 @@ record RevertJson(
         @Nullable String at,
     @Schema(
             description =
-                "The commit to take back, in place of `revision` and `at`. The range is optional"
-                    + " then. Responds with 412 if one of its keys has changed since.",
+                "The revision of a commit to undo, instead of `revision` and `at`. With"
+                    + " this field, the range is optional. The response is 412 if a key of that"
+                    + " commit has changed since the commit.",
             minimum = "1",
             example = "909")
         @Nullable Long commit,
     @Schema(
             description =
-                "Responds with 412 if the range was written after this revision, such as that of a"
-                    + " dry run.",
+                "Makes the call fail with 412 if the range was written after this"
+                    + " revision. Pass the revision of a dry run, for example.",
             minimum = "0",
             example = "912")
         @Nullable Long ifUnchangedSince,

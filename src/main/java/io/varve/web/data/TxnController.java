@@ -76,7 +76,7 @@ final class TxnController {
   @Idempotent
   @ApiResponse(
       responseCode = "200",
-      description = "One of the lists has run; `succeeded` tells which one.",
+      description = "One of the two lists has run; `succeeded` shows which list.",
       content = @Content(schema = @Schema(implementation = TxnResponse.class)))
   @PostMapping(
       path = PATH,

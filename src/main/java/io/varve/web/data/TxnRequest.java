@@ -33,7 +33,9 @@ public record TxnRequest(
     @Schema(description = "The operations to run, in order, if a condition does not hold.")
         @Nullable List<@Nullable OperationJson> failure,
     @Schema(
-            description = "A label for the transaction, which conflicts show to other clients.",
+            description =
+                "A label for the transaction. Other clients see the label when they"
+                    + " conflict with this transaction.",
             example = "billing",
             maxLength = 128)
         @Nullable String label) {

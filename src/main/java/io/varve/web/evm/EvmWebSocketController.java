@@ -60,10 +60,10 @@ final class EvmWebSocketController {
     EvmController.requireReader(request.caller(), shared.chain().settings(), chain);
     if (!shared.connections().hasRoomFor(request.caller().principal().id())) {
       throw LimitErrors.tooManyRequests(
-          "The service has at most "
+          "The service allows at most "
               + MAX_CONNECTIONS
-              + " WebSocket connections, and 90 % of them for one caller. Close one or try again"
-              + " later.",
+              + " WebSocket connections, and one caller may use 90 % of them. Close a"
+              + " connection or try again later.",
           MAX_CONNECTIONS,
           RETRY_MS);
     }

@@ -255,7 +255,9 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
   /** Closes the connection unless the caller has the same rights, and this node still leads. */
   private boolean mayServe() throws InterruptedException {
     if (!identity.hasSameRights()) {
-      close(CloseStatus.POLICY_VIOLATION, "The rights of the caller have changed. Connect again.");
+      close(
+          CloseStatus.POLICY_VIOLATION,
+          "The permissions of the caller have changed. Connect again.");
       return false;
     }
     if (!shared.leaderCheck().awaitCurrentAsLeader()) {

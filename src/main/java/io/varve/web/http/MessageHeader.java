@@ -63,7 +63,7 @@ public final class MessageHeader {
   private static StoreException notEncoded() {
     return StoreErrors.malformed(
         NAME,
-        "The message is not percent-encoded UTF-8. Write % as %25, and each byte beyond ASCII"
-            + " likewise, such as %C3%A9.");
+        "The message is not percent-encoded UTF-8. Write % as %25, and"
+            + " percent-encode each byte beyond ASCII, as in %C3%A9.");
   }
 }

@@ -34,9 +34,10 @@ import tools.jackson.databind.annotation.JsonSerialize;
  */
 @Schema(
     description =
-        "A byte string: either a string, which stands for its UTF-8 bytes, or an object with the"
-            + " base64 form. Responses contain a string wherever the bytes are valid UTF-8, except"
-            + " for a value over 1 KiB that escaping would more than double.",
+        "A byte string: either a string, which stands for its UTF-8 bytes, or an"
+            + " object with the base64 form. Responses contain a string wherever the"
+            + " bytes are valid UTF-8, except for a value over 1 KiB whose size JSON"
+            + " escaping would more than double.",
     oneOf = {String.class, Bytes.Encoded.class},
     example = "users/42")
 @JsonSerialize(using = Bytes.Writer.class)

@@ -47,7 +47,7 @@ final class StrictJsonConfiguration {
       if (length > MAX_STRING_CHARS) {
         throw LimitErrors.tooLarge(
             ErrorCode.REQUEST_TOO_LARGE,
-            "A string that is no value",
+            "A JSON string other than a stored value",
             "characters long or more",
             MAX_STRING_CHARS,
             length);

@@ -30,7 +30,7 @@ final class BulkheadMeters implements MeterBinder {
     classes.add("varve.inflight.waiting", Bulkhead::waiting, "Queued calls");
     classes.add("varve.inflight.limit", Bulkhead::maxRunning, "Calls that may run at a time");
     var threads = new Gauges<>(registry, "pool", pools.pools());
-    threads.add("varve.pool.running", WorkPool::running, "Tasks that run");
+    threads.add("varve.pool.running", WorkPool::running, "Running tasks");
     gauge("varve.inflight", bytes, ByteBudget::held, "Heap used by request and response bodies")
         .baseUnit("bytes")
         .register(registry);

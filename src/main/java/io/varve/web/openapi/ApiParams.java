@@ -54,8 +54,8 @@ public final class ApiParams {
   @Parameter(
       name = "force",
       description =
-          "Replaces the store even if neither the continuous backup nor a new checkpoint can keep"
-              + " its commits.",
+          "Replaces the store even if its commits cannot be saved in the continuous"
+              + " backup or in a new checkpoint.",
       schema = @Schema(type = "boolean", defaultValue = "false"),
       example = "false")
   public @interface Force {}
@@ -124,8 +124,9 @@ public final class ApiParams {
   @Parameter(
       name = "pageToken",
       description =
-          "The `nextPageToken` of the previous page. It keeps all parameters of the scan, so they"
-              + " may be omitted. Only `limit` and `keysOnly` may be changed.")
+          "The `nextPageToken` of the previous page. The token contains all"
+              + " parameters of the scan, so you may omit them. Only `limit` and"
+              + " `keysOnly` may be changed.")
   @ApiErrors({ErrorCode.INVALID_PAGE_TOKEN, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
@@ -147,16 +148,17 @@ public final class ApiParams {
   @Parameter(
       name = "whole",
       description =
-          "Responds with 503 if a mirror has not copied the whole range yet. By default, the read"
-              + " returns what has been copied so far.",
+          "Responds with 503 if a mirror has not copied the whole range yet. By"
+              + " default, the read returns the keys that have been copied so far.",
       schema = @Schema(type = "boolean", defaultValue = "false"),
       example = "true")
   @Parameter(
       name = "consistency",
       description =
-          "For a node of a cluster. `latest` returns all writes that any node acknowledged before"
-              + " the read. `local` returns the state of this node, and `Varve-Lag` its maximum"
-              + " age.",
+          "Applies only in a cluster. With `latest`, the read sees all writes that"
+              + " any node acknowledged before the read. With `local`, the read sees the"
+              + " state of this node, and the header `Varve-Lag` gives the maximum age of"
+              + " that state.",
       schema =
           @Schema(
               type = "string",
@@ -166,8 +168,10 @@ public final class ApiParams {
   @Parameter(
       name = "atLeast",
       description =
-          "For a node of a cluster. If this node has this revision, it serves the read itself;"
-              + " otherwise the leader does. So a client sees its own writes on every node.",
+          "Applies only in a cluster. If this node has reached the given revision,"
+              + " it serves the read itself; otherwise the leader serves the read. A"
+              + " client that passes the revision of its last write therefore sees its"
+              + " own writes on every node.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "905")
   @ApiErrors({
@@ -217,7 +221,9 @@ public final class ApiParams {
 
   /** An operation whose body is a value, byte for byte. */
   @RequestBody(
-      description = "The value. It is stored with its content type, which may be any.",
+      description =
+          "The value. It is stored together with the request's content type, which"
+              + " may be any type.",
       required = true,
       content = {
         // Generators take the first.

@@ -17,9 +17,9 @@ import java.lang.annotation.Target;
     name = "Idempotency-Key",
     in = ParameterIn.HEADER,
     description =
-        "A unique name for this request. If the request is repeated with the same key within 24"
-            + " hours, it is not applied again: it gets the first response, with"
-            + " `Idempotency-Replayed: true`.",
+        "A unique name for this request. If the request is repeated with the same"
+            + " key within 24 hours, it is not applied again, and the server repeats"
+            + " the first response, with `Idempotency-Replayed: true`.",
     schema = @Schema(type = "string", minLength = 1, maxLength = 128, pattern = "^[\\x21-\\x7E]+$"),
     example = "order-4711")
 // For client libraries only; see docs/reference/client-protocol.md.

@@ -52,8 +52,8 @@ final class OpenApiConfiguration {
                         .type(SecurityScheme.Type.HTTP)
                         .scheme("bearer")
                         .description(
-                            "A token whose SHA-256 hash is in the server's settings, or a JWT."
-                                + " A caller whose client certificate is known needs none.")))
+                            "A token whose SHA-256 hash is in the server's settings, or a JWT. A"
+                                + " caller with a known client certificate needs no token.")))
         // The second one means that a server may require no token.
         .security(List.of(new SecurityRequirement().addList(TOKEN), new SecurityRequirement()));
   }

@@ -13,10 +13,12 @@ record ConflictJson(
         @Nullable Bytes key,
     @Schema(
             description =
-                "`WRITE_WRITE`: another transaction wrote the same key. `READ_WRITE`: it wrote a"
-                    + " key that this one had read. `RANGE`: it wrote a key in a range that this"
-                    + " one had scanned. `TOO_OLD`: this one is too old to be checked. `EXPIRED`: a"
-                    + " key that this one had read expired before the commit.",
+                "`WRITE_WRITE`: another transaction wrote the same key. `READ_WRITE`:"
+                    + " another transaction wrote a key that this transaction had read."
+                    + " `RANGE`: another transaction wrote a key in a range that this"
+                    + " transaction had scanned. `TOO_OLD`: this transaction is too old to be"
+                    + " checked for conflicts. `EXPIRED`: a key that this transaction had read"
+                    + " expired before the commit.",
             example = "READ_WRITE",
             allowableValues = {"WRITE_WRITE", "READ_WRITE", "RANGE", "TOO_OLD", "EXPIRED"})
         String kind,

@@ -82,11 +82,15 @@ public record ProblemJson(
             example = "2026-01-01T00:00:00Z")
         @Nullable String oldestTime,
     @Schema(
-            description = "The last revision before the range that a crash or a restore took back.",
+            description =
+                "The last revision before the range that was lost in a crash or undone by"
+                    + " a restore.",
             example = "905")
         @Nullable Long lostAbove,
     @Schema(
-            description = "The last revision of the range that a crash or a restore took back.",
+            description =
+                "The last revision of the range that was lost in a crash or undone by a"
+                    + " restore.",
             example = "913")
         @Nullable Long lostUpTo,
     @Schema(description = "The key that the problem concerns, for humans.", example = "users/42")
@@ -106,7 +110,9 @@ public record ProblemJson(
             example = "734003200")
         @Nullable Long freeBytes,
     @Schema(
-            description = "The size of the data that is still to be written there, in bytes.",
+            description =
+                "The size of the data that is still to be written to the disk of the"
+                    + " store, in bytes.",
             example = "52428800")
         @Nullable Long pendingBytes,
     @Schema(description = "The number of files at level 0 of the storage engine.", example = "256")
@@ -143,14 +149,17 @@ public record ProblemJson(
     @Schema(description = "How many times the server ran the request.", example = "16")
         @Nullable Integer attempts,
     @Schema(
-            description = "`unknown` if the write may or may not be stored. Read before a retry.",
+            description =
+                "`unknown` if the write may or may not be stored. Read the key before you"
+                    + " retry the write.",
             allowableValues = "unknown",
             example = "unknown")
         @Nullable String outcome,
     @Schema(description = "The operation of the store that failed.", example = "append to the log")
         @Nullable String operation,
     @Schema(
-            description = "The id that leads to the failure in the log of the server.",
+            description =
+                "The trace id with which you can find the failure in the log of the server.",
             example = "9b1c5e7f20a4d386")
         @Nullable String traceId) {
   private static final List<RecordComponent> MEMBERS =

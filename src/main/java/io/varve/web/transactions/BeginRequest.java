@@ -21,7 +21,9 @@ record BeginRequest(
             example = "PT10S")
         @Nullable String timeout,
     @Schema(
-            description = "A label for the transaction, which conflicts show to other clients.",
+            description =
+                "A label for the transaction. Other clients see the label when they"
+                    + " conflict with this transaction.",
             example = "billing",
             maxLength = FieldValidation.MAX_LABEL_LENGTH)
         @Nullable String label,
@@ -33,8 +35,8 @@ record BeginRequest(
         @Nullable Long revision,
     @Schema(
             description =
-                "Operations to run at once, which saves a request. If they fail, no transaction"
-                    + " begins.")
+                "Operations to run as soon as the transaction begins, which saves a"
+                    + " request. If an operation fails, no transaction begins.")
         @Nullable List<@Nullable OperationJson> operations,
     // For client libraries: the commit will have a Varve-Call-Id, and needs no outcome record.
     @Schema(hidden = true) @Nullable Boolean numbered) {

@@ -60,7 +60,7 @@ final class ConflictsController {
 
   @Schema(description = "The keys with the most conflicts.")
   record TopConflicts(
-      @Schema(description = "The keys, those with the most conflicts first.")
+      @Schema(description = "The keys, ordered by their number of conflicts, highest first.")
           List<ConflictingKey> keys) {}
 
   @Schema(description = "A key and its conflicts.")

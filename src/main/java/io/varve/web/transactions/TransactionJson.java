@@ -31,7 +31,11 @@ record TransactionJson(
             description = "Whether the transaction only reads; omitted once it has ended.",
             example = "false")
         @Nullable Boolean readOnly,
-    @Schema(description = "The revision that it reads; omitted once it has ended.", example = "905")
+    @Schema(
+            description =
+                "The revision that the transaction reads; omitted once the transaction"
+                    + " has ended.",
+            example = "905")
         @Nullable Long snapshotRevision,
     @Schema(
             description =
@@ -60,15 +64,15 @@ record TransactionJson(
             arraySchema =
                 @Schema(
                     description =
-                        "The keys that the commit generated, in the order of their puts; only in"
-                            + " the response to a commit that generated some."),
+                        "The keys that the commit generated, in the order of their puts. Present"
+                            + " only in the response to a commit that generated keys."),
             schema =
                 @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
         @Nullable List<GeneratedKeyJson> generatedKeys,
     @Schema(
             description =
-                "The results, one per operation; only in the response to a beginning with"
-                    + " `operations`.")
+                "The results, one per operation. Present only in the response to a"
+                    + " request that begins a transaction with `operations`.")
         @Nullable List<ResultJson> results) {
   /** The state of a transaction. */
   enum State {

@@ -243,11 +243,12 @@ final class TransactionsController {
     return new SavepointResponse(number);
   }
 
-  @Schema(description = "What a transaction does before it commits.")
+  @Schema(description = "The operations that a transaction runs before it commits.")
   record CommitRequest(
       @Schema(
               description =
-                  "The last writes, which saves a request. Their results are not returned.")
+                  "Writes to run just before the commit, which saves a request. Their"
+                      + " results are not returned.")
           @Nullable List<@Nullable OperationJson> operations) {}
 
   @Schema(description = "A savepoint of a transaction.")

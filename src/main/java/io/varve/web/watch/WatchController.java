@@ -119,22 +119,23 @@ final class WatchController {
   @Parameter(
       name = "mirror",
       description =
-          "For a store that mirrors the range: its original id, from before any restore. The caller"
-              + " must then have access to the whole range, and the range must not come from that"
-              + " store. The log after a snapshot is retained until it has been sent, for an hour"
-              + " at most.",
+          "Sent by a store that mirrors the range: the original id of that store,"
+              + " from before any restore. The caller must then have access to the whole"
+              + " range, and the range must not be a copy from the mirroring store. The"
+              + " commit log after a snapshot is retained until it has been sent, for an"
+              + " hour at most.",
       example = "3f2a9c01d4e5b678")
   @Parameter(
       name = "follower",
       deprecated = true,
-      description = "The name of `mirror` that mirrors of version 0.3 send.",
+      description = "The former name of the parameter `mirror`, which mirrors of version 0.3 send.",
       example = "3f2a9c01d4e5b678")
   @Parameter(
       name = "Last-Event-ID",
       in = ParameterIn.HEADER,
       description =
-          "The position at which a browser resumes. It takes precedence over `after` and"
-              + " `snapshot`.",
+          "The position at which a browser resumes. This header takes precedence"
+              + " over `after` and `snapshot`.",
       example = "3f2a9c01d4e5b678-913")
   @ApiErrors({
     ErrorCode.RANGE_IS_MIRRORED,

@@ -52,20 +52,22 @@ sealed interface WatchJson {
           @Nullable String message,
       @Schema(
               description =
-                  "The ids of the stores that the commit was mirrored from, its origin first;"
-                      + " omitted for a commit of this store.",
+                  "The ids of the stores through which the commit was mirrored, beginning"
+                      + " with the store that made the commit. Omitted for a commit that this"
+                      + " store made.",
               example = "[\"3f2a9c01d4e5b678\"]")
           @Nullable List<String> origins,
       @Schema(
               description =
-                  "The ranges in which the commit deleted all keys, except those in `changes`;"
-                      + " omitted if there are none.")
+                  "The ranges in which the commit deleted all keys, except the keys in"
+                      + " `changes`; omitted if there are no such ranges.")
           @Nullable List<BoundsJson> deletedRanges,
       @Schema(description = "The changes in the range, in the order of keys.") List<Change> changes,
       @Schema(
               description =
-                  "The keys with a value above 1 KiB of which only the expiry changed, without"
-                      + " their values; omitted if there are none.")
+                  "The keys of which the commit changed only the expiry, if their values"
+                      + " are larger than 1 KiB. The values are not sent. Omitted if there are no"
+                      + " such keys.")
           @Nullable List<Change> renewals,
       @Schema(
               description =
@@ -148,7 +150,7 @@ sealed interface WatchJson {
 
   @Schema(name = "WatchProgress", description = "The position of the stream.")
   record Progress(
-      @Schema(description = "Everything up to this revision has been sent.", example = "917")
+      @Schema(description = "All commits up to this revision have been sent.", example = "917")
           long progress)
       implements WatchJson {
     @Override

@@ -40,19 +40,28 @@ final class WatchMeters {
     gauge(
             "varve.watchers",
             stats -> stats.watchers() - stats.behind(),
-            "Watchers; those behind read the log")
+            "Open watches, by state; a watch that is behind reads its commits from"
+                + " the commit log")
         .tag("state", "current")
         .register(registry);
-    gauge("varve.watchers", FeedStats::behind, "Watchers; those behind read the log")
+    gauge(
+            "varve.watchers",
+            FeedStats::behind,
+            "Open watches, by state; a watch that is behind reads its commits from"
+                + " the commit log")
         .tag("state", "behind")
         .register(registry);
     gauge(
             "varve.watch.lag",
             this::lagSeconds,
-            "Age of the oldest commit that a watcher lacks; 0 if none does")
+            "Age of the oldest commit that has not been sent to a watcher yet; 0 if"
+                + " all watchers are up to date")
         .baseUnit("seconds")
         .register(registry);
-    gauge("varve.watch.waiting", FeedStats::waitingBytes, "Heap bytes that wait for watchers")
+    gauge(
+            "varve.watch.waiting",
+            FeedStats::waitingBytes,
+            "Heap used by commits that wait to be sent to watchers")
         .baseUnit("bytes")
         .register(registry);
   }

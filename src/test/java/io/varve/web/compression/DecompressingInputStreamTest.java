@@ -168,7 +168,7 @@ final class DecompressingInputStreamTest {
     for (int i = 0; i < 4_000; i++) {
       body.write(empty);
     }
-    assertMalformed(body.toByteArray(), ContentCoding.GZIP, "The body is far longer");
+    assertMalformed(body.toByteArray(), ContentCoding.GZIP, "The compressed body is far longer");
   }
 
   @Test
@@ -196,7 +196,7 @@ final class DecompressingInputStreamTest {
     for (int i = 0; i < 10_000; i++) {
       many.write(nothing);
     }
-    assertMalformed(many.toByteArray(), ContentCoding.GZIP, "The body is far longer");
+    assertMalformed(many.toByteArray(), ContentCoding.GZIP, "The compressed body is far longer");
   }
 
   @Test

@@ -173,7 +173,8 @@ final class CallerIsolationIT {
           .contains("\"done\":false,\"operations\":1,", "UNAUTHENTICATED");
       assertThat(Objects.requireNonNull(put.readResponse("PUT")).status()).isEqualTo(401);
       assertThat(get("root", "/v1/count?prefix=bulk/").json().get("keys").asInt()).isOne();
-      assertThat(waiting.end()).startsWith("UNAVAILABLE: The rights of this caller have changed.");
+      assertThat(waiting.end())
+          .startsWith("UNAVAILABLE: The permissions of this caller have changed.");
       assertThat(etcd("root").range(EtcdClient.below("lock")).getCount()).isOne();
     }
   }

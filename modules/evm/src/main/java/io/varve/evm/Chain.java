@@ -121,7 +121,8 @@ public final class Chain implements AutoCloseable {
       }
     } catch (StoreException | ChainException e) {
       log.debug(
-          "The transaction is accepted, but its successors could not be mined; the miner retries",
+          "The transaction is accepted, but the transactions waiting behind it"
+              + " could not be mined; the miner retries",
           e);
     }
     return () -> waits.forEach(Runnable::run);

@@ -299,10 +299,10 @@ final class ConsoleIT {
     browser.awaitText("Dry run: nothing was written");
     assertThat(api.get("/v1/kv/stock").status()).isEqualTo(404);
     browser.click("Run");
-    browser.awaitText("Done. A comparison did not hold: failure ran.");
+    browser.awaitText("Done. A comparison did not hold, so the failure branch ran.");
     awaitValue("stock", "10");
     browser.click("Run");
-    browser.awaitText("The comparisons held: success ran.");
+    browser.awaitText("All comparisons held, so the success branch ran.");
     awaitValue("stock", "9");
   }
 
@@ -742,7 +742,7 @@ final class ConsoleIT {
     assertThat(api.get("/v1/kv/note").status()).isEqualTo(200);
     browser.click("Run");
     browser.answer("Run and delete");
-    browser.awaitText("success ran.");
+    browser.awaitText("the success branch ran.");
     assertThat(api.get("/v1/kv/note").status()).isEqualTo(404);
   }
 

@@ -116,7 +116,7 @@ final class ConsoleSignInIT {
         .contains("value of orders/1")
         .doesNotContain("salaries/", "Chain", "Edit", "New key");
     browser.click("Time travel");
-    browser.awaitText("Enter a prefix whose keys you may all read.");
+    browser.awaitText("Enter a prefix under which you may read every key.");
     browser.write("Prefix", "orders/\n");
     browser.awaitText("Put orders/1");
     assertThat(browser.text()).contains("token:app").doesNotContain("salaries/");

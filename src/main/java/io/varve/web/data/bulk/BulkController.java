@@ -86,8 +86,9 @@ final class BulkController {
   @Parameter(
       name = "expected",
       description =
-          "The number of operations in the body. A load with fewer ends with a problem, since its"
-              + " source was cut off. It also determines the size of the first chunk.",
+          "The number of operations in the body. If the body has fewer operations,"
+              + " the load ends with a problem, because the input was cut off. The number"
+              + " also determines the size of the first chunk.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "1000000")
   @ApiParams.Message

@@ -249,7 +249,9 @@ final class BulkResponse implements AutoCloseable {
       description = "The progress of a bulk load: one committed chunk, or several in a long load.")
   record Chunk(
       @Schema(
-              description = "The number of the chunk, from 1; of several, that of the last.",
+              description =
+                  "The number of the chunk, counted from 1. If the line reports several"
+                      + " chunks, the number of the last chunk.",
               example = "1")
           int chunk,
       @Schema(

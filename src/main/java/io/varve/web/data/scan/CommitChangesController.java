@@ -66,10 +66,11 @@ final class CommitChangesController {
   @Operation(
       summary = "Read the changes of a commit",
       description =
-          "Returns the keys that the commit changed and that the caller may read, in the order of"
-              + " keys, with their values before and after it. Once the commit log no longer has"
-              + " the commit, this scans the keys, and leaves out those that are pruned or erased"
-              + " at its revision.")
+          "Returns the keys that the commit changed and that the caller may read,"
+              + " in the order of keys, with their values before and after the commit. If"
+              + " the commit log no longer contains the commit, the server scans the keys"
+              + " instead, and leaves out the keys whose history at that revision is"
+              + " pruned or erased.")
   @Parameter(
       name = "revision",
       in = ParameterIn.PATH,

@@ -71,10 +71,11 @@ final class DiffController {
       operationId = "getDiff",
       summary = "Compare two states of a range",
       description =
-          "Returns the keys that were added, changed or removed, in the order of keys. An expired"
-              + " key counts as removed once its delete is committed. A page may be short or"
-              + " empty although another follows. With `Accept: application/x-ndjson` the response"
-              + " is one stream, which ends like that of `GET /v1/entries`.")
+          "Returns the keys that were added, changed or removed, in the order of"
+              + " keys. An expired key counts as removed once its delete is committed. A"
+              + " page may be short or empty although another page follows. With `Accept:"
+              + " application/x-ndjson`, the response is one stream, which ends in the"
+              + " same way as the stream of `GET /v1/entries`.")
   @ApiParams.Range
   @Parameter(
       name = DiffRequest.FROM,
@@ -100,8 +101,9 @@ final class DiffController {
   @Parameter(
       name = "pageToken",
       description =
-          "The `nextPageToken` of the previous page. It keeps all parameters, so they may be"
-              + " omitted. Only `limit` and `values` may be changed.")
+          "The `nextPageToken` of the previous page. The token contains all"
+              + " parameters of the diff, so you may omit them. Only `limit` and `values`"
+              + " may be changed.")
   @ApiErrors({
     ErrorCode.INVALID_PAGE_TOKEN,
     ErrorCode.REVISION_IN_FUTURE,

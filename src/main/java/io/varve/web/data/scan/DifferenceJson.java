@@ -38,7 +38,7 @@ record DifferenceJson(
 
   @Schema(name = "DifferenceSide", description = "The version of a key in one of two states.")
   record Side(
-      @Schema(description = "The revision that wrote it.", example = "905") long revision,
+      @Schema(description = "The revision that wrote this version.", example = "905") long revision,
       @Schema(description = "The value; only with `values=true`.", example = "30s")
           @Nullable Bytes value,
       @Schema(

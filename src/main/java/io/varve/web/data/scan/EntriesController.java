@@ -66,9 +66,10 @@ final class EntriesController {
       operationId = "getEntries",
       summary = "Read a range",
       description =
-          "A page ends at `limit` entries, or at the number of bytes in `GET /v1/limits`. With"
-              + " `Accept: application/x-ndjson` the response is one stream with an entry per line,"
-              + " and `limit` applies to the whole stream. It is complete only if it ends with"
+          "A page ends at `limit` entries, or at the number of bytes in `GET"
+              + " /v1/limits`. With `Accept: application/x-ndjson` the response is one"
+              + " stream with an entry per line, and `limit` applies to the whole stream."
+              + " The stream is complete only if it ends with"
               + " `{\"done\":true,\"entries\":…}`. If the stream fails midway, its last"
               + " line is `{\"problem\":…}` and the connection is aborted.")
   @ApiParams.Range

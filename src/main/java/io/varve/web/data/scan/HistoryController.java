@@ -150,7 +150,7 @@ final class HistoryController {
 
   @Schema(description = "A version of a key.")
   record Version(
-      @Schema(description = "The revision that wrote it.", example = "913") long revision,
+      @Schema(description = "The revision that wrote this version.", example = "913") long revision,
       @Schema(description = "The value; omitted if this version deleted the key.", example = "Ada")
           @Nullable Bytes value,
       @Schema(
@@ -165,8 +165,8 @@ final class HistoryController {
           boolean deleted,
       @Schema(
               description =
-                  "The time of the commit; below `prunedToRevision` it may be rounded down to the"
-                      + " second.",
+                  "The time of the commit. For a revision below `prunedToRevision`, the"
+                      + " time may be rounded down to the second.",
               example = "2026-01-01T00:00:00Z")
           Instant time,
       @Schema(
@@ -194,9 +194,10 @@ final class HistoryController {
   @Operation(
       summary = "Read the operations of a commit",
       description =
-          "Returns the keys that the commit wrote, without their values. Once the commit log no"
-              + " longer has the commit, only its time, author and message are left. They are shown"
-              + " to a caller that may read all keys, or that names a `key` of the commit;"
+          "Returns the keys that the commit wrote, without their values. If the"
+              + " commit log no longer contains the commit, only the time, author and"
+              + " message of the commit are available. In that case, the caller must be"
+              + " allowed to read all keys, or must name a `key` that the commit wrote;"
               + " otherwise the response is 410.")
   @Parameter(
       name = "revision",
@@ -208,7 +209,8 @@ final class HistoryController {
   @Parameter(
       name = "key",
       description =
-          "A key that the caller may read, and of which this commit wrote a retained version.",
+          "A key that this commit wrote and that the caller may read. The version"
+              + " that the commit wrote must still be retained.",
       example = "users/42")
   @ApiParams.KeyEncoding
   @ApiErrors({

@@ -59,8 +59,9 @@ public record ScanRequest(
     }
     if (!token.scope().equals(scope)) {
       throw StoreErrors.invalidPageToken(
-          "This page token belongs to a request with another transaction or changedSince. Repeat"
-              + " those of the first request.");
+          "This page token belongs to a request with another transaction or"
+              + " changedSince. Use the same transaction and changedSince as in the first"
+              + " request.");
     }
     Revision revision = query.revision();
     boolean sameScan =

@@ -78,8 +78,9 @@ final class TimelineController {
   @Parameter(
       name = "from",
       description =
-          "The start: a revision, or a time (RFC 3339). By default, `oldestRevision`, or just"
-              + " before the first commit if that is 0.",
+          "The start: a revision, or a time (RFC 3339). The default is"
+              + " `oldestRevision`, or the moment before the first commit if"
+              + " `oldestRevision` is 0.",
       example = "2026-01-01T00:00:00Z")
   @Parameter(
       name = "to",
@@ -175,15 +176,16 @@ final class TimelineController {
       @Schema(description = "The number of commits in all buckets.", example = "12") long commits,
       @Schema(
               description =
-                  "The oldest revision at which the range is readable without a hold. Commits up to"
-                      + " it may be missing.",
+                  "The oldest revision at which the range is readable without a hold."
+                      + " Commits up to this revision may be missing from the counts.",
               example = "700")
           long oldestRevision,
       @Schema(description = "The buckets, oldest first.") List<BucketJson> buckets,
       @Schema(
               description =
-                  "True if counting stopped, after 5 million versions or half a million commits;"
-                      + " otherwise omitted. Ask for a smaller range or a shorter time.",
+                  "True if the server stopped counting, which it does after 5 million"
+                      + " versions or half a million commits; otherwise omitted. To get complete"
+                      + " counts, ask for a smaller range or a shorter period.",
               example = "true")
           @Nullable Boolean partial)
       implements OffloadableResponse {

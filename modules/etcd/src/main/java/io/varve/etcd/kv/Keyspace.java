@@ -317,7 +317,8 @@ public final class Keyspace {
         || Math.max(entry.getModRevision(), entry.getCreateRevision()) > revision
         || entry.getVersion() > MAX_IMPORTED_REVISION) {
       throw EtcdException.malformed(
-          "The version of a key must be 1 to 2^52, and its revisions 1 to that of the source.");
+          "The version of a key must be between 1 and 2^52, and its revisions must"
+              + " be between 1 and the revision of the source.");
     }
   }
 

@@ -44,7 +44,8 @@ public enum EtcdError {
   NOBODY_ELECTED(Status.Code.UNKNOWN, "election: no leader"),
   MISSING_LEADER_KEY(Status.Code.UNKNOWN, "\"leader\" field must be provided"),
   SESSION_EXPIRED(Status.Code.UNKNOWN, "mutex: session is expired"),
-  RIGHTS_CHANGED(Status.Code.UNAVAILABLE, "The rights of this caller have changed. Call again."),
+  RIGHTS_CHANGED(
+      Status.Code.UNAVAILABLE, "The permissions of this caller have changed. Send the call again."),
   RESPONSE_TOO_LARGE(
       Status.Code.RESOURCE_EXHAUSTED,
       "The response would take more than a quarter of the server's heap. Set a limit, and read in"

@@ -94,7 +94,8 @@ public final class ClusterMember implements Node {
         return node.forward(peer.name(), request);
       }
     }
-    return CompletableFuture.failedFuture(new ConnectException("The member is not known here."));
+    return CompletableFuture.failedFuture(
+        new ConnectException("This node does not know that member of the cluster."));
   }
 
   @Override

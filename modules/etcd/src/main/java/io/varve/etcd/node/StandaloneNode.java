@@ -58,7 +58,8 @@ public final class StandaloneNode implements Node {
 
   @Override
   public CompletableFuture<byte[]> send(long id, byte[] request) {
-    return CompletableFuture.failedFuture(new ConnectException("This node is in no cluster."));
+    return CompletableFuture.failedFuture(
+        new ConnectException("This node is not a member of a cluster."));
   }
 
   @Override

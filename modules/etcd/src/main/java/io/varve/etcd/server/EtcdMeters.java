@@ -47,7 +47,9 @@ final class EtcdMeters {
           method,
           Timer.builder("varve.etcd.calls")
               .tag("method", method.label())
-              .description("Calls of the etcd API, except for watches; each keep-alive counts")
+              .description(
+                  "Duration of calls to the etcd API, except watches; each keep-alive"
+                      + " counts as a call")
               .serviceLevelObjectives(BOUNDS)
               .register(registry));
     }
@@ -67,7 +69,7 @@ final class EtcdMeters {
         .description("Open watches of the etcd API")
         .register(registry);
     Gauge.builder("varve.etcd.leases", keyspaces::leaseCount)
-        .description("Leases of the etcd API; 0 on a follower")
+        .description("Number of leases of the etcd API; 0 on a follower")
         .register(registry);
   }
 

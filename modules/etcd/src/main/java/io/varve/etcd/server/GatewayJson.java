@@ -120,7 +120,7 @@ final class GatewayJson {
 
   private static void require(boolean isValid) {
     if (!isValid) {
-      throw new JsonParseException("A value has another type than its field.");
+      throw new JsonParseException("A value does not have the type that its field requires.");
     }
   }
 }

@@ -57,7 +57,7 @@ final class PeriodicTasks implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       if (!String.valueOf(e).equals(lastFailure)) {
         lastFailure = String.valueOf(e);
-        log.error("The periodic work of the etcd API has failed, and is tried again.", e);
+        log.error("The periodic work of the etcd API has failed and will be retried.", e);
       }
     }
   }

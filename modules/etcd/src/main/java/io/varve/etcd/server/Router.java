@@ -131,7 +131,7 @@ final class Router {
       case LeaseTimeToLiveRequest timeToLive -> keyspace.leases().timeToLive(timeToLive, call);
       case LeaseLeasesRequest _ -> keyspace.leases().list(call);
       case ImportRequest keys -> keyspace.importKeys(keys, call);
-      default -> throw EtcdException.malformed("This request is not for the leader.");
+      default -> throw EtcdException.malformed("This request cannot be forwarded to the leader.");
     };
   }
 

@@ -33,8 +33,8 @@ final class UnimplementedCalls {
                   + " instead."),
           new Remedy(
               MAINTENANCE + "Downgrade|" + GATEWAY + "maintenance/downgrade",
-              "Varve has no versions of etcd to go back to. To undo an upgrade of Varve, run varve"
-                  + " restore with the earlier version."),
+              "Varve does not support etcd's downgrade. To undo an upgrade of Varve,"
+                  + " run varve restore with the earlier version."),
           new Remedy(
               "/etcdserverpb\\.Cluster/.*|" + GATEWAY + "cluster/.*",
               "Varve does not change members through this API. Run varve member instead."),

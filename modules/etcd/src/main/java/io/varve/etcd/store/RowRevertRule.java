@@ -27,9 +27,11 @@ public record RowRevertRule(RowLayout layout) implements RevertRule {
         && named.value() <= RowLayout.sourceRevisionOf(imported)) {
       throw StoreErrors.malformed(
           "revision",
-          ("Revision %s may be one of the etcd that was imported at revision %s, and this store did"
-                  + " not have the imported keys before. Nothing was reverted. For the imported"
-                  + " values, revert to revision %2$s. To undo the import, name a time.")
+          ("Revision %s may be a revision of the etcd that was imported at revision"
+                  + " %s, and this store did not have the imported keys before the import."
+                  + " Nothing was reverted. To get the imported values back, revert to"
+                  + " revision %2$s. To undo the import, revert to a time instead of a"
+                  + " revision.")
               .formatted(named, imported.revision()));
     }
   }

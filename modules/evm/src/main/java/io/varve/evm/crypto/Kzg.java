@@ -41,7 +41,7 @@ public final class Kzg {
     require(input.length == 192, "The input does not have 192 bytes.");
     byte[] hash = Digests.sha256(Arrays.copyOfRange(input, 96, 144));
     hash[0] = HASH_VERSION;
-    require(Arrays.equals(hash, 0, 32, input, 0, 32), "The hash is not that of the commitment.");
+    require(Arrays.equals(hash, 0, 32, input, 0, 32), "The hash does not match the commitment.");
     BigInteger z = new BigInteger(1, input, 32, 32);
     BigInteger y = new BigInteger(1, input, 64, 32);
     require(z.max(y).compareTo(BlsGroup.ORDER) < 0, "A number is not in the field.");

@@ -133,6 +133,7 @@ final class AccountControlMethods {
       }
     }
     throw new RpcException(
-        RpcException.REFUSED, "The token has no storage slot that holds this amount as it is.");
+        RpcException.REFUSED,
+        "Cannot find a storage slot in which the token contract keeps this amount" + " unchanged.");
   }
 }

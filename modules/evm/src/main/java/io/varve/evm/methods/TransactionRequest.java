@@ -87,7 +87,9 @@ final class TransactionRequest {
     if (has("type") && param.get("type").number() != transaction.type().id()) {
       throw param
           .get("type")
-          .mustBe(quantity(transaction.type().id()) + ", as the other members say");
+          .mustBe(
+              quantity(transaction.type().id())
+                  + ", the type that the other fields of the transaction imply");
     }
     return transaction;
   }
