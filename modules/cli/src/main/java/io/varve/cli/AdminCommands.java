@@ -122,9 +122,11 @@ final class AdminCommands {
   @Command(
       name = "prune",
       description = {
-        "Removes old versions now, by their rule or a stricter one.",
-        "--keep-* reach keys under a retention rule only if these are named.",
-        "Pruned values stay in files for a while, and in the logs of followers; see erase."
+        "Removes old versions now, by the retention rules or by the --keep options.",
+        "The --keep options apply to keys under a retention rule only if you name"
+            + " those keys with KEY or --prefix.",
+        "Pruned values stay in files for a while, and in the logs of followers. To"
+            + " remove every copy, use erase."
       })
   static void prune(
       @Mixin CommandContext context,
@@ -139,7 +141,8 @@ final class AdminCommands {
               paramLabel = "N",
               description = "Keep the N newest versions of each key.")
           @Nullable Integer keepVersions,
-      @Option(names = "--dry-run", description = "Only count the versions.") boolean dryRun,
+      @Option(names = "--dry-run", description = "Count the versions, and remove nothing.")
+          boolean dryRun,
       @Mixin ConfirmOption confirmation) {
     VarveKey key = named.key(context);
     if (!dryRun && !confirmation.isConfirmed()) {
@@ -222,7 +225,8 @@ final class AdminCommands {
   @Command(
       name = "txn",
       description =
-          "Runs a transaction in the JSON of POST /v1/txn. Exits with 3 if a condition fails.")
+          "Runs a transaction, given as the JSON body of POST /v1/txn. Exits with 3 if"
+              + " a condition is false.")
   static ExitCode txn(
       @Mixin CommandContext context,
       @Mixin MessageOption message,
@@ -231,7 +235,9 @@ final class AdminCommands {
       @Option(
               names = "--idempotency-key",
               paramLabel = "KEY",
-              description = "Makes retries safe: the server runs it only once for this key.")
+              description =
+                  "Makes retries safe, because the server runs the transaction only once for"
+                      + " this key.")
           @Nullable String key)
       throws IOException {
     byte[] json = file == null ? context.shell().in().readAllBytes() : Files.readAllBytes(file);
@@ -250,7 +256,10 @@ final class AdminCommands {
               defaultValue = "ls",
               description = "${COMPLETION-CANDIDATES} (default: ls).")
           Action action,
-      @Parameters(arity = "0..1", paramLabel = "ID", description = "Required for rm.")
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "ID",
+              description = "The id to remove; required for rm.")
           @Nullable String id) {
     VarveAdmin admin = context.admin();
     switch (action) {
@@ -280,7 +289,8 @@ final class AdminCommands {
 
   @Command(
       name = "hold",
-      description = "Lists, creates and releases holds, which keep a revision readable.")
+      description =
+          "Lists, creates and releases holds. A hold protects a revision from being pruned.")
   static void hold(
       @Mixin CommandContext context,
       @Parameters(
@@ -289,7 +299,10 @@ final class AdminCommands {
               defaultValue = "ls",
               description = "${COMPLETION-CANDIDATES} (default: ls).")
           Action action,
-      @Parameters(arity = "0..1", paramLabel = "ID", description = "Required for rm.")
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "ID",
+              description = "The id to remove; required for rm.")
           @Nullable String id,
       @Option(
               names = "--ttl",
@@ -297,7 +310,10 @@ final class AdminCommands {
               defaultValue = "1h",
               description = "Time until the hold expires (default: ${DEFAULT-VALUE}).")
           Duration ttl,
-      @Option(names = "--revision", paramLabel = "N", description = "Default: the newest revision.")
+      @Option(
+              names = "--revision",
+              paramLabel = "N",
+              description = "The revision to hold (default: the newest revision).")
           @Nullable Long revision,
       @Option(
               names = "--label",
@@ -321,7 +337,7 @@ final class AdminCommands {
 
   @Command(
       name = "mirrors",
-      description = "Lists and controls the mirrors of ranges of other stores.")
+      description = "Lists and controls mirrors, which copy ranges of keys from other stores.")
   static void mirrors(
       @Mixin CommandContext context,
       @Parameters(

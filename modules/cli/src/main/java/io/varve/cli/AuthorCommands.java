@@ -43,7 +43,8 @@ final class AuthorCommands {
 
   @Command(
       name = "log",
-      description = "Lists the commits in a range with their authors, newest first.")
+      description =
+          "Lists the commits that changed a range of keys, with their authors, newest first.")
   static void log(
       @Mixin CommandContext context,
       @Mixin RangeOptions range,

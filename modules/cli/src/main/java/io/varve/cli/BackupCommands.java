@@ -53,7 +53,9 @@ final class BackupCommands {
       @Mixin CommandContext context,
       @Parameters(
               paramLabel = "FILE|list|verify",
-              description = "The file to write, or an action. verify exits with 3 for damage.")
+              description =
+                  "The file to write, or an action. verify exits with 3 if the backup is"
+                      + " damaged.")
           String first,
       @Parameters(
               arity = "0..1",
@@ -88,7 +90,9 @@ final class BackupCommands {
     switch (first) {
       case "list", "ls" -> {
         if (location == null && backup != null) {
-          throw usage("Name a URL such as s3://bucket/path or file:/directory, or none.");
+          throw usage(
+              "Name a URL such as s3://bucket/path or file:/directory, or omit the URL to"
+                  + " list the server's own backup.");
         }
         return list(context, location);
       }
@@ -136,7 +140,7 @@ final class BackupCommands {
   private static void requireWritable(Path file, boolean force) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-        throw usage(file + " is not a regular file. Name another one.");
+        throw usage(file + " is not a regular file. Name another file.");
       }
       if (!force) {
         throw usage(file + " exists. Name another file, or replace it with --force.");
@@ -238,8 +242,8 @@ final class BackupCommands {
   @Command(
       name = "restore",
       description =
-          "Replaces the store with a checkpoint, a backup file, or a moment of the server's"
-              + " continuous backup.")
+          "Replaces the store with a checkpoint, a backup file, or an earlier state"
+              + " from the server's continuous backup.")
   static void restore(
       @Mixin CommandContext context,
       @Parameters(
@@ -250,14 +254,17 @@ final class BackupCommands {
       @Option(
               names = "--to",
               paramLabel = "TIME|REVISION",
-              description = "A moment of the continuous backup: a revision, " + TimeArgument.FORMS)
+              description =
+                  "Restore this state from the continuous backup: a revision, "
+                      + TimeArgument.FORMS)
           @Nullable StorePoint to,
       @Option(
               names = "--from",
               paramLabel = "STORE",
               description =
-                  "A store in the continuous backup (default: the current one). Without --to, its"
-                      + " newest moment is restored.")
+                  "The id of the store in the continuous backup to restore from (default: the"
+                      + " current store). Without --to, the newest state of that store is"
+                      + " restored.")
           @Nullable String from,
       @Option(
               names = "--replace",
@@ -267,8 +274,8 @@ final class BackupCommands {
       @Option(
               names = "--force",
               description =
-                  "Restore even if the current store cannot be kept, in the continuous backup or"
-                      + " else in a checkpoint.")
+                  "Restore even if the current store cannot be saved first, either in the"
+                      + " continuous backup or in a checkpoint.")
           boolean force)
       throws IOException {
     if ((source == null) == (to == null && from == null)) {

@@ -361,7 +361,7 @@ public final class Cli {
       @Parameters(
               arity = "0..*",
               paramLabel = "--SETTING=VALUE",
-              description = "Such as --server.port=9090.")
+              description = "A server setting, such as --server.port=9090.")
           @Nullable List<String> settings) {
     String wrong =
         (settings == null ? Stream.<String>empty() : settings.stream())
@@ -379,7 +379,7 @@ public final class Cli {
     context.printer().raw((versionLine() + '\n').getBytes(StandardCharsets.UTF_8));
   }
 
-  @Command(name = "help", description = "Shows this help, or that of a command.")
+  @Command(name = "help", description = "Shows this help, or the help of a command.")
   int help(@Parameters(arity = "0..1", paramLabel = "COMMAND") @Nullable String command) {
     return command == null
         ? run(context.shell(), check, null, "--help")
@@ -388,7 +388,9 @@ public final class Cli {
 
   @Command(
       name = "check",
-      description = "Verifies the files of a stopped server, or a checkpoint, and changes nothing.")
+      description =
+          "Verifies the data directory of a stopped server, or a checkpoint, without"
+              + " changing any file.")
   ExitCode check(
       @Parameters(paramLabel = "DIR", description = "A data directory, or a checkpoint.")
           Path directory,

@@ -40,7 +40,7 @@ final class CommandContext implements AutoCloseable {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      description = "PEM file with the authorities to trust (default: VARVE_CACERT).")
+      description = "PEM file with the certificate authorities to trust (default: VARVE_CACERT).")
   private @Nullable Path authorities;
 
   @Option(

@@ -37,7 +37,8 @@ final class EraseCommands {
       name = "erase",
       description = {
         "Removes the old versions of a key or a prefix from every file of every node.",
-        "Exits with 3 while the erasure is pending; it then continues by itself."
+        "Exits with 3 if the erasure is still pending. The server then continues the"
+            + " erasure in the background."
       })
   static ExitCode erase(
       @Mixin CommandContext context,
@@ -125,7 +126,8 @@ final class EraseCommands {
 
   @Command(
       name = "erasures",
-      description = "Lists the erasures, and what they wait for. Exits with 3 if one is pending.")
+      description =
+          "Lists the erasures and their obstacles. Exits with 3 if an erasure is pending.")
   static ExitCode erasures(@Mixin CommandContext context) {
     List<ErasureInfo> erasures = context.admin().erasures();
     var _ = context.printer().all(erasures.stream().map(EraseCommands::describe));

@@ -91,12 +91,12 @@ final class KeyCommands {
               paramLabel = "DURATION",
               description = "Time until the key expires, such as 30m.")
           @Nullable Duration ttl,
-      @Option(names = "--if-absent", description = "Only if the key does not exist.")
+      @Option(names = "--if-absent", description = "Write only if the key does not exist.")
           boolean ifAbsent,
       @Option(
               names = "--if-revision",
               paramLabel = "N",
-              description = "Only if the key was last written at this revision.")
+              description = "Proceed only if the key was last written at this revision.")
           @Nullable Long ifRevision) {
     if (text != null && file != null) {
       throw new CommandException(ExitCode.USAGE, "Specify VALUE or --file, not both.");
@@ -129,7 +129,7 @@ final class KeyCommands {
       @Option(
               names = "--if-revision",
               paramLabel = "N",
-              description = "Only if the key was last written at this revision.")
+              description = "Proceed only if the key was last written at this revision.")
           @Nullable Long ifRevision) {
     VarveKey prefix = named.prefix();
     if (named.isEmpty() || (prefix != null && ifRevision != null)) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
  * The argument and the option with which every command names one key, or the keys with a prefix.
  */
 final class KeyOrPrefix {
-  @Parameters(arity = "0..1", paramLabel = "KEY", description = "One key.")
+  @Parameters(arity = "0..1", paramLabel = "KEY", description = "A single key.")
   private @Nullable VarveKey key;
 
   @Option(names = "--prefix", paramLabel = "PREFIX", description = "All keys with this prefix.")

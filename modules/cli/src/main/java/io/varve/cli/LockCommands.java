@@ -19,15 +19,19 @@ final class LockCommands {
 
   /** The arguments that {@code lock} and {@code elect} share. */
   static final class LockOptions {
-    @Parameters(index = "0", paramLabel = "KEY", description = "Such as locks/report.")
+    @Parameters(
+        index = "0",
+        paramLabel = "KEY",
+        description = "The name of the lock, such as locks/report.")
     private String key = "";
 
     @Parameters(
         index = "1..*",
         paramLabel = "COMMAND",
         description =
-            "The program, after --. It gets the fencing token in VARVE_FENCING_TOKEN. Without one,"
-                + " the token is printed, and the lock is held until interrupted.")
+            "The program to run, after --. The program gets the fencing token in"
+                + " VARVE_FENCING_TOKEN. Without a program, varve prints the token and holds the"
+                + " lock until you interrupt it.")
     private @Nullable List<String> program;
 
     @Option(
@@ -39,13 +43,17 @@ final class LockCommands {
     @Option(
         names = "--kill-after",
         paramLabel = "DURATION",
-        description = "Time for COMMAND to end when this process gets a signal (default: 10s).")
+        description =
+            "How long COMMAND may take to exit after this process gets a signal, before"
+                + " COMMAND is killed (default: 10s).")
     private Duration grace = Duration.ofSeconds(10);
 
     @Option(
         names = "--owner",
         paramLabel = "TEXT",
-        description = "Identifies the holder, as by its address (default: host and process id).")
+        description =
+            "A name that identifies the holder, such as its address (default: host and"
+                + " process id).")
     private @Nullable String owner;
 
     @Option(names = "--show", description = "Only print the current owner and its token.")
@@ -80,7 +88,7 @@ final class LockCommands {
 
   @Command(
       name = "lock",
-      description = "Runs a command while holding a lock. Stops it if the lock is lost.",
+      description = "Runs a command while holding a lock. Stops the command if the lock is lost.",
       customSynopsis = "varve lock [OPTIONS] KEY [-- COMMAND...]")
   static int lock(
       @Mixin CommandContext context,
@@ -88,7 +96,8 @@ final class LockCommands {
       @Option(
               names = "--timeout",
               paramLabel = "DURATION",
-              description = "Exit with 3 if the lock is not free in this time; 0s tries once.")
+              description =
+                  "Exit with 3 if the lock is not acquired within this time. 0s tries once.")
           @Nullable Duration timeout) {
     if (options.onlyShows) {
       return options.show(context);
@@ -100,7 +109,9 @@ final class LockCommands {
 
   @Command(
       name = "elect",
-      description = "Runs a command while being the leader, and again after each new election.",
+      description =
+          "Runs a command while this process is the leader, and runs it again each time"
+              + " the process regains the leadership.",
       customSynopsis = "varve elect [OPTIONS] KEY [-- COMMAND...]")
   static int elect(@Mixin CommandContext context, @Mixin LockOptions options) {
     if (options.onlyShows) {

@@ -163,7 +163,8 @@ final class LockedProgram implements AutoCloseable {
       var _ = CompletableFuture.anyOf(tree.root().onExit(), mustStop).join();
       if (!awaitEnd(tree, mustStop, POLL_PAUSE) && !mustStop.isDone()) {
         tell(
-            "The command has ended, but not its processes %s. The lock is held until they do."
+            ("The command has ended, but its processes %s are still running. The lock is"
+                    + " held until these processes end.")
                 .formatted(tree.running().stream().map(ProcessHandle::pid).toList()));
         var _ = awaitEnd(tree, mustStop, ChronoUnit.FOREVER.getDuration());
       }

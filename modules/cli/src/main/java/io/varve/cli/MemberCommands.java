@@ -54,12 +54,12 @@ final class MemberCommands {
       @Option(
               names = "--address",
               paramLabel = "HOST:PORT",
-              description = "The new node's address for other nodes.")
+              description = "The address at which the other nodes reach the new node.")
           @Nullable String address,
       @Option(
               names = "--http",
               paramLabel = "HOST:PORT",
-              description = "The address of the new node's API.")
+              description = "The address of the new node's HTTP API.")
           @Nullable String http,
       @Option(
               names = {"-y", "--yes"},

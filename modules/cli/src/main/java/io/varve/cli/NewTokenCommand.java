@@ -33,11 +33,12 @@ final class NewTokenCommand {
   private static final Pattern OPTION =
       Pattern.compile("(?s)--(roles|prefixes|write-prefixes)(?:=(.*))?");
   private static final String USAGE =
-      "Usage: new-token [name] [--roles=reader,writer] [--prefixes=a/,b/] [--write-prefixes=a/]\n"
-          + "Names begin with a letter or digit, and have up to 64 of these, dots, dashes and"
-          + " underscores.\n"
-          + "Roles are reader, writer, operator, admin and metrics; reader if none is named.\n"
-          + "Prefixes limit a reader or a writer; write prefixes limit a writer within them.";
+      "Usage: new-token [name] [--roles=reader,writer] [--prefixes=a/,b/]"
+          + " [--write-prefixes=a/]\nA name has up to 64 letters, digits, dots, dashes and"
+          + " underscores, and begins with a letter or a digit.\nRoles are reader,"
+          + " writer, operator, admin and metrics. The default is reader.\n--prefixes"
+          + " limits a reader or a writer to these keys. --write-prefixes further limits"
+          + " where a writer may write.";
 
   /** The prefix of every token, which lets secret scanners recognize a leaked token. */
   private static final String PREFIX = "varve_";

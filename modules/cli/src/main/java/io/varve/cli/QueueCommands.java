@@ -43,10 +43,13 @@ final class QueueCommands {
 
   /** Where to look for locks or queues. */
   static final class SearchOptions {
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Search only these keys.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "PREFIX",
+        description = "Search only keys with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--all", description = "Read every key, also in large folders.")
+    @Option(names = "--all", description = "Read every key, instead of skipping large folders.")
     private boolean readsAll;
 
     private void list(
@@ -64,7 +67,7 @@ final class QueueCommands {
       if (!skipped.isEmpty()) {
         tell(
             context,
-            "Skipped these large folders: %s%s. Search one with --prefix, or add --all."
+            "Skipped these large folders: %s%s. Search a folder with --prefix, or add --all."
                 .formatted(
                     String.join(", ", skipped.stream().limit(SHOWN_FOLDERS).toList()),
                     skipped.size() > SHOWN_FOLDERS
@@ -75,7 +78,9 @@ final class QueueCommands {
       if (stop != null) {
         tell(
             context,
-            "The search stopped at the key " + stop + ". Narrow it with --prefix, or add --all.");
+            "The search stopped at the key "
+                + stop
+                + ". Narrow the search with --prefix, or add --all.");
       }
     }
   }
@@ -116,7 +121,10 @@ final class QueueCommands {
       @Mixin MessageOption message,
       @Parameters(index = "0", paramLabel = "ACTION", description = "${COMPLETION-CANDIDATES}.")
           Action action,
-      @Parameters(index = "1", paramLabel = "NAME", description = "Such as queues/mail.")
+      @Parameters(
+              index = "1",
+              paramLabel = "NAME",
+              description = "The name of the queue, such as queues/mail.")
           String name,
       @Parameters(
               index = "2..*",

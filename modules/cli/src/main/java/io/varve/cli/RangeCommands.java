@@ -30,7 +30,10 @@ final class RangeCommands {
   static void ls(
       @Mixin CommandContext context,
       @Mixin AsOfOptions asOf,
-      @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Such as users/.")
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "FOLDER",
+              description = "The folder to list, such as users/ (default: the top level).")
           @Nullable String folder) {
     byte[] path = KeyEscaping.read(folder == null ? "" : folder);
     var level = new FolderLister(asOf.of(context.client()), path);
@@ -50,7 +53,7 @@ final class RangeCommands {
     context.printer().all(level.read().limit(MAX_COMPLETIONS).map(CommandOutput::key));
   }
 
-  @Command(name = "scan", description = "Prints the entries of a range, in the order of keys.")
+  @Command(name = "scan", description = "Prints the entries of a range, in key order.")
   static void scan(
       @Mixin CommandContext context,
       @Mixin RangeOptions range,

@@ -57,7 +57,8 @@ final class RevertCommands {
   @Command(
       name = "revert",
       description =
-          "Makes keys what they were earlier, or takes back one commit, in one new commit.")
+          "Returns keys to an earlier state, or undoes one commit. The change is"
+              + " written as one new commit.")
   static void revert(
       @Mixin CommandContext context,
       @Mixin RangeOptions range,
@@ -165,15 +166,15 @@ final class RevertCommands {
         names = "--commit",
         paramLabel = "N",
         description =
-            "Take back only the commit of this revision. Refuses if one of its keys has changed"
-                + " since.")
+            "Undo only the commit of this revision. Fails if a key that the commit wrote"
+                + " has changed since.")
     private @Nullable Long commit;
 
     @Option(
         names = "--whole",
         description =
-            "Revert every key, in place of a range. With --commit: every key whose history is"
-                + " retained.")
+            "Revert every key instead of a range. With --commit, revert every key of the"
+                + " commit whose history is still retained.")
     private boolean isWhole;
 
     @Option(names = "--dry-run", description = "Count the writes, and change nothing.")
@@ -182,12 +183,16 @@ final class RevertCommands {
     @Option(
         names = "--if-unchanged-since",
         paramLabel = "N",
-        description = "Refuse if the range was written after this revision, such as a dry run's.")
+        description =
+            "Fail if the range was written after this revision, such as the revision of a"
+                + " dry run.")
     private @Nullable Long since;
 
     @Option(
         names = "--in-parts",
-        description = "Use several commits if one is too small. That is not atomic.")
+        description =
+            "Use several commits if the revert is too large for one commit. The revert is"
+                + " then not atomic.")
     private boolean isInParts;
 
     private Revert revert(Scan range) {
@@ -195,7 +200,8 @@ final class RevertCommands {
         if (revision != null || time != null || since != null || isInParts) {
           throw new CommandException(
               ExitCode.USAGE,
-              "--commit takes none of --revision, --at, --if-unchanged-since and --in-parts.");
+              "--commit cannot be combined with --revision, --at, --if-unchanged-since or"
+                  + " --in-parts.");
         }
         if (!range.equals(Scan.all())) {
           return Revert.commit(commit).within(range);

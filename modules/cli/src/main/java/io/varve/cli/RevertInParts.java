@@ -75,7 +75,9 @@ final class RevertInParts {
     }
     shell
         .err()
-        .println("Reverting in several commits. This is not atomic: readers see it half done.");
+        .println(
+            "Reverting in several commits. This is not atomic: readers can see a partly"
+                + " reverted range.");
     done = new RevertResult(plan.revision(), plan.revertedTo(), 0, 0, 0, 0, 0, false, List.of());
     Thread onSignal = new Thread(() -> end(true), "revert-interrupted");
     Runtime.getRuntime().addShutdownHook(onSignal);
@@ -189,7 +191,8 @@ final class RevertInParts {
       shell
           .err()
           .println(
-              "Cannot hold revision %s without the role operator; the revert stops if it is pruned."
+              ("Cannot hold revision %s without the role operator; the revert stops if that"
+                      + " revision is pruned.")
                   .formatted(revision));
     }
   }

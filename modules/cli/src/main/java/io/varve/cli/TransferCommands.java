@@ -58,7 +58,9 @@ final class TransferCommands {
 
   @Command(
       name = "export",
-      description = "Writes the entries of one revision, as *.ndjson or *.csv, also with .gz.")
+      description =
+          "Exports the entries of one revision to a .ndjson or .csv file. Add .gz to"
+              + " the file name to compress the file.")
   static void exportEntries(
       @Mixin CommandContext context,
       @Mixin AsOfOptions asOf,
@@ -156,25 +158,29 @@ final class TransferCommands {
               arity = "0..1",
               paramLabel = "FILE",
               description =
-                  "Default: standard input. With --from etcd also a URL, http://host:2379, for"
-                      + " which ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_USER apply.")
+                  "The file to import (default: standard input). With --from etcd, this can also be"
+                      + " the URL of a running etcd, such as http://host:2379. The connection to"
+                      + " etcd uses ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_USER.")
           @Nullable String source,
       @Option(
               names = "--from",
               paramLabel = "FORMAT",
               description =
-                  "${COMPLETION-CANDIDATES}. etcd is the output of 'etcdctl get --prefix -w json',"
-                      + " consul that of 'consul kv export'.")
+                  "${COMPLETION-CANDIDATES}. etcd is the output of 'etcdctl get --prefix -w"
+                      + " json', and consul is the output of 'consul kv export'.")
           @Nullable EntryFormat chosen,
       @Option(
               names = "--no-end-mark",
-              description = "Accept a file without the end mark, the last line of an export.")
+              description =
+                  "Accept a file that lacks the end mark, which is the last line of a complete"
+                      + " export.")
           boolean noEndMark,
       @Option(
               names = "--etcd-api",
               description =
-                  "With --from etcd: fill the keys of the server's etcd API, with versions and"
-                      + " leases, above the revision of the source.")
+                  "With --from etcd, import into the server's etcd API, including versions and"
+                      + " leases. The server's revision is raised above the revision of the"
+                      + " source.")
           boolean isForEtcdApi)
       throws IOException {
     boolean isAddress = source != null && source.matches("https?://.*");
@@ -246,7 +252,10 @@ final class TransferCommands {
     }
     if (confirmation.asks(context)) {
       ConfirmOption.confirmKeys(
-          context, "This writes %s keys, and overwrites those that exist.", first, total);
+          context,
+          "This writes %s keys, and overwrites any of these keys that already exist.",
+          first,
+          total);
     }
   }
 

@@ -66,7 +66,7 @@ final class AttemptFactory {
     try {
       given = settings.headers().get();
     } catch (RuntimeException e) {
-      throw noHeaders("the source of additional headers has failed.", e);
+      throw noHeaders("the supplier of additional headers threw an exception.", e);
     }
     try {
       Headers headers = Headers.NONE;
@@ -75,7 +75,7 @@ final class AttemptFactory {
       }
       return headers;
     } catch (RuntimeException e) { // the message of e may quote a header
-      throw noHeaders("HTTP does not allow the additional headers.", null);
+      throw noHeaders("an additional header has a name or a value that is not allowed.", null);
     }
   }
 

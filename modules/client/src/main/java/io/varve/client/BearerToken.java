@@ -44,7 +44,7 @@ final class BearerToken {
     try {
       token = source.get();
     } catch (RuntimeException e) {
-      throw missing("the source of the token has failed.", e);
+      throw missing("the token supplier threw an exception.", e);
     }
     if (token == null || !FORM.matcher(token).matches()) {
       throw missing("a token " + RULE + ".", null);

@@ -222,7 +222,9 @@ final class BulkLoader {
         Problem.of(
             0,
             Problem.SOURCE_FAILED,
-            "The source failed after " + committed.operations() + " operations, which are loaded.",
+            "The source failed after "
+                + committed.operations()
+                + " operations. These operations are committed.",
             false);
     return new BulkLoadException(problem, committed, true, 0, cause);
   }

@@ -191,9 +191,7 @@ final class ConnectionPool {
    */
   Exception fail(HttpConnection connection, Exception failure) {
     discard(connection);
-    return connection.isExpired()
-        ? new SocketTimeoutException("The time for the call has passed.")
-        : failure;
+    return connection.isExpired() ? new SocketTimeoutException("The call has timed out.") : failure;
   }
 
   boolean isClosed() {

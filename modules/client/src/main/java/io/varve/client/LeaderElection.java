@@ -81,7 +81,10 @@ public final class LeaderElection implements AutoCloseable {
       // The leadership is lost, or the election is closed.
     } catch (Exception | Error e) { // keep running, or there might be no leader
       if (isRunning()) {
-        String message = "The candidate for " + lock.name() + " has failed, and campaigns again.";
+        String message =
+            "The candidate for "
+                + lock.name()
+                + " has failed, and will compete for the lock again.";
         LOG.log(System.Logger.Level.WARNING, message, e);
       }
     } finally {

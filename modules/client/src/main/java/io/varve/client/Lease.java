@@ -103,7 +103,7 @@ final class Lease {
    */
   static Duration checked(Duration duration) {
     if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("A lease must be from 1 s to 365 days: " + duration);
+      throw new IllegalArgumentException("A lease must be between 1 s and 365 days: " + duration);
     }
     return duration;
   }

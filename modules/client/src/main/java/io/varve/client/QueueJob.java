@@ -179,7 +179,8 @@ public final class QueueJob implements AutoCloseable {
             .filter(count -> count.text().equals(Long.toString(deliveries())))
             .isEmpty()) {
       String detail =
-          "Job %s of %s is canceled, done, or delivered again. Roll the transaction back."
+          ("Job %s of %s has been canceled, completed, or delivered again. Roll the"
+                  + " transaction back.")
               .formatted(id(), queue.name());
       throw new VarveException(
           Problem.of(0, Problem.JOB_LOST, detail, false), FailureKind.REFUSED, null);

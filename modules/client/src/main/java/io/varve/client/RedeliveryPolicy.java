@@ -31,7 +31,8 @@ public record RedeliveryPolicy(int attempts, Duration firstDelay, Duration longe
         || longestDelay.compareTo(firstDelay) < 0
         || longestDelay.compareTo(LIMIT) > 0) {
       throw new IllegalArgumentException(
-          "The delays must rise from 0 or more to at most 7 days, not from %s to %s."
+          ("The first delay (%s) must not be negative or exceed the longest delay (%s),"
+                  + " which must be at most 7 days.")
               .formatted(firstDelay, longestDelay));
     }
   }

@@ -24,7 +24,8 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
       requireBound(range);
     }
     if (isOfCommit && !(target instanceof StorePoint.AtRevision)) {
-      throw new IllegalArgumentException("A commit is named by its revision, not by a time.");
+      throw new IllegalArgumentException(
+          "The commit to undo must be identified by its revision, not by a time.");
     }
   }
 

@@ -88,8 +88,8 @@ public class VarveException extends RuntimeException {
             status,
             Problem.UNEXPECTED_RESPONSE,
             what
-                + " got a response that is not of Varve's API. Check the URL, and any proxy in"
-                + " between.",
+                + " got a response that does not match Varve's API. Check the URL, and any"
+                + " proxy between the client and the server.",
             false),
         FailureKind.UNKNOWN,
         null);

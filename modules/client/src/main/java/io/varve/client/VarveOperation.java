@@ -179,7 +179,8 @@ public sealed interface VarveOperation {
   record Pop(Scan range) implements VarveOperation {
     public Pop {
       if (range.isAll()) {
-        throw new IllegalArgumentException("The range has no bound. Name the prefix of the queue.");
+        throw new IllegalArgumentException(
+            "The range has no bound. Specify a prefix or bounds for the entries to pop.");
       }
       if (range.reverse()) {
         throw new IllegalArgumentException(

@@ -294,7 +294,8 @@ public final class VarveQueue {
   /** Returns the first values below a prefix by their ids. */
   private Map<String, VarveValue> first(String prefix, int limit) {
     if (limit < 1 || limit > MAX_LISTED_JOBS) {
-      throw new IllegalArgumentException("The limit must be from 1 to 1000, not " + limit + '.');
+      throw new IllegalArgumentException(
+          "The limit must be between 1 and 1000, not " + limit + '.');
     }
     Map<String, VarveValue> values = new LinkedHashMap<>();
     calls

@@ -77,7 +77,9 @@ final class HeadersTest {
             .build(new ManualClientRuntime().runtime())) {
       assertThatThrownBy(() -> client.put("k", "v"))
           .isNotInstanceOf(UnknownOutcomeException.class)
-          .hasMessage("NO_HEADERS: Nothing was sent: HTTP does not allow the additional headers.")
+          .hasMessage(
+              "NO_HEADERS: Nothing was sent: an additional header has a name or a value that is not"
+                  + " allowed.")
           .hasNoCause();
     }
     assertThat(server.requests()).isEmpty();

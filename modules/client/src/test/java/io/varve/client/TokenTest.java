@@ -95,7 +95,7 @@ final class TokenTest {
             })) {
       assertThatThrownBy(() -> client.get("k"))
           .isInstanceOf(VarveException.class)
-          .hasMessage("NO_TOKEN: Nothing was sent: the source of the token has failed.")
+          .hasMessage("NO_TOKEN: Nothing was sent: the token supplier threw an exception.")
           .hasCause(away);
     }
     assertThat(server.requests()).isEmpty();

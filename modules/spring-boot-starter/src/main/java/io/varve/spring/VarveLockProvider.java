@@ -110,7 +110,7 @@ public final class VarveLockProvider implements ExtensibleLockProvider {
             "The lock "
                 + prefix
                 + lockConfiguration.getName()
-                + " may stay until its lockAtMostFor has passed. "
+                + " may stay locked until its lockAtMostFor has passed. "
                 + e.problem());
       }
     }

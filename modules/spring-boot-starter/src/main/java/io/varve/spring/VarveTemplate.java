@@ -197,9 +197,10 @@ public final class VarveTemplate implements EntryReader {
         && TransactionSynchronizationManager.isActualTransactionActive()
         && TransactionSynchronizationManager.isSynchronizationActive()) {
       throw new IllegalTransactionStateException(
-          "The current transaction cannot include a write to Varve: it belongs to another"
-              + " transaction manager, or has ended. Write in a @TransactionalEventListener, which"
-              + " runs after the commit, or begin a transaction with a VarveTransactionManager.");
+          "The current transaction cannot include a write to Varve, because the"
+              + " transaction belongs to another transaction manager, or has ended. Write in a"
+              + " @TransactionalEventListener, which runs after the commit, or begin a"
+              + " transaction with a VarveTransactionManager.");
     }
     return bound;
   }
@@ -225,8 +226,8 @@ public final class VarveTemplate implements EntryReader {
           public boolean tryAdvance(Consumer<? super T> action) {
             if (bound != null && bound.hasEnded()) {
               throw new IllegalTransactionStateException(
-                  "The transaction of this stream has ended. Read the stream inside it, as with"
-                      + " toList().");
+                  "The transaction of this stream has ended. Consume the stream inside the"
+                      + " transaction, for example with toList().");
             }
             return translating(() -> source.tryAdvance(action));
           }

@@ -251,7 +251,7 @@ final class LiveConfigurationIT {
             List.of("injected/limit", "secret"),
             "injected.limit does not bind",
             List.of("logging/level/live", "secret"),
-            "logging.level.live is none of",
+            "logging.level.live must be one of",
             List.of("mail/timeout", "secret"),
             "mail.timeout does not bind",
             List.of("first", "secret"),
@@ -261,7 +261,7 @@ final class LiveConfigurationIT {
             List.of("data", "a: 1\nb: [secret"),
             "app/data is not valid YAML in line 2",
             List.of("data", "secret"),
-            "app/data is no YAML mapping");
+            "app/data is not a YAML mapping");
     reasons.forEach(
         (bad, reason) -> {
           long revision =

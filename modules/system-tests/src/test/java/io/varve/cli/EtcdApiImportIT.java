@@ -381,9 +381,11 @@ final class EtcdApiImportIT {
     run(
         List.of("curl", "-sf", "--noproxy", "*", "-d", "@large.json", source + "/v3/kv/put"),
         Map.of());
-    assertEnded(importFrom(source), 2, "too large, among 1 from the key large on");
+    assertEnded(
+        importFrom(source), 2, "too large, in a batch of size 1 that starts with the key large.");
 
     type("source del large; source put " + "k".repeat(5000) + " v");
-    assertEnded(importFrom(source), 2, "too large, among 1 from the key kkk");
+    assertEnded(
+        importFrom(source), 2, "too large, in a batch of size 1 that starts with the key kkk");
   }
 }

@@ -153,7 +153,7 @@ abstract class SampleApplicationContract {
 
   @Test
   void optionalImport_startsWithoutVarve_andSaysSo() throws IOException {
-    assertThat(logOf(samplePort)).contains("gets them when Varve is back");
+    assertThat(logOf(samplePort)).contains("gets them when Varve is available again");
     assertThat(logOf(secondPort)).contains("Imported 1 properties");
   }
 

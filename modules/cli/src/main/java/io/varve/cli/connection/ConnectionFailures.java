@@ -73,7 +73,8 @@ public final class ConnectionFailures {
         || has(failure, CertPathValidatorException.class)) {
       return "The server's certificate is not trusted. Name its authority with --cacert FILE.";
     } else if (has(failure, CertificateException.class)) {
-      return "The server's certificate is not valid for this host. Use a name that it lists.";
+      return "The server's certificate is not valid for this host. Use a host name that"
+          + " the certificate lists.";
     }
     return connection.tls().certificate() == null
         ? "If the server requires a client certificate, name it with --cert FILE and --key FILE."

@@ -57,7 +57,8 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   /** Reads the files. Throws a {@link CommandException} if one is missing or invalid. */
   public SSLContext read() {
     if (certificate == null && key != null) {
-      throw usage("The key " + key + " needs its certificate. Name that with --cert.");
+      throw usage(
+          "The key " + key + " needs its certificate. Name the certificate file with --cert.");
     }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -127,7 +128,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     }
     Matcher block = blocks("(?:RSA |EC )?PRIVATE KEY", text);
     if (!block.find()) {
-      throw usage(file + " has no private key. Name a PEM file that has it with --key.");
+      throw usage(file + " has no private key. Name the PEM file of the private key with --key.");
     }
     try {
       byte[] encoded =

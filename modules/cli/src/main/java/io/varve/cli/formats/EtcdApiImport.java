@@ -141,8 +141,9 @@ public final class EtcdApiImport implements AutoCloseable {
       String first = KeyEscaping.writeLine(KeyEscaping.ofBase64(kvs.path(0).path("key")));
       throw new CommandException(
           ExitCode.USAGE,
-          ("The server refuses a key or value as too large, among %s from the key %s on. Raise"
-                  + " varve.etcd.max-request-bytes, or its limits for keys and values.")
+          ("The server refuses a key or value as too large, in a batch of size %s that"
+                  + " starts with the key %s. Raise varve.etcd.max-request-bytes, or the server's"
+                  + " limits for keys and values.")
               .formatted(kvs.size(), first));
     }
   }

@@ -150,7 +150,9 @@ record EntryParser(String prefix, Activation activation) {
       if (Arrays.stream(((MapPropertySource) document).getPropertyNames())
           .allMatch(Pattern.compile("document(\\[.*)?").asMatchPredicate())) {
         throw new InvalidConfigurationException(
-            "The document " + key + " is no YAML mapping. Write each setting as \"name: value\".");
+            "The document "
+                + key
+                + " is not a YAML mapping. Write each setting as \"name: value\".");
       }
     }
     return documents;

@@ -199,7 +199,7 @@ final class LiveConfiguration implements SmartLifecycle {
       log.error(
           "The configuration of revision "
               + stored.revision()
-              + " is rejected, and the last good one stays in force. "
+              + " is rejected, and the last good configuration stays in force. "
               + e.reason()
               + " Correct or revert the change before this application restarts.");
       status = new Status(status.revision(), new Rejection(stored.revision(), e.reason()));

@@ -26,7 +26,7 @@ record LogLevels(Map<String, LogLevel> byName) {
               .orElseGet(Map::of));
     } catch (BindException e) {
       throw new InvalidConfigurationException(
-          "The property " + e.getName() + " is none of " + List.of(LogLevel.values()) + ".");
+          "The property " + e.getName() + " must be one of " + List.of(LogLevel.values()) + ".");
     }
   }
 

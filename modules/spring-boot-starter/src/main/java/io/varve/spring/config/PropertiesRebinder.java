@@ -80,7 +80,8 @@ final class PropertiesRebinder {
               + bean.getName()
               + " may keep the values of the removed properties "
               + removed
-              + " until a restart, because its defaults cannot be set. Put it into @RefreshScope.");
+              + " until a restart, because its defaults cannot be set. Annotate the bean with"
+              + " @RefreshScope.");
     }
   }
 }

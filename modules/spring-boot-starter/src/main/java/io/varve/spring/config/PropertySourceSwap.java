@@ -117,8 +117,8 @@ final class PropertySourceSwap {
       install(previous, change.reversed(), affected);
     } catch (RuntimeException e) {
       log.error(
-          "The last good properties are back, but beans may keep the rejected ones until a restart."
-              + " "
+          "The last good properties were restored, but beans may keep the rejected"
+              + " values until a restart. "
               + explain(e));
     }
   }
@@ -152,6 +152,6 @@ final class PropertySourceSwap {
         + NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName()
         + ". The logger "
         + LiveConfiguration.class.getName()
-        + " has the details at the level DEBUG.";
+        + " logs the details at level DEBUG.";
   }
 }

@@ -38,8 +38,8 @@ final class VarveConfigDataLoader implements ConfigDataLoader<VarveConfigDataRes
       }
       log.warn(
           failure
-              + " The application goes on without these properties, and gets them when Varve is"
-              + " back.");
+              + " The application continues without these properties, and gets them when"
+              + " Varve is available again.");
       return new ConfigData(List.of(ImportedPropertySource.empty(resource)));
     }
   }

@@ -42,7 +42,10 @@ final class VarveConfigDataLocationResolver
     if (properties.url().isEmpty()) {
       throw new ConfigDataLocationNotFoundException(
           location,
-          "Cannot import " + location + " without varve.client.url. Set it beside the import.",
+          "Cannot import "
+              + location
+              + " without varve.client.url. Set that property in the same place as the"
+              + " import.",
           null);
     }
     String prefix = location.getNonPrefixedValue(SCHEME);

@@ -43,7 +43,8 @@ final class ListenerMethod {
             .toList();
     if (parameters.stream().filter(type -> !type.equals(QueueJob.class)).count() > 1) {
       throw new IllegalArgumentException(
-          "The method may take only the value of the job, and a QueueJob.");
+          "The method may have only one parameter for the value of the job, and one of"
+              + " type QueueJob.");
     }
     this.bean = bean;
     this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());

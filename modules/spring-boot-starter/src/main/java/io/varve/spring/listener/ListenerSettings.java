@@ -28,7 +28,7 @@ record ListenerSettings(
   /** Reads an annotation; {@code resolver} replaces placeholders and expressions. */
   static List<ListenerSettings> of(VarveListener listener, UnaryOperator<String> resolver) {
     if (listener.queues().length == 0) {
-      throw new IllegalArgumentException("It names no queue.");
+      throw new IllegalArgumentException("The annotation names no queue.");
     }
     var policy =
         new RedeliveryPolicy(

@@ -100,7 +100,7 @@ public final class VarveListenerRegistry
                   new JobHandler(client, settings, target, observations)));
         } else if (settings.startsAutomatically()) {
           throw new IllegalArgumentException(
-              "It needs one VarveClient bean. Set varve.client.url.");
+              "The listener needs exactly one VarveClient bean. Set varve.client.url.");
         }
       }
     } catch (IllegalArgumentException e) {
