@@ -258,7 +258,7 @@ final class QueueIT {
     try (HeldLock _ = varve.lock("find/lock").acquire()) {
       assertThat(varve.discover("find/", false))
           .isEqualTo(
-              new Discovery(
+              new DiscoveryResult(
                   List.of("find/lock"),
                   List.of("find/data", "find/deep", "find/letters"),
                   List.of("find/data/"),

@@ -5,7 +5,7 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.QueueViews;
-import io.varve.client.Discovery;
+import io.varve.client.DiscoveryResult;
 import io.varve.client.JobInfo;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
@@ -55,9 +55,9 @@ final class QueueCommands {
     private void list(
         CommandContext context,
         List<String> header,
-        Function<Discovery, List<String>> names,
+        Function<DiscoveryResult, List<String>> names,
         Function<String, CommandOutput> row) {
-      Discovery found = context.client().discover(prefix, readsAll);
+      DiscoveryResult found = context.client().discover(prefix, readsAll);
       if (context.printer().table(header, names.apply(found).stream().map(row)) == 0) {
         tell(
             context,
@@ -91,7 +91,7 @@ final class QueueCommands {
     search.list(
         context,
         QueueViews.LOCK_HEADER,
-        Discovery::locks,
+        DiscoveryResult::locks,
         name -> QueueViews.lock(name, client.lock(name).status(), Cli.usersClock().instant()));
   }
 
@@ -103,7 +103,7 @@ final class QueueCommands {
     search.list(
         context,
         QueueViews.QUEUE_HEADER,
-        Discovery::queues,
+        DiscoveryResult::queues,
         name -> QueueViews.queue(name, client.queue(name).status(), Cli.usersClock().instant()));
   }
 

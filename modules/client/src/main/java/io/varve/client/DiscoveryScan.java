@@ -42,7 +42,7 @@ final class DiscoveryScan {
     this.readsAll = readsAll;
   }
 
-  Discovery run(String prefix) {
+  DiscoveryResult run(String prefix) {
     Scan all = Scan.prefix(prefix);
     String start = text(all.prefix(), "");
     String end = text(all.upperBound(), END);
@@ -53,7 +53,7 @@ final class DiscoveryScan {
         throw e;
       }
     }
-    return new Discovery(List.copyOf(locks), List.copyOf(queues), skipped, stoppedAt);
+    return new DiscoveryResult(List.copyOf(locks), List.copyOf(queues), skipped, stoppedAt);
   }
 
   /**

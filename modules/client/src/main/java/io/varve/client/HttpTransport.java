@@ -37,7 +37,7 @@ final class HttpTransport {
   private final ClientRuntime runtime;
   private final NodeSelector nodes;
   private final ConflictQueues conflictQueues;
-  private final LongestTimeout longestTimeout;
+  private final TimeoutLimitCache timeoutLimit;
 
   /** The message that is recorded with each commit, or null. */
   private final @Nullable String message;
@@ -53,7 +53,7 @@ final class HttpTransport {
     this.runtime = runtime;
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
     this.conflictQueues = new ConflictQueues();
-    this.longestTimeout = new LongestTimeout();
+    this.timeoutLimit = new TimeoutLimitCache();
     this.message = null;
   }
 
@@ -72,7 +72,7 @@ final class HttpTransport {
     this.runtime = base.runtime;
     this.nodes = base.nodes;
     this.conflictQueues = base.conflictQueues;
-    this.longestTimeout = base.longestTimeout;
+    this.timeoutLimit = base.timeoutLimit;
     this.message = message;
   }
 
@@ -106,8 +106,8 @@ final class HttpTransport {
     }
   }
 
-  LongestTimeout longestTimeout() {
-    return longestTimeout;
+  TimeoutLimitCache timeoutLimit() {
+    return timeoutLimit;
   }
 
   private void noteRestore(Call call) {

@@ -112,7 +112,7 @@ final class ServerTransaction {
       return options;
     }
     if (timeout.equals(ClientTransactionOptions.LONGEST_TIMEOUT)) {
-      return options.timeout(transport.longestTimeout().get(transport));
+      return options.timeout(transport.timeoutLimit().get(transport));
     }
     long usedNanos = transport.runtime().nanoTime().getAsLong() - createdNanos;
     Duration left = timeout.minusMillis(TimeUnit.NANOSECONDS.toMillis(usedNanos));

@@ -577,7 +577,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @throws VarveException if the caller may not read any key with the prefix, or if the server
    *     cannot be reached
    */
-  public Discovery discover(String prefix, boolean readsAll) {
+  public DiscoveryResult discover(String prefix, boolean readsAll) {
     return new DiscoveryScan(transport, newest, readsAll).run(prefix);
   }
 

@@ -114,8 +114,8 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
 
   /** Formats a value on one line for people. White space in JSON is removed. */
   static String oneLine(VarveValue value) {
-    Document document = Document.of(value);
-    String compact = document == null ? null : document.compact();
+    StructuredValue structured = StructuredValue.of(value);
+    String compact = structured == null ? null : structured.compact();
     return compact == null ? shown(value) : compact;
   }
 
@@ -137,8 +137,8 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
         attributed(json, version.author(), version.message()),
         text,
         () -> {
-          Document now = Document.of(version.written());
-          Document before = Document.of(previous);
+          StructuredValue now = StructuredValue.of(version.written());
+          StructuredValue before = StructuredValue.of(previous);
           return now == null
               ? text
               : row(version, now.summary())
@@ -243,8 +243,8 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
   private static String byStructure(KeyDifference difference, String plain) {
     VarveEntry oldEntry = difference.before();
     VarveEntry newEntry = difference.after();
-    Document before = oldEntry == null ? null : Document.of(oldEntry.value());
-    Document after = newEntry == null ? null : Document.of(newEntry.value());
+    StructuredValue before = oldEntry == null ? null : StructuredValue.of(oldEntry.value());
+    StructuredValue after = newEntry == null ? null : StructuredValue.of(newEntry.value());
     String key = KeyEscaping.writeLine(difference.key().bytes());
     if (before != null && after != null) {
       return "~ " + key + after.changesSince(before);

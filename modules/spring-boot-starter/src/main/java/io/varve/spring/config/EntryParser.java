@@ -29,7 +29,7 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  * ends in {@code .yml}, {@code .yaml} or {@code .properties}. Every other entry becomes a single
  * property.
  */
-record EntryParser(String prefix, Activation activation) {
+record EntryParser(String prefix, ActivationContext activation) {
   /**
    * The key under which Spring Cloud Consul keeps a document. The name of this key does not reveal
    * the format of the document.
@@ -97,7 +97,7 @@ record EntryParser(String prefix, Activation activation) {
         if (activation.includes(document)) {
           Map<String, Object> properties =
               new LinkedHashMap<>(((MapPropertySource) document).getSource());
-          properties.keySet().removeIf(name -> name.startsWith(Activation.PREFIX));
+          properties.keySet().removeIf(name -> name.startsWith(ActivationContext.PREFIX));
           active.add(new OriginTrackedMapPropertySource(document.getName(), properties, true));
         }
       }

@@ -25,9 +25,9 @@ final class PropertiesRebinder {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);
 
   private final ConfigurableApplicationContext context;
-  private final TrialBinder binder;
+  private final PropertiesBinder binder;
 
-  PropertiesRebinder(ConfigurableApplicationContext context, TrialBinder binder) {
+  PropertiesRebinder(ConfigurableApplicationContext context, PropertiesBinder binder) {
     this.context = context;
     this.binder = binder;
   }

@@ -23,14 +23,14 @@ final class PropertySourceSwap {
 
   private final ConfigurableApplicationContext context;
   private final BeanRefresher refresher;
-  private final TrialBinder trial;
+  private final PropertiesBinder binder;
   private final PropertiesRebinder rebinder;
 
   PropertySourceSwap(ConfigurableApplicationContext context, BeanRefresher refresher) {
     this.context = context;
     this.refresher = refresher;
-    this.trial = new TrialBinder(context);
-    this.rebinder = new PropertiesRebinder(context, trial);
+    this.binder = new PropertiesBinder(context);
+    this.rebinder = new PropertiesRebinder(context, binder);
   }
 
   /**
@@ -54,10 +54,10 @@ final class PropertySourceSwap {
     List<String> scoped = refresher.scopedBeans().stream().filter(this::tryCreate).toList();
     List<ConfigurationPropertiesBean> affected = affectedBy(change);
     for (ConfigurationPropertiesBean bean : affected) {
-      trial.check(bean, change);
+      binder.check(bean, change);
     }
     for (String name : scoped) {
-      trial.checkValues(name, change);
+      binder.checkValues(name, change);
     }
     Runnable setLogLevels = checkLogLevels(change);
     PropertySource<?> previous = Objects.requireNonNull(sources.get(next.getName()));

@@ -34,7 +34,7 @@ public final class VarveConfigAutoConfiguration {
       ObjectProvider<BeanRefresher> cloud,
       VarveConfigProperties properties) {
     return new LiveConfiguration(
-        context, cloud.getIfAvailable(BootBeanRefresher::new), properties.watch());
+        context, cloud.getIfAvailable(LockOnlyRefresher::new), properties.watch());
   }
 
   static final class OnImport implements Condition {

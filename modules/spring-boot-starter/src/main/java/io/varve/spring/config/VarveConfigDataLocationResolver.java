@@ -52,7 +52,7 @@ final class VarveConfigDataLocationResolver
     return List.of(
         new VarveConfigDataResource(
             prefix.endsWith("/") ? prefix : prefix + "/",
-            Activation.of(profiles.getAccepted(), binder),
+            ActivationContext.of(profiles.getAccepted(), binder),
             location.isOptional(),
             properties,
             name -> bundle(binder, name)));

@@ -16,7 +16,7 @@ import org.springframework.boot.ssl.SslBundle;
  */
 final class VarveConfigDataResource extends ConfigDataResource {
   private final String prefix;
-  private final Activation activation;
+  private final ActivationContext activation;
   private final boolean isOptional;
   private final VarveClientProperties connection;
   private final Function<String, SslBundle> bundles;
@@ -24,7 +24,7 @@ final class VarveConfigDataResource extends ConfigDataResource {
   /** Creates the resource. {@code prefix} must end with a slash. */
   VarveConfigDataResource(
       String prefix,
-      Activation activation,
+      ActivationContext activation,
       boolean isOptional,
       VarveClientProperties connection,
       Function<String, SslBundle> bundles) {
@@ -52,7 +52,7 @@ final class VarveConfigDataResource extends ConfigDataResource {
         .toList();
   }
 
-  Activation activation() {
+  ActivationContext activation() {
     return activation;
   }
 

@@ -7,7 +7,7 @@ import java.util.Set;
  * The refresher for an application without Spring Cloud. It only keeps refreshes from overlapping,
  * because such an application has no refresh scope and no refresh events.
  */
-final class BootBeanRefresher implements BeanRefresher {
+final class LockOnlyRefresher implements BeanRefresher {
 
   @Override
   public synchronized void exclusively(Runnable work) {

@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param json the parsed value, or null if the value is not JSON
  */
-record Document(List<String> lines, @Nullable JsonNode json) {
+record StructuredValue(List<String> lines, @Nullable JsonNode json) {
   /** Two lists are aligned only if the product of their lengths is at most this. */
   private static final long MAX_COMPARISONS = 4_000_000;
 
@@ -39,14 +39,14 @@ record Document(List<String> lines, @Nullable JsonNode json) {
    * Parses a value. Returns null if the value is missing, is binary, or is a single line that is
    * not JSON.
    */
-  static @Nullable Document of(@Nullable VarveValue value) {
+  static @Nullable StructuredValue of(@Nullable VarveValue value) {
     String text = value == null ? "" : KeyEscaping.write(value.bytes());
     if (text.chars().anyMatch(c -> Character.isISOControl(c) && "\n\r\t".indexOf(c) < 0)) {
       return null;
     }
     JsonNode json = parse(text.strip());
     List<String> lines = text.lines().toList();
-    return json != null || lines.size() > 1 ? new Document(lines, json) : null;
+    return json != null || lines.size() > 1 ? new StructuredValue(lines, json) : null;
   }
 
   private static @Nullable JsonNode parse(String text) {
@@ -95,7 +95,7 @@ record Document(List<String> lines, @Nullable JsonNode json) {
   }
 
   /** Returns what has changed since {@code before}, in the form of {@link #whole}. */
-  String changesSince(Document before) {
+  String changesSince(StructuredValue before) {
     List<String> changes = new ArrayList<>();
     if (json != null && before.json != null) {
       compare("", before.json, json, changes);

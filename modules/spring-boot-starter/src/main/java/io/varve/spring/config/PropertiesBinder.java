@@ -48,7 +48,7 @@ import org.springframework.validation.annotation.Validated;
  * bind to throwaway objects, so that an invalid value is found before any part of the application
  * sees the value. {@link PropertiesRebinder} also uses this class to bind the real beans.
  */
-final class TrialBinder {
+final class PropertiesBinder {
   /**
    * The name of the validator bean that Spring Boot creates if Jakarta Validation is on the class
    * path.
@@ -58,7 +58,7 @@ final class TrialBinder {
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory beans;
 
-  TrialBinder(ConfigurableApplicationContext context) {
+  PropertiesBinder(ConfigurableApplicationContext context) {
     this.context = context;
     this.beans = context.getBeanFactory();
   }

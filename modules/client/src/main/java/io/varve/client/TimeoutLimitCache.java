@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Caches the longest transaction timeout that the server allows. Thread-safe. */
-final class LongestTimeout {
+final class TimeoutLimitCache {
   /** How long the cached value is used, because a server can restart with a different limit. */
   private static final Duration KEEP = Duration.ofSeconds(10);
 

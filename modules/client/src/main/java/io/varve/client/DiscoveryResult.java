@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param stoppedAt the key at which the search stopped because it reached its limit, or null if the
  *     search did not reach the limit
  */
-public record Discovery(
+public record DiscoveryResult(
     List<String> locks, List<String> queues, List<String> skipped, @Nullable VarveKey stoppedAt) {
-  public Discovery {
+  public DiscoveryResult {
     locks = List.copyOf(locks);
     queues = List.copyOf(queues);
     skipped = List.copyOf(skipped);

@@ -16,10 +16,10 @@ import org.springframework.core.env.StandardEnvironment;
  *
  * @param profiles the active profiles; a later profile overrides an earlier profile
  */
-record Activation(List<String> profiles, CloudPlatform platform) {
+record ActivationContext(List<String> profiles, CloudPlatform platform) {
   static final String PREFIX = "spring.config.activate.";
 
-  static Activation of(List<String> profiles, Binder settings) {
+  static ActivationContext of(List<String> profiles, Binder settings) {
     CloudPlatform platform =
         Stream.of(CloudPlatform.values())
             .filter(each -> each.isEnforced(settings))
@@ -28,7 +28,7 @@ record Activation(List<String> profiles, CloudPlatform platform) {
                 () ->
                     Objects.requireNonNullElse(
                         CloudPlatform.getActive(new StandardEnvironment()), CloudPlatform.NONE));
-    return new Activation(List.copyOf(profiles), platform);
+    return new ActivationContext(List.copyOf(profiles), platform);
   }
 
   boolean includes(PropertySource<?> document) {
