@@ -55,6 +55,7 @@
     <lit-html.version>3.3.2</lit-html.version>
     <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.8.1</rocksdb.version>

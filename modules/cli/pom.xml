@@ -26,6 +26,11 @@
       <version>${picocli.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <version>${java-diff-utils.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-test-support</artifactId>
       <version>${project.version}</version>

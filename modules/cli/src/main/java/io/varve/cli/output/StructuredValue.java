@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -20,9 +19,6 @@ import tools.jackson.databind.json.JsonMapper;
  * @param json the parsed value, or null if the value is not JSON
  */
 record StructuredValue(List<String> lines, @Nullable JsonNode json) {
-  /** Two lists are aligned only if the product of their lengths is at most this. */
-  private static final long MAX_COMPARISONS = 4_000_000;
-
   /**
    * Holds the JSON mapper. This class is loaded only for a value that looks like JSON, because a
    * command should start quickly.
@@ -100,7 +96,7 @@ record StructuredValue(List<String> lines, @Nullable JsonNode json) {
     if (json != null && before.json != null) {
       compare("", before.json, json, changes);
     } else {
-      align(
+      ListDiff.compare(
           before.lines,
           lines,
           i -> changes.add("- " + (i + 1) + ": " + before.lines.get(i)),
@@ -121,7 +117,7 @@ record StructuredValue(List<String> lines, @Nullable JsonNode json) {
         compare(path + '[' + i + ']', before.get(i), after.get(i), out);
       }
     } else if (before.isArray() && after.isArray()) {
-      align(
+      ListDiff.compare(
           before.valueStream().toList(),
           after.valueStream().toList(),
           i -> addLeaves('-', path + '[' + i + ']', before.get(i), out),
@@ -140,52 +136,6 @@ record StructuredValue(List<String> lines, @Nullable JsonNode json) {
     return name.matches("[\\p{L}\\p{N}_$@-]+")
         ? (path.isEmpty() ? name : path + '.' + name)
         : path + '[' + Parser.MAPPER.writeValueAsString(name) + ']';
-  }
-
-  /** Reports the indexes of the elements outside a longest common subsequence, in order. */
-  private static <T> void align(
-      List<T> before, List<T> after, IntConsumer removed, IntConsumer added) {
-    int start = 0;
-    int rows = before.size();
-    int columns = after.size();
-    while (start < Math.min(rows, columns) && before.get(start).equals(after.get(start))) {
-      start++;
-    }
-    while (start < Math.min(rows, columns) && before.get(rows - 1).equals(after.get(columns - 1))) {
-      rows--;
-      columns--;
-    }
-    int[][] common = {};
-    if ((long) (rows - start) * (columns - start) <= MAX_COMPARISONS) {
-      common = commonLengths(before.subList(start, rows), after.subList(start, columns));
-    }
-    for (int i = start, j = start; i < rows || j < columns; ) {
-      if (i < rows && j < columns && before.get(i).equals(after.get(j))) {
-        i++;
-        j++;
-      } else if (j == columns
-          || (i < rows
-              && (common.length == 0
-                  || common[i - start + 1][j - start] >= common[i - start][j - start + 1]))) {
-        removed.accept(i++);
-      } else {
-        added.accept(j++);
-      }
-    }
-  }
-
-  /** Returns the length of the longest common subsequence for each pair of suffixes. */
-  private static <T> int[][] commonLengths(List<T> before, List<T> after) {
-    int[][] lengths = new int[before.size() + 1][after.size() + 1];
-    for (int i = before.size() - 1; i >= 0; i--) {
-      for (int j = after.size() - 1; j >= 0; j--) {
-        lengths[i][j] =
-            before.get(i).equals(after.get(j))
-                ? lengths[i + 1][j + 1] + 1
-                : Math.max(lengths[i + 1][j], lengths[i][j + 1]);
-      }
-    }
-    return lengths;
   }
 
   private static String indented(List<String> lines) {
