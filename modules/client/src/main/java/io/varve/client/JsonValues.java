@@ -75,7 +75,7 @@ final class JsonValues {
             + type.getName()
             + " ("
             + why
-            + "). Read it without a type.";
+            + "). Correct the value, or read it as another type.";
     return new VarveException(
         Problem.of(0, Problem.JSON_MISMATCH, detail, false), FailureKind.REFUSED, null);
   }

@@ -83,12 +83,11 @@ final class ListenerMethod {
       return type instanceof Class<?> plain
           ? client.fromJson(value, plain)
           : readGeneric(client, value, type);
-    } catch (VarveException | IllegalStateException | JacksonException e) {
+    } catch (VarveException mismatch) {
+      throw new RejectJobException(mismatch.problem().detail());
+    } catch (IllegalStateException | JacksonException e) {
       // Jackson's message is left out, because it may quote the value.
-      throw new RejectJobException(
-          e instanceof VarveException mismatch
-              ? mismatch.problem().detail().replace(" Read it without a type.", "")
-              : "The value cannot be read as a " + type.getTypeName() + '.');
+      throw new RejectJobException("The value cannot be read as a " + type.getTypeName() + '.');
     }
   }
 
