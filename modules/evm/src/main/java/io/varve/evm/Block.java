@@ -13,11 +13,12 @@ import java.util.List;
 /**
  * A block of a chain.
  *
- * @param revision the revision of its commit; 0 if it is not stored
- * @param baseRevision the revision whose state its transactions began with
- * @param sizeBytes the length of its encoding in Ethereum
- * @param transactions their hashes, in order
- * @param hasSystemCalls whether it began with those of its fork; blocks of Varve 0.2.0 did not
+ * @param revision the revision of the block's commit; 0 if the block is not stored
+ * @param baseRevision the revision of the state on which the block's transactions started
+ * @param sizeBytes the length of the block in Ethereum's encoding
+ * @param transactions the hashes of the block's transactions, in order
+ * @param hasSystemCalls whether the block began with the system calls of its fork, which blocks of
+ *     Varve 0.2.0 did not
  */
 public record Block(
     BlockHeader header,
@@ -40,12 +41,12 @@ public record Block(
     return header.number();
   }
 
-  /** Returns the encoding of a block in Ethereum, given that of its header. */
+  /** Returns Ethereum's encoding of a block, given the encoding of its header. */
   public static byte[] rlp(byte[] header, List<Receipt> receipts) {
     return Rlp.list(header, Rlp.list(receipts, Block::asInBody), Rlp.list(), Rlp.list());
   }
 
-  /** Returns the row of a block. It lacks the revision, which the commit gives it. */
+  /** Returns the row of a block. The row omits the revision, which is assigned at the commit. */
   static byte[] encode(Fork fork, byte[] header, long baseRevision, List<Receipt> receipts) {
     return Rlp.list(
         fork.encoded(),

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One commit of a chain: at most one block, and changes of the mempool. It does not read its own
- * writes. Not thread-safe.
+ * Builds one commit of a chain, which contains at most one block and any changes to the mempool.
+ * The builder does not read its own writes. Not thread-safe.
  */
 final class BlockBuilder {
   private static final Logger log = LoggerFactory.getLogger(BlockBuilder.class);
@@ -40,22 +40,24 @@ final class BlockBuilder {
   private final long nowMs;
   private final ChainWriteBatch writes = new ChainWriteBatch();
 
-  /** What to report once the commit is ordered. */
+  /** The events to report to the listener after the commit is ordered. */
   private final List<Consumer<ChainListener>> events = new ArrayList<>();
 
   private long timestamp;
 
-  /** Whether the timestamp was chosen, so that the time of the chain runs on from it. */
+  /**
+   * Whether a caller chose the timestamp. If so, the chain's clock continues from that timestamp.
+   */
   private boolean isTimestampChosen;
 
   private List<SignedTransaction> chosen = List.of();
 
-  /** What follows once a transaction is accepted. */
+  /** The work that remains after a transaction is accepted. */
   enum Next {
     NOTHING,
-    /** Its sender has a transaction in the mempool that is to be mined now. */
+    /** The sender has another transaction in the mempool that must be mined now. */
     MINE,
-    /** Its sender has a transaction in the mempool that the next interval can mine. */
+    /** The sender has a transaction in the mempool that can be mined at the next interval. */
     AWAIT_INTERVAL
   }
 
@@ -89,7 +91,7 @@ final class BlockBuilder {
     return writes;
   }
 
-  /** Orders the commit, and returns the wait for its durability. */
+  /** Orders the commit, and returns a task that waits until the commit is durable. */
   Runnable commit(ChainListener listener) {
     Runnable durable = update.commit(writes.toWriteSet(), Sequencer.LABEL);
     events.forEach(event -> event.accept(listener));
@@ -115,8 +117,8 @@ final class BlockBuilder {
   }
 
   /**
-   * Puts a transaction into a block or the mempool, unless it is in one of them. Throws REFUSED and
-   * MEMPOOL_FULL.
+   * Puts a transaction into a block or into the mempool, unless the transaction is already in a
+   * block or in the mempool. Throws REFUSED and MEMPOOL_FULL.
    */
   Next accept(SignedTransaction signed) {
     Account account = chain.account(signed.sender());
@@ -155,7 +157,7 @@ final class BlockBuilder {
     }
   }
 
-  /** Builds a block of the next transaction of {@code sender}, if it waits and automine is on. */
+  /** Builds a block with the next waiting transaction of {@code sender}, if automine is on. */
   Next mineNextOf(Address sender) {
     Mempool.PendingTransaction next = mempool.find(sender, chain.account(sender).nonce());
     if (next == null || !chain.miningMode().automine()) {
@@ -165,7 +167,9 @@ final class BlockBuilder {
     return mempool.find(sender, next.nonce() + 1) == null ? Next.NOTHING : Next.MINE;
   }
 
-  /** Builds a block of up to {@code limit} waiting transactions; returns whether it is full. */
+  /**
+   * Builds a block of up to {@code limit} waiting transactions. Returns whether the block is full.
+   */
   boolean minePending(int limit, boolean evenIfEmpty) {
     chosen = mempool.runnable(chain, Math.min(limit, ChainKeys.MAX_TRANSACTIONS));
     return mine(chosen, evenIfEmpty, this::leaveMempool) < chosen.size() || chosen.size() == limit;
@@ -176,7 +180,10 @@ final class BlockBuilder {
     return chosen;
   }
 
-  /** Removes a transaction whose block fits in no commit, and returns whether it still waited. */
+  /**
+   * Removes a transaction whose block is too large for a commit. Returns whether the transaction
+   * was still in the mempool.
+   */
   boolean dropOversized(SignedTransaction signed) {
     boolean waits = chain.pending(signed.hash()) != null;
     if (waits) {
@@ -189,7 +196,7 @@ final class BlockBuilder {
     if (!(execution instanceof ExecutionResult.Invalid invalid)) {
       mempool.remove(signed, writes);
     } else if (invalid.reason()
-        != ExecutionResult.Reason.NONCE_TOO_HIGH) { // else it waits behind a new gap
+        != ExecutionResult.Reason.NONCE_TOO_HIGH) { // otherwise it waits behind a new nonce gap
       drop(signed, invalid.reason().name());
     }
   }
@@ -201,7 +208,7 @@ final class BlockBuilder {
     return expired.size();
   }
 
-  /** Removes transactions on request, and returns whether there were any. */
+  /** Removes the matching transactions from the mempool, and returns whether any matched. */
   boolean drop(Predicate<SignedTransaction> which) {
     List<SignedTransaction> dropped = mempool.all().stream().filter(which).toList();
     dropped.forEach(signed -> mempool.remove(signed, writes));
@@ -219,8 +226,8 @@ final class BlockBuilder {
   }
 
   /**
-   * Writes a block of the valid transactions that fit. Passes each that was executed to {@code
-   * executed}, and returns their number.
+   * Writes a block with the valid transactions that fit in it. Passes each executed transaction to
+   * {@code executed}, and returns the number of executed transactions.
    */
   private int mine(
       List<SignedTransaction> transactions,
@@ -267,13 +274,16 @@ final class BlockBuilder {
     return timestamp;
   }
 
-  /** Chooses the time of the block of this commit. The time of the chain runs on from there. */
+  /** Sets the timestamp of this commit's block. The chain's clock continues from that timestamp. */
   void setTimestamp(long seconds) {
     timestamp = seconds;
     isTimestampChosen = true;
   }
 
-  /** Makes {@code head} the head without a block, and lets the time run on from {@code seconds}. */
+  /**
+   * Sets the head without building a block, and lets the chain's clock continue from {@code
+   * seconds}.
+   */
   void setClock(ChainHead head, long seconds) {
     var changed =
         new ChainHead(head.number(), head.hash(), head.timestamp(), seconds - chain.clockSeconds());

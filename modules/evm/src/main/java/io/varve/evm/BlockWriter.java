@@ -53,8 +53,8 @@ final class BlockWriter {
   }
 
   /**
-   * Writes the state and the block, and makes it the head, with this {@link
-   * ChainHead#offsetSeconds}.
+   * Writes the state and the block, and makes the block the head of the chain, with the given
+   * {@link ChainHead#offsetSeconds}.
    */
   BlockHeader seal(FlatStateLayout layout, StateChanges changes, long offsetSeconds) {
     Invariant.check(body.gasLeft() >= 0, "the gas of a block is within its limit");
@@ -70,7 +70,9 @@ final class BlockWriter {
     return header;
   }
 
-  /** Writes changes of the state, and returns its new root; zero on a chain without roots. */
+  /**
+   * Writes state changes, and returns the new state root, or zero on a chain without state roots.
+   */
   Word writeState(FlatStateLayout layout, StateChanges changes) {
     Map<Word, Data> newCodes = new HashMap<>(changes.codes());
     newCodes

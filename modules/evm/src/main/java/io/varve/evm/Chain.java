@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A chain in a store: accepts transactions, builds blocks, and reads them. Thread-safe. Its methods
- * throw {@link ChainException} if the chain refuses, and {@link StoreException} if the store does.
+ * An Ethereum chain in a store. It accepts transactions, builds blocks, and reads blocks.
+ * Thread-safe. Its methods throw {@link ChainException} if the chain refuses a request, and {@link
+ * StoreException} if the store refuses a request.
  */
 public final class Chain implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Chain.class);
@@ -33,14 +34,14 @@ public final class Chain implements AutoCloseable {
   private final DevControls dev;
   private final Miner miner;
 
-  /** The stats that were last read, for times when the store is closed. */
+  /** The statistics that were read last, which are reported while the store is closed. */
   private volatile Stats stats = new Stats(0, Mempool.Size.EMPTY);
 
   private record Stats(long head, Mempool.Size mempool) {}
 
   /**
-   * Creates a chain. {@code store} is asked at each use, since the store may be reopened or
-   * replaced.
+   * Creates a chain. The supplier {@code store} is called at each use, because the store may be
+   * reopened or replaced.
    */
   public Chain(
       ChainSettings settings,
@@ -56,8 +57,8 @@ public final class Chain implements AutoCloseable {
   }
 
   /**
-   * Starts the miner. Writes the first block if it is missing, now or once the store takes writes.
-   * Throws UNSUPPORTED if the stored chain does not fit the settings.
+   * Starts the miner. If block 0 is missing, writes it now, or as soon as the store accepts writes.
+   * Throws UNSUPPORTED if the stored chain does not match the settings.
    */
   public void start() {
     if (settings.fork().isAtLeast(Fork.CANCUN) && !Bls12381.isAvailable()) {
@@ -80,11 +81,12 @@ public final class Chain implements AutoCloseable {
   }
 
   /**
-   * Executes a transaction in a block of its own, or puts it into the mempool. One that is known
-   * already is accepted again, and runs once. Throws REFUSED and MEMPOOL_FULL.
+   * Executes a transaction in a block of its own, or puts the transaction into the mempool. A
+   * transaction that is already known is accepted again, but runs only once. Throws REFUSED and
+   * MEMPOOL_FULL.
    *
-   * @return a wait that ends when the transaction is as durable as any commit; it must end before
-   *     the response is sent
+   * @return a task that waits until the transaction is as durable as any other commit; the caller
+   *     must run it before sending the response
    */
   public Runnable submit(SignedTransaction signed) {
     Sequencer.Ordered<BlockBuilder.Next> accepted = accept(signed);
@@ -109,7 +111,10 @@ public final class Chain implements AutoCloseable {
     }
   }
 
-  /** Runs the transactions that waited for the accepted one, and returns the wait for all. */
+  /**
+   * Mines the sender's transactions that were waiting for the accepted transaction. Returns a task
+   * that waits until all of these transactions are durable.
+   */
   private Runnable mineSuccessors(Address sender, Sequencer.Ordered<BlockBuilder.Next> accepted) {
     List<Runnable> waits = new ArrayList<>(List.of(accepted.durable()));
     try {
@@ -139,14 +144,14 @@ public final class Chain implements AutoCloseable {
   }
 
   /**
-   * Waits until the store has a commit after {@link ChainView#revision}, of this chain or of other
-   * keys, but at most for {@code limit}. Returns whether it has one.
+   * Waits up to {@code limit} until the store has a commit after {@link ChainView#revision}. The
+   * commit may belong to this chain or to other keys. Returns whether there is such a commit.
    */
   public boolean awaitCommitAfter(long revision, Duration limit) {
     return store.get().awaitCommitAfter(new Revision(revision), limit);
   }
 
-  /** Returns the controls of a dev chain. Throws UNSUPPORTED on any other. */
+  /** Returns the controls of a dev chain. Throws UNSUPPORTED if this is not a dev chain. */
   public DevControls dev() {
     requireDev();
     return dev;
@@ -169,7 +174,7 @@ public final class Chain implements AutoCloseable {
     return stats().mempool().count();
   }
 
-  /** Returns the encoded bytes of the waiting transactions. Never throws. */
+  /** Returns the encoded size of the waiting transactions, in bytes. Never throws. */
   public long mempoolBytes() {
     return stats().mempool().bytes();
   }
@@ -194,7 +199,7 @@ public final class Chain implements AutoCloseable {
     miner.mine(read(ChainView::miningMode));
   }
 
-  /** Finishes the block under way. Waiting transactions stay in the store. */
+  /** Stops the miner after the block in progress. Waiting transactions stay in the store. */
   @Override
   public void close() {
     miner.close();

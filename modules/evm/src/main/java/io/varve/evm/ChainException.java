@@ -3,7 +3,10 @@ package io.varve.evm;
 import com.google.errorprone.annotations.FormatMethod;
 import java.util.Locale;
 
-/** A request that a chain refuses. It has changed nothing. The message is for the client. */
+/**
+ * Reports that a chain has refused a request without changing anything. The message is meant for
+ * the client.
+ */
 public final class ChainException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -15,7 +18,7 @@ public final class ChainException extends RuntimeException {
     UNKNOWN_BLOCK,
     /** The block exists, but its state was pruned. */
     MISSING_STATE,
-    /** The request exceeds a bound of time or size. */
+    /** The request exceeds a limit on time or size. */
     LIMIT,
     /** The mempool has no room now, but may have later. */
     MEMPOOL_FULL,

@@ -8,8 +8,9 @@ import io.varve.evm.model.Word;
 import java.util.Iterator;
 
 /**
- * The newest block, as far as the next one needs it. Its row also has the settings that must not
- * change. Every read checks them, since a restore can replace the chain at any time.
+ * The fields of the newest block that are needed to build the next block. The row of the head also
+ * stores the settings that must not change. Every read checks these settings, because a restore can
+ * replace the chain at any time.
  *
  * @param timestamp seconds since 1970
  * @param offsetSeconds how far the time of a dev chain is ahead of the clock
@@ -18,7 +19,7 @@ record ChainHead(long number, Word hash, long timestamp, long offsetSeconds) {
   /** The parent of the first block. */
   static final ChainHead NONE = new ChainHead(-1, Word.ZERO, 0, 0);
 
-  /** The version of the keys and values of a chain. */
+  /** The format version of the keys and values of a chain. */
   private static final int FORMAT = 1;
 
   byte[] encoded(ChainSettings settings) {
@@ -34,7 +35,7 @@ record ChainHead(long number, Word hash, long timestamp, long offsetSeconds) {
         Rlp.number(offsetSeconds));
   }
 
-  /** Reads a head. Throws UNSUPPORTED if its chain does not fit {@code settings}. */
+  /** Reads a head. Throws UNSUPPORTED if the stored chain does not match {@code settings}. */
   static ChainHead decode(Rlp item, ChainSettings settings) {
     Iterator<Rlp> fields = item.items().iterator();
     long format = fields.next().asLong();

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * d i [address]      impersonation       d s id            snapshot
  * </pre>
  *
- * <p>Slots and numbers are a length byte and their bytes without leading zeros. That sorts by
- * value, and avoids most zeros, which take two bytes each in the store's files.
+ * <p>A slot or a number is encoded as a length byte followed by its bytes without leading zeros.
+ * This encoding sorts by value, and avoids most zero bytes, which take two bytes each in the
+ * store's files.
  */
 record ChainKeys(Key prefix) {
   /** The bits of a position that hold the index of a transaction in its block. */
@@ -104,7 +105,7 @@ record ChainKeys(Key prefix) {
     return key('o');
   }
 
-  /** The prefix of the keys of a dev chain that do not go back with a snapshot. */
+  /** Returns the prefix of the dev chain's keys that a revert to a snapshot leaves unchanged. */
   Key controls() {
     return key('d');
   }
@@ -113,7 +114,7 @@ record ChainKeys(Key prefix) {
     return key('d', (byte) 'm');
   }
 
-  /** Null stands for all accounts. */
+  /** Returns the key that marks an account as impersonated. Null stands for all accounts. */
   Key impersonated(@Nullable Address account) {
     return join(controls(), 'i', account == null ? new byte[0] : account.toBytes());
   }
@@ -130,7 +131,7 @@ record ChainKeys(Key prefix) {
     return key('l', term);
   }
 
-  /** Returns a key without the prefix of the chain, as values refer to it. */
+  /** Returns a key without the chain's prefix, which is the form in which values refer to keys. */
   byte[] relative(Key key) {
     return Arrays.copyOfRange(key.array(), prefix.length(), key.length());
   }

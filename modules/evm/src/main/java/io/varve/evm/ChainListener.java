@@ -9,8 +9,9 @@ public interface ChainListener {
   /**
    * Reports a block whose commit was ordered.
    *
-   * @param failed the transactions that reverted or halted
-   * @param reexecuted the transactions that ran again, since an earlier one changed what they read
+   * @param failed the number of transactions that reverted or halted
+   * @param reexecuted the number of transactions that ran again because an earlier transaction
+   *     changed data that they had read
    */
   default void blockCommitted(
       BlockHeader header, int transactions, int failed, int reexecuted, long executionNanos) {}

@@ -10,11 +10,11 @@ import java.util.Map;
 
 /**
  * The settings of a chain. {@code chainId}, {@code dev} and {@code stateRoot} are fixed by its
- * first block, and {@code fork} can only move forward.
+ * first block, and {@code fork} can only change to a later fork.
  *
- * @param prefix the prefix of all its keys
- * @param dev whether it has the {@link DevAccounts} and the {@link DevControls}
- * @param stateRoot whether it keeps a trie, for state roots and proofs
+ * @param prefix the prefix of all keys of the chain
+ * @param dev whether the chain has the {@link DevAccounts} and the {@link DevControls}
+ * @param stateRoot whether the chain keeps a trie, which state roots and proofs require
  * @param genesis the accounts of the first block
  */
 public record ChainSettings(
@@ -28,10 +28,10 @@ public record ChainSettings(
     Blocks blocks,
     Pool mempool,
     Calls calls) {
-  /** The most gas of a block or a call. Gas bounds the memory of a contract. */
+  /** The maximum gas of a block or a call. Limiting gas also limits the memory of a contract. */
   public static final long MAX_GAS = 1_000_000_000;
 
-  /** The longest code that an account can be given without a transaction. */
+  /** The maximum size of the code that can be assigned to an account without a transaction. */
   public static final int MAX_GIVEN_CODE_BYTES = 256 << 10;
 
   /** Returns the default settings of a dev chain. */
@@ -52,8 +52,8 @@ public record ChainSettings(
   /**
    * The settings of blocks.
    *
-   * @param interval the time between blocks; zero for a block for each transaction
-   * @param baseFee wei for a unit of gas; it does not follow demand
+   * @param interval the time between blocks, or zero to build a block for each transaction
+   * @param baseFee the base fee in wei per gas, which does not change with demand
    * @param coinbase the account that gets the tips
    * @param threads how many threads execute a block
    */
@@ -75,9 +75,9 @@ public record ChainSettings(
   }
 
   /**
-   * The bounds of the mempool.
+   * The limits of the mempool.
    *
-   * @param expiry how long a transaction waits for one with a lower nonce that is missing
+   * @param expiry how long a transaction may wait for a missing transaction with a lower nonce
    */
   public record Pool(
       int maxCount, long maxBytes, int maxPerAccount, int maxTransactionBytes, Duration expiry) {
@@ -86,9 +86,9 @@ public record ChainSettings(
   }
 
   /**
-   * The bounds of reads.
+   * The limits of reads.
    *
-   * @param timeout the longest time of a call, an estimate, a trace or a search for logs
+   * @param timeout the maximum duration of a call, an estimate, a trace or a search for logs
    */
   public record Calls(long gasCap, Duration timeout, int maxLogs, long maxLogBytes) {
     public static final Calls DEFAULTS =

@@ -32,7 +32,7 @@ record ChainStorage(ChainKeys keys, ReadView view) {
     return !first(KeyRange.prefix(prefix), 1).isEmpty();
   }
 
-  /** Returns the first {@code limit} entries of a range; fewer only if it has no more. */
+  /** Returns the first {@code limit} entries of a range, or all entries if the range has fewer. */
   List<Entry> first(KeyRange range, int limit) {
     List<Entry> entries = new ArrayList<>();
     for (KeyRange rest = range; rest != null && entries.size() < limit; ) {
@@ -44,7 +44,10 @@ record ChainStorage(ChainKeys keys, ReadView view) {
     return entries;
   }
 
-  /** Returns a row that another row refers to. Throws if it is missing, as after a direct write. */
+  /**
+   * Returns {@code row}, which another row refers to. Throws if the row is missing, which can
+   * happen after a direct write.
+   */
   static <T> T required(@Nullable T row) {
     return Objects.requireNonNull(
         row,

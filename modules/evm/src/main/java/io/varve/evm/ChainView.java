@@ -45,10 +45,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A chain at one revision of the store. Valid only within {@link Chain#read}. Blocks, receipts and
- * logs are never pruned; the state of a past block lasts as long as the store keeps its revision.
+ * logs are never pruned; the state after a past block is readable as long as the store retains the
+ * block's revision.
  */
 public final class ChainView {
-  /** What a log counts toward the bound of a search, beside its data. */
+  /** The bytes that each log counts toward the size limit of a search, in addition to its data. */
   private static final int LOG_OVERHEAD_BYTES = 256;
 
   private final Shared shared;
@@ -58,13 +59,13 @@ public final class ChainView {
   private final ChainStorage storage;
   private final ChainHead head;
 
-  /** Read once, so that all times of a view agree. */
+  /** The clock's time, which is read once so that all times of a view are consistent. */
   private final long clockSeconds;
 
   /** Read on first use. */
   private @Nullable NextBlockSettings nextBlockSettings;
 
-  /** What all views of a chain have in common. */
+  /** The objects that all views of a chain share. */
   record Shared(
       ChainSettings settings,
       FlatStateLayout layout,
@@ -97,8 +98,8 @@ public final class ChainView {
   }
 
   /**
-   * Returns the first block that has a property, by binary search; the newest if none has it. All
-   * blocks after that one must have it too.
+   * Finds the first block that satisfies {@code property} by binary search, or returns the newest
+   * block if no block does. Every block after a matching block must match too.
    */
   public Block firstBlock(Predicate<Block> property) {
     long low = 0;
@@ -154,14 +155,14 @@ public final class ChainView {
     return locate(hash, keys.mempool(), item -> Mempool.PendingTransaction.decode(item).signed());
   }
 
-  /** Returns the transactions in the mempool, those of each sender together and by nonce. */
+  /** Returns the transactions in the mempool, grouped by sender and ordered by nonce. */
   public List<SignedTransaction> pending() {
     return mempool().all();
   }
 
   /**
-   * Returns the hashes of the transactions that were in the mempool at an earlier revision; none if
-   * that is pruned.
+   * Returns the hashes of the transactions that were in the mempool at an earlier revision, or an
+   * empty set if that revision is pruned.
    */
   public Set<Word> pendingAt(long revision) {
     try {
@@ -206,7 +207,10 @@ public final class ChainView {
     return nonce;
   }
 
-  /** Returns the logs that match, in order. Throws LIMIT if they are too many, or take too long. */
+  /**
+   * Returns the matching logs in order. Throws LIMIT if there are too many logs, or if the search
+   * takes too long.
+   */
   public List<MinedLog> logs(LogFilter filter) {
     long last = Math.min(filter.toBlock(), head.number());
     LogSearch search =
@@ -257,7 +261,9 @@ public final class ChainView {
     }
   }
 
-  /** Runs {@code work} on the state after a block. Throws MISSING_STATE if that was pruned. */
+  /**
+   * Runs {@code work} on the state after a block. Throws MISSING_STATE if that state was pruned.
+   */
   public <T extends @Nullable Object> T state(Block block, Function<HistoricalState, T> work) {
     BlockHeader header = block.header();
     return after(
@@ -267,7 +273,7 @@ public final class ChainView {
                 new HistoricalState(past, past.accounts(), header, context(header), deadline())));
   }
 
-  /** Whether retention still covers the state after a block. A hold may keep older ones. */
+  /** Whether the retention still covers the state after a block. A hold may keep older states. */
   public boolean retainsState(Block block) {
     Block next = block(block.number() + 1);
     try {
@@ -286,7 +292,10 @@ public final class ChainView {
     return work.apply(new HistoricalState(this, state, pending.header(), context, deadline()));
   }
 
-  /** Returns the block that the waiting transactions would make now. Its state root is zero. */
+  /**
+   * Returns the block that would result from mining the waiting transactions now. Its state root is
+   * zero.
+   */
   public BlockWithReceipts pendingBlock() {
     PendingBlockCache.PendingBlock pending =
         shared.pendingBlocks().get(this, nextContext(nextTimestamp()));
@@ -295,10 +304,10 @@ public final class ChainView {
   }
 
   /**
-   * Executes the transactions of a block above block 0 again, up to the index {@code last}. Throws
-   * MISSING_STATE and LIMIT.
+   * Re-executes the transactions of a block, up to the index {@code last}. The block must not be
+   * block 0. Throws MISSING_STATE and LIMIT.
    *
-   * @param run runs each of them, with a tracer of its choice
+   * @param run runs each transaction, with a tracer of its choice
    */
   public void replay(Block block, int last, BiFunction<Receipt, Execution, ExecutionResult> run) {
     BlockContext context = context(block.header());
@@ -323,9 +332,9 @@ public final class ChainView {
   }
 
   /**
-   * Runs {@code work} on the chain as it was after a block. That state lasted from the revision of
-   * the block until the next block began. Retention keeps the end of this span longest, and a hold
-   * keeps its start.
+   * Runs {@code work} on the chain as it was after a block. That state existed from the block's
+   * revision until the next block began. The retention keeps the end of this span longest, whereas
+   * a hold keeps the start of the span.
    */
   private <T extends @Nullable Object> T after(Block block, Function<ChainView, T> work) {
     Block next = block.number() == head.number() ? null : block(block.number() + 1);
@@ -343,8 +352,9 @@ public final class ChainView {
   }
 
   /**
-   * Whether a block was made in this store. A copy arrives in chunks, so the revision of a copied
-   * block may have only a part of its state.
+   * Whether a block was committed in this store, rather than copied from another store. A copy
+   * arrives in chunks, so the revision of a copied block may contain only a part of the block's
+   * state.
    */
   private boolean isOwnCommit(Block block) {
     Block parent = block.number() == 0 ? null : block(block.number() - 1);
@@ -354,8 +364,8 @@ public final class ChainView {
 
   /**
    * Runs {@code work} on the chain at a revision. Throws MISSING_STATE unless {@code expectedHead}
-   * was its head then: in a chain that was copied from another store, the revisions mean other
-   * states.
+   * was the head of the chain at that revision. The check is needed because the revisions in a
+   * chain that was copied from another store refer to different states.
    */
   <T extends @Nullable Object> T at(long revision, Word expectedHead, Function<ChainView, T> work) {
     try {
@@ -388,7 +398,9 @@ public final class ChainView {
         block);
   }
 
-  /** Returns a check that throws LIMIT once the time of a call, from now, is over. */
+  /**
+   * Returns a check that throws LIMIT once the timeout of a call, measured from now, has passed.
+   */
   private Runnable deadline() {
     long timeoutMs = settings.calls().timeout().toMillis();
     InstantSource clock = shared.clock();
@@ -459,7 +471,10 @@ public final class ChainView {
     return Math.max(head.timestamp(), timestamp);
   }
 
-  /** Returns the time of the next block if {@code seconds} passed first, unless it was chosen. */
+  /**
+   * Returns the timestamp of the next block if {@code seconds} more seconds passed first. A
+   * timestamp that was chosen explicitly is returned unchanged.
+   */
   public long nextTimestampAfter(long seconds) {
     NextBlockSettings chosen = nextBlockSettings();
     if (chosen.get(NextBlockSettings.Field.TIMESTAMP).isPresent()) {
@@ -480,7 +495,7 @@ public final class ChainView {
     return nextBlockSettings;
   }
 
-  /** Returns when the chain makes blocks. */
+  /** Returns the mining mode, which determines when the chain builds blocks. */
   public MiningMode miningMode() {
     MiningMode stored = settings.dev() ? storage.get(keys.miningMode(), MiningMode::decode) : null;
     return stored == null ? MiningMode.of(settings) : stored;
@@ -499,8 +514,8 @@ public final class ChainView {
   }
 
   /**
-   * Reads each hash once: BLOCKHASH costs a contract far less than a read of a block. A simulation
-   * may ask for blocks that do not exist; their hash is zero.
+   * Looks up block hashes and caches them, because the gas of BLOCKHASH is far too little to pay
+   * for reading a block. A simulation may ask for a block that does not exist, whose hash is zero.
    */
   private final class BlockHashes implements LongFunction<Word> {
     private final Map<Long, Word> known = new ConcurrentHashMap<>();
@@ -514,7 +529,9 @@ public final class ChainView {
     }
   }
 
-  /** The time of the chain in seconds. It never goes back, even if the clock does. */
+  /**
+   * Returns the time of the chain in seconds. It never decreases, even if the clock is set back.
+   */
   long now() {
     return Math.max(head.timestamp(), clockSeconds() + head.offsetSeconds());
   }

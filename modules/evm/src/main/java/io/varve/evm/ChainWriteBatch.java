@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the writes of one commit. The last write of a key counts. Not thread-safe. */
+/** Collects the writes of one commit. The last write of a key takes effect. Not thread-safe. */
 final class ChainWriteBatch {
   private final Map<Key, Write> writes = new LinkedHashMap<>();
   private final List<KeyRange> deletedRanges = new ArrayList<>();
@@ -22,7 +22,7 @@ final class ChainWriteBatch {
     writes.put(key, new Write(key, value == null ? null : Value.wrap(value, null)));
   }
 
-  /** Deletes the keys with this prefix, except those that the commit writes. */
+  /** Deletes the keys with this prefix, except the keys that the commit writes. */
   void deleteAll(Key prefix) {
     deletedRanges.add(KeyRange.prefix(prefix));
   }

@@ -26,7 +26,7 @@ import javax.crypto.spec.SecretKeySpec;
  * development tools share, by BIP-39 and BIP-32, on the path {@code m/44'/60'/0'/0/i}.
  */
 public final class DevAccounts {
-  /** The wei of each account in the first block: 10,000 ether. */
+  /** The balance of each account in the first block, in wei: 10,000 ether. */
   static final BigInteger BALANCE = BigInteger.TEN.pow(22);
 
   /**
@@ -53,7 +53,7 @@ public final class DevAccounts {
     return KEYS;
   }
 
-  /** Returns the accounts of the first block: these, and the CREATE2 deployer. */
+  /** Returns the accounts of the first block: the dev accounts and the CREATE2 deployer. */
   static Map<Address, StateOverride> genesis() {
     Map<Address, StateOverride> genesis = new HashMap<>();
     KEYS.keySet().forEach(address -> genesis.put(address, StateOverride.ofBalance(BALANCE)));

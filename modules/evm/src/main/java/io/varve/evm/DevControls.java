@@ -16,17 +16,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The controls of a dev chain: its state, its blocks, its time, and whom it lets send. All that
- * they set is in the store, and is durable on return. Thread-safe.
+ * The controls of a dev chain, which change its state, blocks and time, and impersonate accounts.
+ * Every change is written to the store, and is durable when the method returns. Thread-safe.
  */
 public final class DevControls {
-  /** The most blocks of one call of {@link #mine}; each is a commit. */
+  /** The maximum number of blocks in one call of {@link #mine}. Each block is a commit. */
   public static final int MAX_BLOCKS = 100_000;
 
   /** The last second of the year 9999. */
   private static final long MAX_TIMESTAMP = 253_402_300_799L;
 
-  /** Blocks that share a sync. */
+  /** How many blocks share one sync of the commit log. */
   private static final int BLOCKS_IN_FLIGHT = 128;
 
   private static final byte[] PRESENT = {};
@@ -41,17 +41,21 @@ public final class DevControls {
     this.blockSize = blockSize;
   }
 
-  /** Builds a block, even an empty one, at {@code timestamp} in seconds or else now. */
+  /**
+   * Builds a block, even if it is empty. Its time is {@code timestamp} in seconds, or the current
+   * time if that is null.
+   */
   public void mine(@Nullable Long timestamp) {
     mine(1, timestamp, 0);
   }
 
   /**
-   * Builds blocks, even empty ones. Throws REFUSED for a time before the head, and if the store
-   * fails after some of the blocks; the message then has their number.
+   * Builds blocks, even if they are empty. Throws REFUSED if the timestamp is before the head. Also
+   * throws REFUSED if the store fails after some blocks, with the number of mined blocks in the
+   * message.
    *
    * @param timestamp the time of the first block in seconds; null for now
-   * @param intervalSeconds from each block to the next; 0 to follow the clock
+   * @param intervalSeconds the time from each block to the next block; 0 to follow the clock
    */
   public void mine(long blocks, @Nullable Long timestamp, long intervalSeconds) {
     requireBetween("number of blocks", blocks, 0, MAX_BLOCKS);
@@ -98,8 +102,8 @@ public final class DevControls {
   }
 
   /**
-   * Mines each transaction at once from now on, beginning with those that wait; or stops that. An
-   * interval ends when automine begins.
+   * Turns automine on or off. With automine, each transaction is mined at once, beginning with the
+   * transactions that are waiting. Turning automine on ends mining at an interval.
    */
   public void setAutomine(boolean automine) {
     MiningMode manual = MiningMode.every(Duration.ZERO);
@@ -110,7 +114,8 @@ public final class DevControls {
   }
 
   /**
-   * Ends automine, and mines a block after each interval, even an empty one; none if it is zero.
+   * Turns automine off, and mines a block after each interval, even if the block is empty. With an
+   * interval of zero, no blocks are mined automatically.
    */
   public void setMiningInterval(Duration interval) {
     setMode(_ -> MiningMode.every(interval));
@@ -128,8 +133,8 @@ public final class DevControls {
   }
 
   /**
-   * Moves the time of later blocks, and returns how many seconds it is ahead of the clock. Throws
-   * REFUSED.
+   * Advances the time of later blocks, and returns how many seconds the chain's time is ahead of
+   * the clock. Throws REFUSED.
    */
   public long increaseTime(long seconds) {
     return sequencer
@@ -144,8 +149,8 @@ public final class DevControls {
   }
 
   /**
-   * Sets the time, which runs on from there, and returns by how many seconds it has moved. Throws
-   * REFUSED for a time before the head.
+   * Sets the chain's time, which keeps running from that value, and returns by how many seconds the
+   * time has moved. Throws REFUSED for a time before the head.
    */
   public long setTime(long timestamp) {
     return sequencer
@@ -159,8 +164,8 @@ public final class DevControls {
   }
 
   /**
-   * Chooses a value for later blocks, or ends that choice if {@code value} is null. Returns whether
-   * there was one. Throws REFUSED for a time before the head.
+   * Overrides a field of later blocks, or removes the override if {@code value} is null. Returns
+   * whether the field was overridden before. Throws REFUSED for a time before the head.
    */
   public boolean override(NextBlockSettings.Field field, @Nullable Word value) {
     return sequencer
@@ -188,17 +193,20 @@ public final class DevControls {
   }
 
   /**
-   * Changes an account without a block. The change belongs to the state after the newest block,
-   * whose state root stays as it is.
+   * Changes an account without building a block. The change becomes part of the state after the
+   * newest block, but the state root of that block is not updated.
    *
-   * @param change gets the account as it is
+   * @param change receives the current account
    */
   public void changeAccount(Address address, Function<Account, StateOverride> change) {
     write(
         builder -> builder.changeAccount(address, change.apply(builder.chain().account(address))));
   }
 
-  /** Lets transactions of {@code account} be sent without its key, or ends that. Null means all. */
+  /**
+   * Starts or stops accepting transactions from {@code account} without its private key. Null
+   * stands for all accounts.
+   */
   public void impersonate(@Nullable Address account, boolean isOn) {
     write(
         builder ->
@@ -208,26 +216,29 @@ public final class DevControls {
                     builder.chain().storage().keys().impersonated(account), isOn ? PRESENT : null));
   }
 
-  /** Removes waiting transactions, and returns whether there were any. */
+  /** Removes the matching transactions from the mempool, and returns whether any matched. */
   public boolean drop(Predicate<SignedTransaction> which) {
     return sequencer.write(builder -> builder.drop(which)).await();
   }
 
-  /** Returns an id for {@link #revert}. */
+  /** Takes a snapshot of the chain, and returns its id for {@link #revert}. */
   public long snapshot() {
     return sequencer.write(DevSnapshot::take).await();
   }
 
   /**
-   * Returns to the blocks, the state, the mempool and the time of a snapshot, in one new commit.
-   * The mining mode and the impersonated accounts stay. Forgets this snapshot and the later ones.
-   * Returns false if the id is unknown. Throws MISSING_STATE, and LIMIT if too much has changed.
+   * Restores the blocks, the state, the mempool and the time of a snapshot, in one new commit. The
+   * mining mode and the impersonated accounts are not changed. This snapshot and all later
+   * snapshots are discarded. Returns false if the id is unknown. Throws MISSING_STATE, and throws
+   * LIMIT if too much data has changed.
    */
   public boolean revert(long id) {
     return sequencer.write(builder -> DevSnapshot.revert(builder, id)).await();
   }
 
-  /** Deletes the chain with all that its controls have set, and writes a new block 0. */
+  /**
+   * Deletes the chain, including all settings made through its controls, and writes a new block 0.
+   */
   public void reset() {
     write(builder -> builder.writes().deleteAll(builder.chain().settings().prefix()));
     write(_ -> {});

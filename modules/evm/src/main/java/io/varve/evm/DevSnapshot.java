@@ -11,17 +11,19 @@ import io.varve.model.history.ChangePage;
 import java.util.List;
 
 /**
- * A state of a dev chain to which it can return. It is a row of the chain, and holds no data: the
- * store has the history.
+ * A state to which a dev chain can be reverted. A snapshot is a row of the chain, and contains no
+ * copy of the data because the store has the history.
  *
- * @param revision the revision of its row, which has that state
- * @param head the hash of its newest block
- * @param timestamp its time, in seconds since 1970
+ * @param revision the revision that wrote the snapshot's row, at which the store has the state
+ * @param head the hash of the newest block in the snapshot
+ * @param timestamp the chain's time in the snapshot, in seconds since 1970
  */
 record DevSnapshot(long revision, Word head, long timestamp) {
   private static final long MAX_REVERT_BYTES = 30 << 20;
 
-  /** What a key counts toward {@link #MAX_REVERT_BYTES}, beside its bytes. */
+  /**
+   * The bytes that each key counts toward {@link #MAX_REVERT_BYTES}, in addition to its own size.
+   */
   private static final int KEY_OVERHEAD_BYTES = 64;
 
   private static final ScanOptions PAGE = new ScanOptions(1000, 1 << 20, false, true);
@@ -35,7 +37,7 @@ record DevSnapshot(long revision, Word head, long timestamp) {
     return chain.revision();
   }
 
-  /** Does what {@link DevControls#revert} describes. */
+  /** Reverts the chain to a snapshot, as {@link DevControls#revert} describes. */
   static boolean revert(BlockBuilder builder, long id) {
     ChainStorage storage = builder.chain().storage();
     ChainKeys keys = storage.keys();
@@ -67,7 +69,10 @@ record DevSnapshot(long revision, Word head, long timestamp) {
     return new DevSnapshot(row.revision().value(), fields.get(0).asWord(), fields.get(1).asLong());
   }
 
-  /** Writes the past value of each key that has changed since, and returns their bytes. */
+  /**
+   * Writes the past value of each key that has changed since the snapshot, and returns the total
+   * size in bytes.
+   */
   private long restore(ChainView past, BlockBuilder builder) {
     ChainKeys keys = past.storage().keys();
     long bytes = 0;

@@ -6,18 +6,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fits running contracts into the heap. Gas bounds the memory of one execution, so the number of
- * threads bounds that of all. Calls get a quarter of the heap, and so do the transactions of a
- * block.
+ * Limits the number of threads that run contracts, so that they fit in the heap. Gas limits the
+ * memory of one execution, so the number of threads limits the memory of all executions. Calls may
+ * use a quarter of the heap, and the transactions of a block may use another quarter.
  *
- * @param gasCap the most gas of one call
- * @param maxResponseBytes the largest response, which bounds a trace
+ * @param gasCap the maximum gas of one call
+ * @param maxResponseBytes the maximum size of a response, which also limits a trace
  */
 public record EvmMemoryBudget(
     long heapBytes, Fork fork, long blockGasLimit, long gasCap, long maxResponseBytes) {
   private static final Logger log = LoggerFactory.getLogger(EvmMemoryBudget.class);
 
-  /** The most heap that a unit of gas buys, which it does in a loop of TSTORE; measured. */
+  /**
+   * The most heap that a contract can allocate per unit of gas, as measured with a loop of TSTORE.
+   */
   private static final long BYTES_PER_GAS = 2;
 
   /** Returns how many of the {@code wanted} threads may run the transactions of a block. */

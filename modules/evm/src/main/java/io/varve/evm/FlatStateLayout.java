@@ -17,14 +17,17 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Maps accounts, slots and code to one key each, so that each takes one read. Thread-safe. */
+/**
+ * Maps each account, storage slot and code to one key, so that a lookup takes one read.
+ * Thread-safe.
+ */
 public final class FlatStateLayout {
   /** Bounds the cache of code to about 14 MB. */
   private static final int MAX_CACHED_CODES = 512;
 
   private final ChainKeys keys;
 
-  /** Code by its hash, which is the same at every revision. */
+  /** Caches code by its hash. The code for a hash is the same at every revision. */
   private final Map<Word, Code> codes = new ConcurrentHashMap<>();
 
   public FlatStateLayout(Key prefix) {

@@ -32,10 +32,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The accounts after a block, and simulated calls on them. All calls share one deadline, after
- * which they throw LIMIT. Valid only within {@link ChainView#state}.
+ * which they throw LIMIT. An instance is valid only within {@link ChainView#state}.
  */
 public final class HistoricalState {
-  /** An estimate is above the least sufficient gas by at most one part in so many. */
+  /**
+   * The precision of a gas estimate: it exceeds the least sufficient gas by at most 1/PRECISION.
+   */
   private static final int PRECISION = 64;
 
   /** The gas that must be left for an SSTORE, but is not used (EIP-2200). */
@@ -50,7 +52,8 @@ public final class HistoricalState {
   /**
    * A gas limit with which a transaction succeeds.
    *
-   * @param execution its result with the most gas; if that is no success, {@code gas} is that limit
+   * @param execution the result of running with the maximum gas; if that run failed, {@code gas} is
+   *     that maximum
    */
   public record Estimate(long gas, ExecutionResult execution) {}
 
@@ -112,7 +115,7 @@ public final class HistoricalState {
     return StateTrie.prove(path -> rows.get(rows.keys().trieNode(path)), address, slots);
   }
 
-  /** Returns this state with overrides, which {@link #storage} and {@link #proof} do not show. */
+  /** Returns this state with overrides, which {@link #storage} and {@link #proof} ignore. */
   public HistoricalState with(Overrides overrides) {
     StateOverlay overridden = new StateOverlay(state);
     overrides.applyTo(overridden);
@@ -120,14 +123,17 @@ public final class HistoricalState {
         chain, overridden, header, overrides.applyTo(context), checkDeadline);
   }
 
-  /** Begins a simulation of the blocks after this one, which share the gas cap of one call. */
+  /**
+   * Begins a simulation of the blocks that follow this block. Together, these blocks may use the
+   * gas cap of one call.
+   */
   public Simulation simulate() {
     return new Simulation(state, context, header, chain.settings().calls().gasCap(), checkDeadline);
   }
 
   /**
-   * Simulates a transaction. A gas limit of 0 means all that the gas cap and the sender's balance
-   * allow.
+   * Simulates a transaction. A gas limit of 0 means as much gas as the gas cap and the sender's
+   * balance allow.
    */
   public ExecutionResult call(Transaction transaction, Address from, @Nullable Tracer tracer) {
     return prepare(transaction, from).run(tracer);
@@ -155,7 +161,7 @@ public final class HistoricalState {
 
   /**
    * Searches for the least gas with which a transaction succeeds, to within 1.6 %. Throws REFUSED
-   * if it needs more gas than it may have.
+   * if the transaction needs more gas than it is allowed.
    */
   public Estimate estimateGas(Transaction transaction, Address from) {
     long allowance = allowance(transaction, from);

@@ -25,7 +25,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The transactions that are accepted and wait for a block. Not thread-safe. */
+/** The transactions that have been accepted and wait for a block. Not thread-safe. */
 final class Mempool {
   /*
    * They are keys of the store, so an accepted transaction survives a crash and a change of leader.
@@ -47,7 +47,7 @@ final class Mempool {
   /**
    * A transaction in the mempool.
    *
-   * @param sequence its place in the order of arrival
+   * @param sequence the transaction's position in the order of arrival
    */
   record PendingTransaction(SignedTransaction signed, long arrivalMs, long sequence) {
     long nonce() {
@@ -74,7 +74,7 @@ final class Mempool {
   /**
    * The size of the mempool.
    *
-   * @param changes how many transactions have come and gone
+   * @param changes how many times a transaction was added or removed
    * @param stamp a hash over those changes
    */
   record Size(int count, long bytes, long changes, Word stamp) {
@@ -126,8 +126,9 @@ final class Mempool {
   }
 
   /**
-   * Adds a transaction whose nonce is not below that of {@code account}, its sender. It replaces
-   * one with the same nonce and lower fees. Throws REFUSED and MEMPOOL_FULL.
+   * Adds a transaction. Its nonce must not be below the nonce of {@code account}, which is its
+   * sender. The transaction replaces a waiting transaction with the same nonce and lower fees.
+   * Throws REFUSED and MEMPOOL_FULL.
    */
   void add(SignedTransaction signed, Account account, long nowMs, ChainWriteBatch writes) {
     long nonce = signed.transaction().nonce();
@@ -217,8 +218,8 @@ final class Mempool {
   }
 
   /**
-   * Returns up to {@code limit} transactions that can run in this order: by nonce, then by the
-   * highest tip, then by arrival.
+   * Returns up to {@code limit} transactions that can run in the returned order. They are ordered
+   * by nonce, then by highest tip, then by arrival.
    */
   List<SignedTransaction> runnable(ChainView chain, int limit) {
     BigInteger baseFee = chain.nextBaseFee();
@@ -243,7 +244,10 @@ final class Mempool {
     }
   }
 
-  /** Returns the transactions that have waited too long behind a gap, or whose nonce is used. */
+  /**
+   * Returns the transactions that have waited too long for a missing nonce, or whose nonce has
+   * already been used.
+   */
   List<SignedTransaction> expired(ChainView chain, long nowMs) {
     List<SignedTransaction> expired = new ArrayList<>();
     bySender.forEach(
@@ -261,7 +265,7 @@ final class Mempool {
     return expired;
   }
 
-  /** Returns all transactions, those of each sender together and by nonce. */
+  /** Returns all transactions, grouped by sender and ordered by nonce. */
   List<SignedTransaction> all() {
     return bySender.values().stream()
         .flatMap(ofSender -> ofSender.values().stream())

@@ -22,8 +22,8 @@ final class Miner implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Miner.class);
 
   /**
-   * The time between rounds if there is no block interval. The mode is read so often too, since a
-   * restore or another leader may change it.
+   * The time between rounds if there is no block interval. The mining mode is also reread at this
+   * interval, because a restore or another leader may change it.
    */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -72,7 +72,10 @@ final class Miner implements AutoCloseable {
     }
   }
 
-  /** Counts a transaction that waits for the interval. A full block does not wait. */
+  /**
+   * Counts a transaction that waits for the next interval. Once enough transactions wait to fill a
+   * block, the block is mined without waiting for the interval.
+   */
   void onWaitingTransaction() {
     if (arrivals.incrementAndGet() == settings.blocks().maxTransactions()) {
       thread.execute(this::runRound);
@@ -127,8 +130,8 @@ final class Miner implements AutoCloseable {
   }
 
   /**
-   * Drops expired transactions, and builds blocks of the others until one is not full. Builds none
-   * once the chain has another mode.
+   * Drops expired transactions, and then builds blocks from the remaining transactions until a
+   * block is not full. Stops building if the mining mode is no longer {@code expected}.
    */
   void mine(MiningMode expected) {
     sequencer.write(BlockBuilder::expire).await();
@@ -144,7 +147,7 @@ final class Miner implements AutoCloseable {
     }
   }
 
-  /** Finishes the block under way. */
+  /** Stops the miner after the block in progress. */
   @Override
   public void close() {
     thread.close();

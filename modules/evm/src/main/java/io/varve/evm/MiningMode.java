@@ -5,23 +5,26 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * When a chain makes blocks. If it neither mines at once nor has an interval, only {@link
- * DevControls#mine} does.
+ * Determines when a chain builds blocks. If automine is off and there is no interval, only {@link
+ * DevControls#mine} builds blocks.
  *
  * @param automine whether each transaction gets a block at once
  * @param interval the time between blocks, or zero
- * @param minesEmptyBlocks whether an interval without transactions has a block too
+ * @param minesEmptyBlocks whether an interval without transactions produces an empty block
  */
 public record MiningMode(boolean automine, Duration interval, boolean minesEmptyBlocks) {
   static final MiningMode AUTOMINE = new MiningMode(true, Duration.ZERO, false);
 
-  /** Returns the mode of a chain whose controls were not used. */
+  /** Returns the mode that the settings define, which applies until a dev control changes it. */
   static MiningMode of(ChainSettings settings) {
     Duration interval = settings.blocks().interval();
     return new MiningMode(interval.isZero(), interval, false);
   }
 
-  /** Returns blocks at an interval, even empty ones; with zero, only on request. */
+  /**
+   * Returns a mode that builds a block at each interval, even an empty block. With an interval of
+   * zero, blocks are built only on request.
+   */
   static MiningMode every(Duration interval) {
     return new MiningMode(false, interval, !interval.isZero());
   }

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A request for a block of waiting transactions, which shrinks until the store takes it.
+ * A request to mine a block of waiting transactions. If the block is too large for the store, the
+ * request is retried with fewer transactions.
  *
- * @param limit the most transactions
+ * @param limit the maximum number of transactions
  * @param prepare runs at the start of each attempt, and returns whether the block is still wanted
  */
 record MiningRequest(int limit, boolean evenIfEmpty, Predicate<BlockBuilder> prepare) {
   /**
-   * Builds the block, and returns whether more transactions may wait. A block with transactions is
-   * durable on return, so that its failure can lead to a smaller one.
+   * Builds the block, and returns whether more transactions may be waiting. A block with
+   * transactions is durable when this method returns, so that a failed commit can be retried with a
+   * smaller block.
    */
   Sequencer.Ordered<Boolean> mine(Sequencer sequencer) {
     int size = limit;
@@ -53,7 +55,10 @@ record MiningRequest(int limit, boolean evenIfEmpty, Predicate<BlockBuilder> pre
     return tried.isEmpty() ? ordered : new Sequencer.Ordered<>(ordered.await(), () -> {});
   }
 
-  /** Drops a transaction that would be the first of every later block too, and stop the chain. */
+  /**
+   * Drops a transaction that is too large for a commit. Otherwise it would come first in every
+   * later block, and stop the chain.
+   */
   private static boolean drop(Sequencer sequencer, SignedTransaction oversized) {
     return sequencer.write(builder -> builder.dropOversized(oversized)).await();
   }

@@ -10,19 +10,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that the controls of a dev chain have chosen for later blocks, each as a word.
+ * The overrides that the controls of a dev chain have set for later blocks, each stored as a word.
  * Immutable.
  */
 public final class NextBlockSettings {
   static final NextBlockSettings NONE = new NextBlockSettings(Map.of());
 
-  /** What can be chosen. The names are stored. */
+  /** The fields that can be overridden. The names of the constants are stored. */
   public enum Field {
     /** Seconds since 1970, for the next block only. */
     TIMESTAMP,
     /** For the next block only. */
     PREV_RANDAO,
-    /** The seconds from each block to the next, whatever the clock says. */
+    /** The seconds from each block to the next block, regardless of the clock. */
     TIMESTAMP_INTERVAL,
     /** Wei for a unit of gas. */
     BASE_FEE,
@@ -40,7 +40,10 @@ public final class NextBlockSettings {
     return Optional.ofNullable(values.get(field));
   }
 
-  /** Returns these settings with a value for {@code field}, or with none if it is null. */
+  /**
+   * Returns a copy in which {@code field} has {@code value}, or has no override if {@code value} is
+   * null.
+   */
   NextBlockSettings with(Field field, @Nullable Word value) {
     Map<Field, Word> changed = new EnumMap<>(Field.class);
     changed.putAll(values);
@@ -48,7 +51,7 @@ public final class NextBlockSettings {
     return new NextBlockSettings(changed);
   }
 
-  /** Whether a block uses up some of them. */
+  /** Whether any override applies to the next block only. */
   boolean endWithABlock() {
     return values.containsKey(Field.TIMESTAMP) || values.containsKey(Field.PREV_RANDAO);
   }
@@ -57,7 +60,7 @@ public final class NextBlockSettings {
     return with(Field.TIMESTAMP, null).with(Field.PREV_RANDAO, null);
   }
 
-  /** Returns their row, or null if there are none. */
+  /** Returns the row for these overrides, or null if there are no overrides. */
   byte @Nullable [] encoded() {
     return values.isEmpty()
         ? null

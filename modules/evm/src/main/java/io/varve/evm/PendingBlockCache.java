@@ -17,8 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the block that the waiting transactions would make now, and keeps the last one. One
- * thread computes at a time, which bounds the heap. Thread-safe.
+ * Computes the block that would result from mining the waiting transactions now, and caches the
+ * last result. Only one thread computes at a time, which limits the heap. Thread-safe.
  */
 final class PendingBlockCache {
   private final ReentrantLock lock = new ReentrantLock();
@@ -29,8 +29,8 @@ final class PendingBlockCache {
   /**
    * A block that is not stored.
    *
-   * @param baseRevision the revision whose state and mempool it is made of
-   * @param changes its changes of that state
+   * @param baseRevision the revision from whose state and mempool the block was built
+   * @param changes the changes that the block makes to that state
    */
   record PendingBlock(
       long baseRevision, BlockHeader header, List<Receipt> receipts, StateChanges changes) {}

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serializes the writers of a chain; each of them makes one commit. Thread-safe. */
+/** Serializes the writers of a chain. Each writer makes one commit. Thread-safe. */
 final class Sequencer implements AutoCloseable {
   /*
    * A writer reads the store with all ordered commits, and orders its own before it unlocks. The wait
@@ -74,8 +74,8 @@ final class Sequencer implements AutoCloseable {
   }
 
   /**
-   * Runs {@code work} under the lock, again after a conflict. Writes the first block before, if it
-   * is missing.
+   * Runs {@code work} under the lock, and repeats it after a conflict. Writes block 0 first if that
+   * block is missing.
    */
   <T> Ordered<T> write(Function<BlockBuilder, T> work) {
     for (int attempt = 1; ; attempt++) {
@@ -96,7 +96,7 @@ final class Sequencer implements AutoCloseable {
     }
   }
 
-  /** Runs {@code work} once, and returns what is left to do without the lock. */
+  /** Runs {@code work} once, and returns the remaining steps, which run without the lock. */
   @GuardedBy("lock")
   private <T> Supplier<Ordered<T>> attempt(Function<BlockBuilder, T> work) {
     StoreTransactionManager transactions = store.get();

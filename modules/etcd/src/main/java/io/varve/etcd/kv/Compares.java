@@ -8,7 +8,10 @@ import io.varve.etcd.model.KeyInterval;
 final class Compares {
   private Compares() {}
 
-  /** Whether a compare holds for every key that it names. No key is like one missing key. */
+  /**
+   * Returns whether a compare holds for every key in its range. A range without keys is compared
+   * like a single missing key.
+   */
   static boolean holds(Compare compare, View view) {
     KeyInterval keys = KeyInterval.of(compare.getKey(), compare.getRangeEnd());
     boolean[] hasKeys = {false};
@@ -28,7 +31,10 @@ final class Compares {
         && holds(compare, KeyValue.getDefaultInstance());
   }
 
-  /** As in etcd, an unknown target is equal to anything, and an unknown operator holds. */
+  /**
+   * Evaluates a compare for one entry. As in etcd, an unknown target compares as equal, and an
+   * unknown operator holds.
+   */
   private static boolean holds(Compare compare, KeyValue entry) {
     int order =
         switch (compare.getTarget()) {

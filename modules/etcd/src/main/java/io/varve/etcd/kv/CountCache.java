@@ -10,24 +10,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers how many keys some large intervals have at a revision. Each page of a list has the
- * count of all that remains; without this, paging through n keys would cost O(n²). Thread-safe.
+ * Caches the number of keys in some large intervals at a revision. Each page of a list reports how
+ * many keys remain, so paging through n keys would cost O(n²) without this cache. Thread-safe.
  */
 final class CountCache {
   private static final int MAX_ENTRIES = 256;
 
-  /** Longer bounds are not remembered, which bounds the heap. */
+  /** Intervals with longer bounds are not cached, to limit the heap that the cache uses. */
   private static final int MAX_BOUND_BYTES = 8 << 10;
 
   private record Count(long revision, KeyInterval keys, long count) {}
 
-  /** The newest first. */
+  /** The cached counts, newest first. */
   @GuardedBy("this")
   private final Deque<Count> counts = new ArrayDeque<>();
 
   /**
-   * Counts {@code keys}. If a larger interval with the same start or end is known, only the
-   * difference is scanned: in a cluster, the pages between have come from other nodes.
+   * Counts {@code keys}. If the count of a larger interval with the same start or end is cached,
+   * only the difference between the intervals is scanned. In a cluster, the difference can span
+   * several pages, because other nodes may have served the pages in between.
    */
   long count(View view, KeyInterval keys) {
     if (view.hasChanges()) {
@@ -65,7 +66,7 @@ final class CountCache {
     }
   }
 
-  /** Whether {@code outer} has all keys of {@code inner}, and shares a bound with it. */
+  /** Whether {@code outer} contains all keys of {@code inner}, and has the same start or end. */
   private static boolean encloses(KeyInterval outer, KeyInterval inner) {
     ByteString end = inner.end();
     return Objects.equals(outer.end(), end)

@@ -5,12 +5,14 @@ import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.model.Allocation;
 import io.varve.etcd.model.EtcdError;
 
-/** Counts the heap that one request takes for its results and changes. Used by one thread. */
+/** Counts the heap that one request uses for its results and changes. Used by one thread. */
 public final class HeapMeter {
-  /** The objects around the bytes of an entry. */
+  /** The heap overhead of the objects that wrap the bytes of an entry. */
   private static final int ENTRY_BYTES = 200;
 
-  /** So much needs no allocation, and allocations grow by at least as much. */
+  /**
+   * The heap that a request may use without reserving it, and the minimum size of a reservation.
+   */
   private static final int STEP_BYTES = 64 << 10;
 
   private final Allocation allocation;
@@ -18,13 +20,13 @@ public final class HeapMeter {
   private long usedBytes;
   private long allocatedBytes;
 
-  /** Takes up to {@code maxBytes} from {@code allocation}. */
+  /** Creates a meter that reserves at most {@code maxBytes} from {@code allocation}. */
   public HeapMeter(Allocation allocation, long maxBytes) {
     this.allocation = allocation;
     this.maxBytes = maxBytes;
   }
 
-  /** Returns the heap that an entry of so many bytes takes. */
+  /** Returns the heap that an entry with {@code bytes} bytes of data uses. */
   public static long ofEntry(int bytes) {
     return (long) ENTRY_BYTES + bytes;
   }
@@ -43,7 +45,10 @@ public final class HeapMeter {
     add(ofEntry(2 * key.size()), EtcdError.REQUEST_TOO_LARGE);
   }
 
-  /** Counts bytes. Throws {@code beyondLimit}, and {@link EtcdError#TOO_MANY_REQUESTS}. */
+  /**
+   * Counts bytes. Throws {@code beyondLimit} if the request exceeds its own limit, and {@link
+   * EtcdError#TOO_MANY_REQUESTS} if the shared heap is used up.
+   */
   public void add(long bytes, EtcdError beyondLimit) {
     usedBytes += bytes;
     if (usedBytes > maxBytes) {
@@ -57,7 +62,7 @@ public final class HeapMeter {
     }
   }
 
-  /** Gives back all bytes, for the next request of the same call. */
+  /** Releases all counted bytes, so that the next request of the same call starts at zero. */
   public void reset() {
     if (allocatedBytes > 0) {
       allocation.remove(allocatedBytes);

@@ -40,11 +40,11 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Authorizes and executes requests on one opening of the store. They must have passed {@link
- * RequestCheck}, and those that write need a store that leads. Thread-safe.
+ * Authorizes and executes requests on one session of the store. Requests must have passed {@link
+ * RequestCheck}, and a request that writes requires this node to be the leader. Thread-safe.
  */
 public final class Keyspace {
-  /** Leaves half of the revisions that the store can assign. */
+  /** The highest revision of an imported etcd. Half of the store's revisions stay available. */
   private static final long MAX_IMPORTED_REVISION = 1L << 52;
 
   private final SessionStore store;
@@ -54,7 +54,7 @@ public final class Keyspace {
   private final Leases leases;
   private volatile boolean hasDeadlines;
 
-  /** {@code maxLeaseBytes} bounds the heap that leases take. */
+  /** Creates a keyspace whose leases may use at most {@code maxLeaseBytes} of heap. */
   public Keyspace(SessionStore store, LongSupplier nanoTime, long maxLeaseBytes) {
     this.store = store;
     this.writer = new Writer(store);
@@ -67,9 +67,9 @@ public final class Keyspace {
   }
 
   /**
-   * Returns the leases. At the first call, each gets its whole TTL again. A store that has led is
-   * reopened before it follows, so its deadlines never outlive its term. Throws {@link
-   * EtcdError#NO_LEADER}.
+   * Returns the leases. The first call restarts the full TTL of every lease. The deadlines never
+   * outlive the leader's term, because a former leader reopens its store before it becomes a
+   * follower. Throws {@link EtcdError#NO_LEADER}.
    */
   public Leases leases() {
     if (!store.isLeading()) {
@@ -89,12 +89,15 @@ public final class Keyspace {
     return true;
   }
 
-  /** The number of leases; 0 unless the store leads. */
+  /** Returns the number of leases, or 0 if this node is not the leader. */
   public int leaseCount() {
     return deadlines.size();
   }
 
-  /** Commits {@link RowTransaction#writeState} if {@code isNeeded} holds once it is its turn. */
+  /**
+   * Commits {@link RowTransaction#writeState} if {@code isNeeded} still holds when the transaction
+   * begins.
+   */
   public void writeStateIf(BooleanSupplier isNeeded) {
     var _ =
         writer.write(
@@ -133,7 +136,7 @@ public final class Keyspace {
     return deleted.result().setHeader(context.header(deleted.revision())).build();
   }
 
-  /** Executes a transaction that {@link RequestCheck#isReadOnly}, on any node. */
+  /** Executes a transaction for which {@link RequestCheck#isReadOnly} holds. Works on any node. */
   public TxnResponse readTxn(TxnRequest request, RequestContext context) {
     try (RowSnapshot snapshot = store.snapshot()) {
       prepare(request, snapshot, context.caller());
@@ -165,8 +168,9 @@ public final class Keyspace {
   }
 
   /**
-   * Authorizes operations, both branches of a transaction included. Also reads their single keys
-   * into the cache, so that other writers do not wait for the disk.
+   * Authorizes operations, including both branches of a transaction. Also loads the single keys of
+   * the operations into the cache, so that other writers do not have to wait while this request
+   * reads from disk.
    */
   private void prepare(List<RequestOp> operations, Caller caller) {
     try (RowSnapshot snapshot = store.snapshot()) {
@@ -214,8 +218,9 @@ public final class Keyspace {
   }
 
   /**
-   * Whether a request ends a lease, or only deletes single keys on leases, as the clients' own
-   * recipes do to unlock and to resign. Judges by the state on this node.
+   * Whether a request revokes a lease, or only deletes single keys that are attached to leases.
+   * etcd's client libraries send such requests to release a lock or to resign. The decision uses
+   * the state on this node.
    */
   public boolean isRelease(Message request, Caller caller) {
     return switch (request) {
@@ -233,7 +238,7 @@ public final class Keyspace {
     };
   }
 
-  /** The rights come first, or a refusal would tell which keys exist. */
+  /** Whether a key has a lease. Checks permissions first, so as not to reveal which keys exist. */
   private boolean isLeased(ByteString key, Caller caller) {
     if (key.isEmpty() || !caller.mayWrite(KeyInterval.single(key))) {
       return false;
@@ -253,7 +258,7 @@ public final class Keyspace {
         .build();
   }
 
-  /** Records the revision. The history stays until the retention of the store lets it go. */
+  /** Records the compacted revision. The history itself stays until the store prunes it. */
   public CompactionResponse compact(CompactionRequest request, RequestContext context) {
     if (!context.caller().mayWrite(KeyInterval.ALL)) {
       context.caller().requireOperator();
@@ -273,7 +278,7 @@ public final class Keyspace {
     return CompactionResponse.newBuilder().setHeader(context.header(revision)).build();
   }
 
-  /** Stores leases and keys of an etcd, in one commit above its revision. */
+  /** Imports the leases and keys of an etcd, in one commit whose revision is above etcd's. */
   public ImportResponse importKeys(ImportRequest request, RequestContext context) {
     context.caller().requireAdmin();
     context.caller().requireWrite(KeyInterval.ALL);

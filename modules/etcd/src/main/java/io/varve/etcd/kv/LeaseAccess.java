@@ -10,15 +10,19 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Decides who may use a lease. Its owner may, in whichever process, and so may a caller that could
- * do the same to its keys directly. Each {@code require} throws {@code PERMISSION_DENIED}.
+ * Decides which callers may use a lease. The owner of a lease may use it from any process. Another
+ * caller may use the lease if that caller could do the same to the lease's keys directly. Each
+ * {@code require} method throws {@code PERMISSION_DENIED}.
  */
 final class LeaseAccess {
   private static final int OWNER_BYTES = 16;
 
   private LeaseAccess() {}
 
-  /** Returns the owner of the leases that {@code caller} grants. Ids may have any length. */
+  /**
+   * Returns the owner to store in the leases that {@code caller} grants. The owner is a digest,
+   * because the id of a caller may have any length.
+   */
   static String ownerOf(Caller caller) {
     try {
       return caller.id().isEmpty()
@@ -35,8 +39,9 @@ final class LeaseAccess {
   }
 
   /**
-   * Requires the right to revoke a lease, or to attach a key to it: the caller may write all its
-   * keys, and owns it if it has none. A lease that does not exist passes.
+   * Requires the permission to revoke a lease or to attach a key to it. The caller must be allowed
+   * to write all keys of the lease, or must own the lease if the lease has no keys and has an
+   * owner. The check passes if the lease does not exist.
    */
   static void requireControl(RowSnapshot snapshot, long id, Caller caller) {
     Lease lease = id == 0 || caller.mayWrite(KeyInterval.ALL) ? null : snapshot.lease(id);
@@ -57,7 +62,8 @@ final class LeaseAccess {
   }
 
   /**
-   * Returns whether a lease exists for the caller: it is its own, or has a key that it may read.
+   * Returns whether the caller may see a lease, which requires that the caller owns the lease or
+   * may read one of its keys.
    */
   static boolean isVisible(RowSnapshot snapshot, long id, String owner, Caller caller) {
     boolean[] isVisible = {

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each lease ends unless it is renewed. Only the leader has them, in its heap and on a
- * monotonic clock. A lease that is overdue stays so until it is removed. Thread-safe.
+ * Tracks when each lease expires unless it is renewed. Only the leader keeps the deadlines, in its
+ * heap and on a monotonic clock. An overdue lease stays overdue until it is removed. Thread-safe.
  */
 final class LeaseDeadlines {
   private final LongSupplier nanoTime;
@@ -30,7 +30,7 @@ final class LeaseDeadlines {
   @GuardedBy("this")
   private final Map<String, Integer> countByOwner = new HashMap<>();
 
-  /** The end of a lease; {@code atMs} counts from the creation of this object. */
+  /** The expiry of a lease. {@code atMs} is measured from the creation of the enclosing object. */
   record Deadline(long id, long ttlSeconds, String owner, long atMs) {}
 
   LeaseDeadlines(LongSupplier nanoTime) {
@@ -38,7 +38,7 @@ final class LeaseDeadlines {
     this.originNanos = nanoTime.getAsLong();
   }
 
-  /** Gives a lease its whole TTL from now on. */
+  /** Sets the deadline of a lease to its full TTL from now. */
   void start(Lease lease) {
     start(lease.id(), lease.ttlSeconds(), lease.owner().intern()); // few owners have many leases
   }
@@ -79,12 +79,15 @@ final class LeaseDeadlines {
     return deadline != null && isOverdue(deadline);
   }
 
-  /** Both times are rounded down, so only a later millisecond is certainly past the deadline. */
+  /**
+   * Whether a deadline has passed. The deadline and the current time are both rounded down to
+   * milliseconds, so the current time must be strictly later.
+   */
   private boolean isOverdue(Deadline deadline) {
     return nowMs() > deadline.atMs();
   }
 
-  /** The whole seconds that are left. */
+  /** Returns the number of whole seconds until the deadline. */
   long remainingSeconds(Deadline deadline) {
     return Math.max(0, (deadline.atMs() - nowMs() - 1) / 1000);
   }
@@ -94,12 +97,12 @@ final class LeaseDeadlines {
     return inOrder.stream().takeWhile(this::isOverdue).limit(limit).map(Deadline::id).toList();
   }
 
-  /** Returns all ids, by their deadlines. */
+  /** Returns the ids of all leases, ordered by deadline. */
   synchronized List<Long> ids() {
     return inOrder.stream().map(Deadline::id).toList();
   }
 
-  /** Returns the ids of one owner, by their deadlines. */
+  /** Returns the ids of the leases of one owner, ordered by deadline. */
   synchronized List<Long> idsOf(String owner) {
     return inOrder.stream()
         .filter(deadline -> deadline.owner().equals(owner))

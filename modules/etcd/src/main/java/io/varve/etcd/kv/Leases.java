@@ -30,28 +30,30 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Grants, renews and ends the leases of a store that leads. The caller must have confirmed that it
- * still does. Thread-safe.
+ * Grants, renews and ends leases on the leader. The caller must have confirmed that this node is
+ * still the leader. Thread-safe.
  */
 public final class Leases {
-  /** etcd's bounds, with its default election timeout. */
+  /** The bounds of a TTL, which are the same as in an etcd with the default election timeout. */
   private static final long MIN_TTL_SECONDS = 2;
 
   private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
-  /** The heap of a deadline, with its entries in two maps. */
+  /** The heap that one deadline uses, including its entries in two maps. */
   private static final int LEASE_BYTES = 160;
 
-  /** The deletes of one commit stay below the 32 MB of a record in a cluster. */
+  /**
+   * Limits the deletes of one commit, so that its record stays below a cluster's limit of 32 MB.
+   */
   private static final long MAX_REVOKE_BYTES = 30 << 20;
 
-  /** The most that the deletes of a key and its attachment take beside the key, with prefixes. */
+  /** The maximum overhead of deleting a key and its attachment row, including the row prefixes. */
   private static final int DELETE_BYTES = 112;
 
-  /** The heap of an id in a response. */
+  /** The heap that one lease id uses in a response. */
   private static final int LISTED_BYTES = 64;
 
-  /** How many expiries share a sync. */
+  /** How many expired leases are deleted with one sync of the commit log. */
   private static final int EXPIRIES_AT_A_TIME = 256;
 
   private final SessionStore store;
@@ -59,7 +61,7 @@ public final class Leases {
   private final LeaseDeadlines deadlines;
   private final long maxHeapBytes;
 
-  /** The leases whose end is ordered, but may not be durable yet. */
+  /** The leases whose deletion has been ordered, but may not be durable yet. */
   private final Set<Long> ending = ConcurrentHashMap.newKeySet();
 
   private final RandomGenerator random = new SecureRandom();
@@ -69,7 +71,10 @@ public final class Leases {
     return maxHeapBytes / LEASE_BYTES;
   }
 
-  /** {@code maxHeapBytes} bounds all deadlines together, and the deletes of one commit. */
+  /**
+   * Creates the lease manager. {@code maxHeapBytes} limits the heap of all deadlines together, and
+   * also the heap of the deletes of one commit.
+   */
   Leases(SessionStore store, Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
     this.store = store;
     this.writer = writer;
@@ -77,7 +82,7 @@ public final class Leases {
     this.maxHeapBytes = maxHeapBytes;
   }
 
-  /** Returns the TTL that is granted for a request. Throws if it is too large. */
+  /** Returns the TTL to grant for a request. Throws if the requested TTL is too large. */
   static long ttlOf(LeaseGrantRequest request) {
     if (request.getTTL() > MAX_TTL_SECONDS) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
@@ -113,7 +118,9 @@ public final class Leases {
         .build();
   }
 
-  /** Throws unless the deadlines of these imported leases fit in the heap, beside all others. */
+  /**
+   * Throws unless the heap has room for these imported leases in addition to the existing leases.
+   */
   void requireRoom(Set<Long> ids) {
     long added = ids.stream().filter(id -> deadlines.get(id) == null).count();
     if (deadlines.size() + added > maxCount(maxHeapBytes)) {
@@ -123,7 +130,10 @@ public final class Leases {
     }
   }
 
-  /** Renews a lease, and returns its TTL; 0 if it has ended, which is then durable. */
+  /**
+   * Renews a lease and returns its TTL. Returns 0 if the lease has ended, after waiting until its
+   * end is durable.
+   */
   long renew(long id, Caller caller) {
     LeaseDeadlines.Deadline deadline = deadlines.get(id);
     if (deadline != null
@@ -165,8 +175,9 @@ public final class Leases {
   }
 
   /**
-   * Ends some of the overdue leases, each in a commit of its own. A commit stays in the heap until
-   * it is awaited, so no further one is ordered once the deletes would fill a single commit.
+   * Ends some of the overdue leases, each in a separate commit. A commit occupies heap until it has
+   * been awaited, so this method stops ordering commits once their deletes together reach the limit
+   * for a single commit.
    */
   public void expireOverdue() {
     Map<Long, Supplier<Writer.Committed<Boolean>>> ordered = new LinkedHashMap<>();
@@ -183,7 +194,10 @@ public final class Leases {
     }
   }
 
-  /** The id may have been revoked and granted again meanwhile, so it is checked in the commit. */
+  /**
+   * Orders the end of an overdue lease. The transaction checks the deadline again, because the
+   * lease may have been revoked and its id granted again in the meantime.
+   */
   private Supplier<Writer.Committed<Boolean>> expire(long id, LongConsumer onDeletedBytes) {
     boolean[] isGone = {false};
     return writer.order(
@@ -212,8 +226,8 @@ public final class Leases {
   }
 
   /**
-   * Deletes a lease with its keys. If they exceed a commit, it deletes only some and returns false:
-   * such a lease must still end.
+   * Deletes a lease and its keys. If the keys do not fit in one commit, deletes only some of the
+   * keys and returns false, so that a large lease can still be ended in several commits.
    */
   private boolean delete(RowTransaction transaction, long id, LongConsumer onDeletedBytes) {
     long[] bytesLeft = {maxCommitBytes()};
@@ -235,7 +249,10 @@ public final class Leases {
     return Math.min(MAX_REVOKE_BYTES, maxHeapBytes / 4);
   }
 
-  /** Reads the keys after the transaction, so that a reader holds up no writer. */
+  /**
+   * Returns the remaining TTL of a lease. The lease's keys are read after the transaction, so that
+   * this read does not delay writers.
+   */
   public LeaseTimeToLiveResponse timeToLive(
       LeaseTimeToLiveRequest request, RequestContext context) {
     context.caller().requireSomeRead();
@@ -269,7 +286,7 @@ public final class Leases {
     return true;
   }
 
-  /** Lists the leases of the caller, or all leases for a writer of all keys. */
+  /** Lists the caller's leases, or all leases if the caller may write all keys. */
   public LeaseLeasesResponse list(RequestContext context) {
     context.caller().requireSomeRead();
     boolean seesAll = context.caller().mayWrite(KeyInterval.ALL);

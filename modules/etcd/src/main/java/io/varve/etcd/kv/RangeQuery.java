@@ -7,7 +7,7 @@ import io.varve.etcd.model.KeyInterval;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** Executes one range request: it filters, then sorts, then limits. Used once. */
+/** Executes one range request by filtering, sorting and then limiting the keys. Used once. */
 final class RangeQuery {
   private final RangeRequest request;
   private final KeyInterval keys;
@@ -38,7 +38,7 @@ final class RangeQuery {
     return isComplete ? response : response.setMore(true).setCount(counts.count(view, keys));
   }
 
-  /** Returns false at the first match beyond the limit. */
+  /** Adds an entry if it matches the filters. Returns false at the first match beyond the limit. */
   private boolean addInOrder(KeyValue entry) {
     response.setCount(response.getCount() + 1);
     if (!matches(entry)) {
@@ -53,7 +53,7 @@ final class RangeQuery {
     return true;
   }
 
-  /** Reads all keys, and holds only as many as the limit. */
+  /** Reads all keys and sorts them, keeping no more entries in memory than the limit. */
   private RangeResponse.Builder sorted(View view) {
     Comparator<KeyValue> order = order();
     boolean needsValues = request.getSortTarget() == RangeRequest.SortTarget.VALUE;
@@ -76,7 +76,7 @@ final class RangeQuery {
     return response;
   }
 
-  /** Equal entries are in the order of their keys. */
+  /** Returns the requested sort order. Entries that compare as equal are ordered by key. */
   private Comparator<KeyValue> order() {
     Comparator<KeyValue> byKey = Comparator.comparing(KeyValue::getKey, KeyInterval.ORDER);
     Comparator<KeyValue> ascending =
@@ -103,7 +103,7 @@ final class RangeQuery {
             request.getMaxCreateRevision());
   }
 
-  /** A bound of 0 is none. */
+  /** Whether a revision is between {@code min} and {@code max}. A bound of 0 means no bound. */
   private static boolean isWithin(long revision, long min, long max) {
     return revision >= min && (max == 0 || revision <= max);
   }

@@ -17,11 +17,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Refuses requests that are invalid whatever is stored, with etcd's errors and in its order.
- * Immutable.
+ * Refuses requests that are invalid regardless of the stored data. It returns the same errors as
+ * etcd, and checks in the same order. Immutable.
  *
- * @param maxTxnOps most compares, and most operations of a branch; those of a nested transaction
- *     count together with those around it
+ * @param maxTxnOps maximum number of compares, and of operations in a branch; a nested transaction
+ *     shares this limit with the transactions that enclose it
  */
 public record RequestCheck(int maxTxnOps) {
   public void check(RangeRequest range) {
@@ -78,18 +78,18 @@ public record RequestCheck(int maxTxnOps) {
     }
   }
 
-  /** Whether it has only ranges, in all branches and at any depth. */
+  /** Whether a transaction contains only range requests, in all branches and at any depth. */
   public static boolean isReadOnly(TxnRequest txn) {
     return isEvery(txn, RequestOp::hasRequestRange);
   }
 
-  /** Whether it has only ranges, and all of them accept the state of any node. */
+  /** Whether a transaction contains only range requests that accept stale reads from any node. */
   public static boolean isSerializable(TxnRequest txn) {
     return !isEvery(txn, _ -> false)
         && isEvery(txn, operation -> operation.getRequestRange().getSerializable());
   }
 
-  /** Tests all operations that are not transactions themselves. */
+  /** Whether all operations pass {@code test}, including the operations of nested transactions. */
   private static boolean isEvery(TxnRequest txn, Predicate<RequestOp> test) {
     for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
       for (RequestOp each : branch) {
@@ -101,7 +101,7 @@ public record RequestCheck(int maxTxnOps) {
     return true;
   }
 
-  /** Returns what a branch may write. Throws {@link EtcdError#DUPLICATE_KEY}. */
+  /** Returns the keys that a branch may write. Throws {@link EtcdError#DUPLICATE_KEY}. */
   private static Writes writesOf(List<RequestOp> branch) {
     Writes all = new Writes();
     for (RequestOp operation : branch) {
@@ -126,11 +126,11 @@ public record RequestCheck(int maxTxnOps) {
     return all;
   }
 
-  /** The keys that a branch may put, and those that it may delete. */
+  /** The keys that a branch may put, and the keys that it may delete. */
   private static final class Writes {
     private final Set<ByteString> puts = new TreeSet<>(KeyInterval.ORDER);
 
-    /** The ends of disjoint intervals, by their starts. */
+    /** The deleted intervals, which are disjoint, as a map from start to end. */
     private final NavigableMap<ByteString, ByteString> deletes = new TreeMap<>(KeyInterval.ORDER);
 
     void addPut(ByteString key) {

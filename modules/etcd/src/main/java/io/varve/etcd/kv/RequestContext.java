@@ -3,7 +3,7 @@ package io.varve.etcd.kv;
 import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.model.Caller;
 
-/** What the execution of a request needs to know of its call. */
+/** The information about a call that is needed to execute its request. */
 public interface RequestContext {
   Caller caller();
 

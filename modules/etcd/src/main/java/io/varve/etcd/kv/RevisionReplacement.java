@@ -7,8 +7,9 @@ import io.varve.etcd.api.ResponseOp;
 import io.varve.etcd.api.TxnResponse;
 
 /**
- * Puts the revision of a commit into its results. They were made with the revision after the
- * snapshot, which a commit to other keys may have taken.
+ * Replaces the provisional revision in the results of a call with the revision of its commit. The
+ * results were built with the revision that follows the snapshot, but a commit to other keys may
+ * have taken that revision.
  */
 record RevisionReplacement(long pending, long committed) {
   TxnResponse.Builder apply(TxnResponse.Builder response) {

@@ -45,7 +45,7 @@ final class TxnExecution {
     }
   }
 
-  /** {@code snapshot} must be a {@link RowTransaction} if the call writes. */
+  /** Creates an execution. {@code snapshot} must be a {@link RowTransaction} if the call writes. */
   TxnExecution(
       SessionStore store, RowSnapshot snapshot, CountCache counts, RequestContext context) {
     this.store = store;
@@ -55,7 +55,10 @@ final class TxnExecution {
     this.context = context;
   }
 
-  /** The revision that stands for that of the commit in the results; 0 if nothing has changed. */
+  /**
+   * Returns the provisional revision that the results use in place of the revision of the commit,
+   * or 0 if nothing has changed.
+   */
   long pendingRevision() {
     return view.hasChanges() ? view.pendingRevision() : 0;
   }
@@ -97,7 +100,10 @@ final class TxnExecution {
     }
   }
 
-  /** Only in a transaction does etcd take a negative revision for an old one. */
+  /**
+   * Checks a range request in a transaction. Only in a transaction does etcd treat a negative
+   * revision as an old revision.
+   */
   private void checkRange(RequestOp operation) {
     long revision = operation.getRequestRange().getRevision();
     if (revision > 0) {
@@ -139,7 +145,7 @@ final class TxnExecution {
     return response;
   }
 
-  /** The header of an operation has only the revision after it. */
+  /** Returns the header for one operation, which contains only the revision after the operation. */
   private ResponseHeader header() {
     return ResponseHeader.newBuilder().setRevision(view.revision()).build();
   }

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot with the changes of one call over it. These have the {@link #pendingRevision}, since
- * the revision of their commit is not known yet. Used by one thread.
+ * A snapshot overlaid with the changes of one call. The changed entries have the {@link
+ * #pendingRevision}, because the revision of their commit is not known yet. Used by one thread.
  */
 final class View {
   private static final int LARGE_PAGE = 2000;
@@ -26,16 +26,18 @@ final class View {
   private final NavigableMap<ByteString, Change> changes = new TreeMap<>(KeyInterval.ORDER);
 
   /**
-   * What a call has done to a key.
+   * The change that a call has made to a key.
    *
-   * @param entry the new entry, or null if it was deleted
-   * @param wasStored whether the snapshot has the key
+   * @param entry the new entry, or null if the key was deleted
+   * @param wasStored whether the snapshot contains the key
    */
   private record Change(@Nullable KeyValue entry, boolean wasStored) {
     static final Change DELETED = new Change(null, true);
   }
 
-  /** {@code betweenPages} throws to end a long scan. */
+  /**
+   * Creates a view. {@code betweenPages} runs between the pages of a scan, and may throw to end it.
+   */
   View(RowSnapshot base, Runnable betweenPages) {
     this.betweenPages = betweenPages;
     this.base = base;
@@ -45,7 +47,7 @@ final class View {
     return !changes.isEmpty();
   }
 
-  /** A revision above those of all stored entries. */
+  /** Returns a revision that is higher than the revision of every stored entry. */
   long pendingRevision() {
     return base.revision() + 1;
   }
@@ -59,7 +61,7 @@ final class View {
     return change == null ? base.get(key) : change.entry();
   }
 
-  /** Puts {@code entry} in the place of {@code previous}, which {@link #get} has returned. */
+  /** Replaces {@code previous}, which {@link #get} has returned, with {@code entry}. */
   void put(KeyValue entry, @Nullable KeyValue previous) {
     boolean wasStored = previous != null || changes.containsKey(entry.getKey());
     changes.put(entry.getKey(), new Change(entry, wasStored));
@@ -94,10 +96,10 @@ final class View {
   }
 
   /**
-   * Passes entries to {@code action} until it returns false, and returns false then. The action may
-   * delete the entry that it gets.
+   * Passes entries to {@code action} until the action returns false, in which case this method
+   * returns false too. The action may delete the entry that it receives.
    *
-   * @param expected how many entries the action will probably take; it sizes the pages
+   * @param expected how many entries the action will probably take, which determines the page size
    */
   boolean forEachWhile(
       KeyInterval keys, boolean isDescending, long expected, Predicate<KeyValue> action) {

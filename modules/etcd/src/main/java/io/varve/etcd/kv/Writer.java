@@ -13,15 +13,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the transactions of a store one at a time, so that none conflicts with another. Each waits
- * for its sync after the next has begun, so they share syncs. One that a revert overtakes is
- * refused for now, and its caller repeats it. Thread-safe.
+ * Runs the etcd API's transactions one at a time, so that they never conflict with each other. A
+ * transaction waits for its sync after the next transaction may begin, so several transactions
+ * share one sync. If a revert overtakes a transaction, the transaction is refused with a temporary
+ * error, and its caller repeats it. Thread-safe.
  */
 final class Writer {
-  /** Bounds the wait behind transactions that the store stalls, one after the other. */
+  /** Limits how long a transaction waits behind a series of transactions that the store stalls. */
   private static final long LOCK_TIMEOUT_SECONDS = 10;
 
-  /** A few microseconds, for which a small transaction holds the lock. Parking would cost more. */
+  /**
+   * How often to spin for the lock before parking. A small transaction holds the lock for only a
+   * few microseconds, which is less than parking costs.
+   */
   private static final int MAX_SPINS = 400;
 
   private final SessionStore store;
@@ -31,10 +35,16 @@ final class Writer {
     this.store = store;
   }
 
-  /** The result of a transaction, with the revision of its commit or else of its snapshot. */
+  /**
+   * The result of a transaction, with its commit revision, or its snapshot revision if it wrote
+   * nothing.
+   */
   record Committed<T>(T result, long revision) {}
 
-  /** Runs and commits {@code work}. Returns or throws only once all that it read is durable. */
+  /**
+   * Runs and commits {@code work}. Returns or throws only after all data that {@code work} read is
+   * durable.
+   */
   <T> Committed<T> write(String author, Function<RowTransaction, T> work) {
     return order(author, work, _ -> {}).get();
   }
@@ -42,8 +52,8 @@ final class Writer {
   /**
    * Runs {@code work} and orders its changes.
    *
-   * @param onOrdered gets the result before the next transaction begins
-   * @return waits as {@link #write} does
+   * @param onOrdered receives the result before the next transaction begins
+   * @return a supplier that waits for durability, as {@link #write} does
    */
   <T> Supplier<Committed<T>> order(
       String author, Function<RowTransaction, T> work, Consumer<T> onOrdered) {
@@ -63,7 +73,10 @@ final class Writer {
     }
   }
 
-  /** An error such as "lease not found" tells of commits that may not be durable yet. */
+  /**
+   * Returns a supplier that waits for durability and then throws {@code error}. The wait is needed
+   * because an error such as "lease not found" reveals commits that may not be durable yet.
+   */
   private <T> Supplier<Committed<T>> failure(EtcdException error) {
     try (RowTransaction empty = store.begin()) {
       LongSupplier read = empty.commit("");

@@ -1,4 +1,4 @@
-/** What the calls for keys and leases mean. Knows no transport, and no other node. */
+/** Implements the calls for keys and leases, independently of transports and of other nodes. */
 @NullMarked
 package io.varve.etcd.kv;
 

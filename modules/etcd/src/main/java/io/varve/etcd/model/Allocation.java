@@ -1,17 +1,20 @@
 package io.varve.etcd.model;
 
-/** The bytes that one call holds, of those that all requests may hold. Thread-safe. */
+/** The heap that one call has reserved from the budget that all requests share. Thread-safe. */
 public interface Allocation extends AutoCloseable {
-  /** Adds bytes. Returns false, and adds none, if they are not available or this is closed. */
+  /**
+   * Reserves more bytes. Returns false, and reserves nothing, if the bytes are not available or
+   * this allocation is closed.
+   */
   boolean tryAdd(long bytes);
 
   /** Counts these bytes toward the share of the caller with this id. */
   void chargeTo(String callerId);
 
-  /** Gives back bytes that were added. */
+  /** Releases bytes that were reserved earlier. */
   void remove(long bytes);
 
-  /** Gives back all bytes. Idempotent. */
+  /** Releases all reserved bytes. Idempotent. */
   @Override
   void close();
 }

@@ -5,11 +5,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller of one call. Each {@code require} throws {@link EtcdError#PERMISSION_DENIED}. Used by
- * one thread at a time.
+ * The caller of one call. Each {@code require} method throws {@link EtcdError#PERMISSION_DENIED}.
+ * Used by one thread at a time.
  */
 public interface Caller {
-  /** The author of its commits; empty for an anonymous caller. */
+  /** Returns the id that is recorded as the author of commits; empty for an anonymous caller. */
   String id();
 
   boolean mayRead(KeyInterval keys);
@@ -20,40 +20,46 @@ public interface Caller {
 
   void requireWrite(KeyInterval keys);
 
-  /** Requires that it may read at least one key. */
+  /** Requires that the caller may read at least one key. */
   void requireSomeRead();
 
-  /** Requires that it may write at least one key. */
+  /** Requires that the caller may write at least one key. */
   void requireSomeWrite();
 
-  /** Requires that it may run the maintenance of the service. */
+  /** Requires that the caller may run the maintenance of the service. */
   void requireOperator();
 
-  /** Requires that it may administer the service. */
+  /** Requires that the caller may administer the service. */
   void requireAdmin();
 
-  /** Whether its credentials still give it all its rights, as of a second ago at most. */
+  /**
+   * Whether the caller's credentials still grant all of the caller's permissions. The result may be
+   * up to one second old.
+   */
   boolean hasKeptRights();
 
-  /** Whether its share lets it add to a table, of whose {@code used} units it has {@code own}. */
+  /**
+   * Whether the caller's fair share allows it to add to a table. The table holds {@code used} of
+   * {@code limit} units, of which {@code own} belong to the caller.
+   */
   boolean mayAdd(long own, long used, long limit);
 
   /**
-   * Counts a request against its rates. Throws {@link EtcdError#TOO_MANY_REQUESTS}.
+   * Counts a request against the caller's rate limits. Throws {@link EtcdError#TOO_MANY_REQUESTS}.
    *
-   * @param isUpkeep whether the request only gives back a lock or a lease, which has an allowance
-   *     beyond the rates; asked only if the caller is over one
+   * @param isUpkeep whether the request only releases a lock or a lease; such requests have an
+   *     extra allowance, so this is evaluated only if the caller is over a rate limit
    */
   void admit(BooleanSupplier isUpkeep);
 
-  /** Counts bytes against its rate; beyond it, later requests are refused. */
+  /** Counts bytes against the caller's byte rate. Above that rate, later requests are refused. */
   void countBytes(long bytes);
 
   /**
    * Writes the audit log if the call was refused or administrative.
    *
    * @param failure null for success
-   * @param parameters what the line tells of an administrative request
+   * @param parameters the parameters of an administrative request to record in the audit log
    */
   void audit(@Nullable EtcdException failure, Map<String, String> parameters);
 }

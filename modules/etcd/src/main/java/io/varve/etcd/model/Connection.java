@@ -7,12 +7,15 @@ public interface Connection {
   /** Returns the address of the client, without its port. */
   String address();
 
-  /** Returns the caller of its latest call, or null if that call had no valid credentials. */
+  /**
+   * Returns the caller of the connection's latest call, or null if that call had no valid
+   * credentials.
+   */
   @Nullable String callerId();
 
-  /** Returns when it was opened or has lost its caller, by {@link System#nanoTime}. */
+  /** Returns the {@link System#nanoTime} at which the connection was opened or lost its caller. */
   long sinceNanos();
 
-  /** Closes it, without waiting. */
+  /** Closes the connection without waiting. */
   void close();
 }

@@ -5,11 +5,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has presented. A token counts before a certificate.
+ * The credentials that a client has presented. A token takes precedence over a certificate.
  *
  * @param token a token without the word "Bearer", or null
- * @param certificate the verified certificate of its connection, or null
- * @param address where it connects from, for the audit log
+ * @param certificate the verified certificate of the client's connection, or null
+ * @param address the address from which the client connects, for the audit log
  */
 public record Credentials(
     @Nullable String token, @Nullable Certificate certificate, String address) {
@@ -36,7 +36,7 @@ public record Credentials(
     return hasScheme ? header.substring(BEARER.length()).strip() : header;
   }
 
-  /** Leaves out the token. */
+  /** Describes the credentials without revealing the token. */
   @Override
   public String toString() {
     return "Credentials[" + address + "]";

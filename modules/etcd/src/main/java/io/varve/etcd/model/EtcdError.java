@@ -3,8 +3,8 @@ package io.varve.etcd.model;
 import io.grpc.Status;
 
 /**
- * The errors of the API. Clients match their texts exactly, so those that etcd has are its own. The
- * others do not begin with "etcdserver".
+ * The errors of the etcd API. An error that etcd also has uses etcd's exact text, because clients
+ * match on the text. The errors that only Varve has do not begin with "etcdserver".
  */
 public enum EtcdError {
   COMPACTED(Status.Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
@@ -31,12 +31,12 @@ public enum EtcdError {
   PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"),
   NO_SPACE(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
   TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
-  /** The store does not take the call now, and nothing was changed. */
+  /** The store cannot accept the call at the moment, and nothing was changed. */
   NO_LEADER(Status.Code.UNAVAILABLE, "etcdserver: no leader"),
   LEADER_CHANGED(Status.Code.UNAVAILABLE, "etcdserver: leader changed"),
   /** This node is shutting down, and nothing was changed. */
   STOPPED(Status.Code.UNAVAILABLE, "etcdserver: server stopped"),
-  /** The outcome is unknown. */
+  /** The call may or may not have taken effect. */
   TIMED_OUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out"),
   CORRUPT(Status.Code.DATA_LOSS, "etcdserver: corrupt cluster"),
   CANCELED(Status.Code.CANCELLED, "etcdserver: request canceled"),

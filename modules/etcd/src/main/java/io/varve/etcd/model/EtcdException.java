@@ -2,7 +2,10 @@ package io.varve.etcd.model;
 
 import io.grpc.Status;
 
-/** Ends a call with a gRPC status. It is an expected outcome, and has no stack trace. */
+/**
+ * Ends a call with a gRPC status. The exception has no stack trace, because it reports an expected
+ * outcome.
+ */
 public final class EtcdException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -32,7 +35,7 @@ public final class EtcdException extends RuntimeException {
     return text.equals(error.text());
   }
 
-  /** Whether the store has refused the call for now, so that it can be repeated. */
+  /** Whether the store has refused the call only temporarily, so that the call can be repeated. */
   public boolean isRefusedForNow() {
     return is(EtcdError.NO_LEADER) || is(EtcdError.STOPPED);
   }

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of the API.
  *
- * @param maxTxnOps most compares of a transaction, and most operations of a branch
- * @param maxRequestBytes the size of the largest write
- * @param progressInterval the time between two responses to an idle watch that asks for them
+ * @param maxTxnOps maximum number of compares in a transaction, and of operations in a branch
+ * @param maxRequestBytes the maximum size of a write request
+ * @param progressInterval the time between two progress notifications to an idle watch that has
+ *     requested them
  * @param advertiseUrl where clients reach the gRPC port of this node, or null to derive it
  * @param isEncrypted whether the gRPC port and the HTTP port use TLS
  * @param heapBytes the heap of the service, of which calls, watches and leases may take parts
@@ -21,27 +22,33 @@ public record EtcdSettings(
     @Nullable URI advertiseUrl,
     boolean isEncrypted,
     long heapBytes) {
-  /** etcd receives messages up to so much above its limit, to refuse them in its own words. */
+  /**
+   * How far a message may exceed the request limit and still be received. etcd allows the same
+   * margin, so that it can refuse such a message with its own error text.
+   */
   private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
-  /** What the calls of a connection may hold without valid credentials; a token has up to 32 KB. */
+  /** The heap that the unauthenticated calls of one connection may use. A token can have 32 KB. */
   public static final int STRANGER_BYTES = 64 << 10;
 
-  /** As many as on the HTTP port, so that file descriptors are left for the store. */
+  /** The same limit as on the HTTP port, which leaves enough file descriptors for the store. */
   private static final int MAX_CONNECTIONS = 8192;
 
-  /** With authentication, strangers on all connections may hold a quarter of the heap. */
+  /**
+   * Returns the maximum number of connections. With authentication, the unauthenticated calls of
+   * all connections together may use at most a quarter of the heap.
+   */
   public int maxConnections(boolean requiresCredentials) {
     return Math.clamp(
         heapBytes / STRANGER_BYTES / (requiresCredentials ? 4 : 1), 1, MAX_CONNECTIONS);
   }
 
-  /** The largest message that is received. */
+  /** Returns the maximum size of a message that the server receives. */
   public int maxMessageBytes() {
     return maxRequestBytes + MESSAGE_OVERHEAD_BYTES;
   }
 
-  /** The heap of one request; protobuf cannot encode much more. */
+  /** Returns the maximum heap of one request. Protobuf cannot encode much larger messages. */
   public long maxRequestHeapBytes() {
     return Math.min(heapBytes / 4, 1L << 30);
   }

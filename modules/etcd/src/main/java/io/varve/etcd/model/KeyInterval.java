@@ -13,7 +13,7 @@ public record KeyInterval(ByteString start, @Nullable ByteString end) {
   /** The order of keys. */
   public static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-  /** The lowest key. As a {@code range_end} it means "to the end". */
+  /** The lowest key. As a {@code range_end}, this key means that the range has no upper bound. */
   public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   public static final KeyInterval ALL = new KeyInterval(ZERO, null);
@@ -48,7 +48,7 @@ public record KeyInterval(ByteString start, @Nullable ByteString end) {
     return ORDER.compare(start, key) <= 0 && (end == null || ORDER.compare(key, end) < 0);
   }
 
-  /** Returns the keys that follow {@code key}, one of these, in the order of a scan. */
+  /** Returns the part of this interval that follows {@code key} in the direction of a scan. */
   public KeyInterval after(ByteString key, boolean isDescending) {
     return isDescending ? new KeyInterval(start, key) : new KeyInterval(key.concat(ZERO), end);
   }

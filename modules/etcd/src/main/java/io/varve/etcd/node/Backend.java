@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * that can fail throws {@link EtcdException}.
  */
 public interface Backend {
-  /** Returns the store that is open now. A reopening or a restore replaces it. */
+  /** Returns the store that is open now. A reopening or a restore replaces the store. */
   SessionStore store();
 
-  /** Returns this node, which is alone or a member of a cluster. */
+  /** Returns this node, which is standalone or a member of a cluster. */
   Node node();
 
   /** Whether callers must authenticate. */
@@ -35,12 +35,13 @@ public interface Backend {
   /** Returns the id of the caller that has these credentials, or null. Writes no audit line. */
   @Nullable String identify(Credentials credentials);
 
-  /** Opens an empty share of the heap that all requests may hold. */
+  /** Returns an empty allocation from the heap budget that all requests share. */
   Allocation allocate();
 
   /**
-   * Returns what keeps a port of {@code maxConnections} open for new callers. It takes all open
-   * connections, twice a second, and closes those that exceed a share.
+   * Returns a function that keeps a port with {@code maxConnections} connections available to new
+   * callers. The function receives all open connections twice a second, and closes the connections
+   * that exceed their caller's share.
    */
   Consumer<List<Connection>> connectionShares(int maxConnections);
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
-/** A node of a cluster. Its ids come from the names of the cluster and of the node. */
+/** A node of a cluster. Its ids are derived from the names of the cluster and of the node. */
 public final class ClusterMember implements Node {
   private static final int ELECTION_TIMEOUTS_WITHOUT_LEADER = 3;
 
@@ -21,7 +21,7 @@ public final class ClusterMember implements Node {
   private final long memberId;
   private final long graceNanos;
 
-  /** The ids of the members that were seen, by name, since hashing takes a while. */
+  /** Caches the ids of known members by name, because hashing a name is slow. */
   private final Map<String, Long> ids = new ConcurrentHashMap<>();
 
   private volatile long term = 1;

@@ -4,43 +4,45 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** This node, alone or in a cluster. Ids are stable and not 0. Thread-safe. */
+/**
+ * This node, which is standalone or a member of a cluster. Ids are stable and never 0. Thread-safe.
+ */
 public sealed interface Node permits ClusterMember, StandaloneNode {
   long clusterId();
 
   long memberId();
 
-  /** The Raft term; 1 for a node that is alone. */
+  /** Returns the Raft term, or 1 for a standalone node. */
   long term();
 
-  /** The id of the member that leads, or 0 if none is known. */
+  /** Returns the id of the leader, or 0 if no leader is known. */
   long leaderId();
 
-  /** The members of the cluster; empty for a node that is alone. */
+  /** Returns the members of the cluster, or an empty list for a standalone node. */
   List<Peer> peers();
 
-  /** Whether this node takes writes. */
+  /** Whether this node accepts writes. */
   boolean isLeader();
 
-  /** Whether it has not kept up with a leader for three election timeouts. */
+  /** Whether this node has not kept up with a leader for three election timeouts. */
   boolean isWithoutLeader();
 
   /**
-   * Waits until a read here sees every write that any node had acknowledged. Returns false if that
-   * is not confirmed within a second.
+   * Waits until a read on this node sees every write that any node had acknowledged before the
+   * call. Returns false if this cannot be confirmed within a second.
    */
   boolean awaitCurrent();
 
   /**
    * Sends a request to another member. The result fails with {@link java.net.ConnectException} if
-   * the member has certainly not got it.
+   * the member has certainly not received the request.
    */
   CompletableFuture<byte[]> send(long memberId, byte[] request);
 
   /** Responds to the requests of other members from now on. {@code handler} may block. */
   void serve(UnaryOperator<byte[]> handler);
 
-  /** Updates what is known of the cluster. To be called several times a second. */
+  /** Updates this node's view of the cluster. Call this method several times a second. */
   void refresh();
 
   /**

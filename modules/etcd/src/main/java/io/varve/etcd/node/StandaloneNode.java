@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A node without a cluster: it always leads. Its ids come from the first id of its store. */
+/**
+ * A node without a cluster, which is always the leader. Its ids are derived from the original id of
+ * its store.
+ */
 public final class StandaloneNode implements Node {
   private final long clusterId;
   private final long memberId;

@@ -1,4 +1,4 @@
-/** Presents this node to the etcd API: the service that it runs in, alone or in a cluster. */
+/** Presents the surrounding service and this node, standalone or in a cluster, to the etcd API. */
 @NullMarked
 package io.varve.etcd.node;
 

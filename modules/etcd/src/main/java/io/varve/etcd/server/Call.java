@@ -55,7 +55,7 @@ final class Call implements RequestContext {
     return exchange;
   }
 
-  /** Identifies the caller anew. */
+  /** Authenticates the caller again. */
   Caller authenticate() {
     try {
       caller = backend.authenticate(exchange.credentials(), method.fullName());
@@ -89,8 +89,8 @@ final class Call implements RequestContext {
   }
 
   /**
-   * Throws if the client has left, the service stops, a required leader is missing, or the caller
-   * has lost a right.
+   * Throws if the client has disconnected, the service is stopping, the call requires a leader and
+   * there is none, or the caller has lost a permission.
    */
   @Override
   public void requireLive() {
@@ -110,8 +110,9 @@ final class Call implements RequestContext {
   }
 
   /**
-   * Waits for a signal, at most so long. With 0, it only lets other threads run. Gives back the
-   * heap of the responses that the client has read. Throws as {@link #requireLive} does.
+   * Waits up to {@code nanos} for a signal; with 0, only yields to other threads. Also releases the
+   * heap of the responses that the client has read. Throws in the same cases as {@link
+   * #requireLive}.
    */
   @SuppressWarnings("ThreadPriorityCheck") // a virtual thread keeps its carrier unless it yields
   void await(long nanos) {
@@ -139,7 +140,7 @@ final class Call implements RequestContext {
     }
   }
 
-  /** Waits a moment before another attempt. Signals neither end the wait nor get lost. */
+  /** Waits briefly before another attempt. A signal does not end this wait, and is not lost. */
   void pause() {
     LockSupport.parkNanos(RETRY_NANOS);
     requireLive();
@@ -160,7 +161,10 @@ final class Call implements RequestContext {
     }
   }
 
-  /** Sends a response of a stream at once. Its heap must be counted, unless it is small. */
+  /**
+   * Sends a response of a stream at once. The caller must have reserved heap for the response,
+   * unless the response is small.
+   */
   void sendNow(Message response) {
     exchange.send(response);
     countSent(response.getSerializedSize());
@@ -178,7 +182,7 @@ final class Call implements RequestContext {
     }
   }
 
-  /** Sends a response of a stream, once the client has read most of the earlier ones. */
+  /** Sends a response of a stream, after the client has read most of the earlier responses. */
   void send(Message response) {
     awaitReady();
     sendNow(response);

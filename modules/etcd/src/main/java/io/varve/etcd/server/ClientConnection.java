@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** A connection to the etcd port. Thread-safe. */
 final class ClientConnection implements Connection {
   /**
-   * A connection without a call for so long loses its caller, whose token may have been revoked.
+   * After this time without a call, a connection no longer counts as its caller's connection,
+   * because the caller's token may have been revoked.
    */
   private static final long IDLE_NANOS = Duration.ofMinutes(5).toNanos();
 
@@ -29,7 +30,7 @@ final class ClientConnection implements Connection {
   private final Channel channel;
   private final String address;
 
-  /** What its calls without valid credentials hold. */
+  /** The heap that the unauthenticated calls of this connection use. */
   private final AtomicLong strangerBytes = new AtomicLong();
 
   private volatile Credentials.@Nullable Certificate certificate;
@@ -43,7 +44,7 @@ final class ClientConnection implements Connection {
     this.address = client.getAddress().getHostAddress();
   }
 
-  /** Notes the certificate of the client, once the TLS handshake is complete. */
+  /** Records the client's certificate after the TLS handshake is complete. */
   void setSession(SSLSession session) {
     try {
       if (session.getPeerCertificates()[0] instanceof X509Certificate own) {
@@ -54,12 +55,14 @@ final class ClientConnection implements Connection {
     }
   }
 
-  /** Returns the credentials of a call whose header has this token, or none. */
+  /** Returns the credentials of a call on this connection. {@code tokenHeader} may be null. */
   Credentials credentials(@Nullable String tokenHeader) {
     return new Credentials(Credentials.tokenOf(tokenHeader), certificate, address);
   }
 
-  /** Returns the host and port that a call names, or else those of this end of the connection. */
+  /**
+   * Returns the host and port that a call names, or otherwise the local address of the connection.
+   */
   String authority(@Nullable String sent) {
     return sent != null && HOST_AND_PORT.matcher(sent).matches()
         ? sent
@@ -79,7 +82,7 @@ final class ClientConnection implements Connection {
     return last != null && last.credentials().equals(credentials) ? last.callerId() : null;
   }
 
-  /** Notes the caller of a call; null if its credentials are refused. */
+  /** Records the caller of the latest call; null if the call's credentials were refused. */
   void setCaller(@Nullable String id) {
     usedNanos = System.nanoTime();
     if (!Objects.equals(callerId, id)) {
@@ -91,7 +94,10 @@ final class ClientConnection implements Connection {
     }
   }
 
-  /** Adds bytes of a call without valid credentials. Returns false, and adds none, if too many. */
+  /**
+   * Reserves heap for an unauthenticated call. Returns false, and reserves nothing, if the
+   * connection would exceed its limit.
+   */
   boolean tryHold(long bytes) {
     boolean fits = strangerBytes.addAndGet(bytes) <= EtcdSettings.STRANGER_BYTES;
     if (!fits) {
@@ -123,7 +129,7 @@ final class ClientConnection implements Connection {
     return sinceNanos;
   }
 
-  /** Passes by gRPC's handler, which would wait for the calls to end. */
+  /** Closes the connection directly, because gRPC's handler would wait for the calls to end. */
   @Override
   public void close() {
     ChannelHandlerContext first = channel.pipeline().firstContext();

@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of the etcd port, from before their handshakes on. While the port is full, new
- * ones wait in the queue of the operating system. Thread-safe.
+ * Tracks the connections of the etcd port, including connections whose handshake is not complete.
+ * While the port is at its limit, new connections wait in the queue of the operating system.
+ * Thread-safe.
  */
 final class ClientConnections {
   private static final long CHECK_INTERVAL_MS = 500;
@@ -34,7 +35,9 @@ final class ClientConnections {
   private final ConnectionSetup setup;
   private final Consumer<List<Connection>> shares;
 
-  /** {@code shares} closes those of the connections that exceed a share. */
+  /**
+   * Creates the tracker. {@code shares} closes the connections that exceed their caller's share.
+   */
   ClientConnections(int maxConnections, Consumer<List<Connection>> shares, ConnectionSetup setup) {
     this.setup = setup;
     this.maxConnections = maxConnections;
@@ -49,14 +52,17 @@ final class ClientConnections {
     return open.get(new Endpoints(local, remote));
   }
 
-  /** Returns the channel that listens. */
+  /** Returns a new server channel, which accepts the connections. */
   ServerChannel newChannel() {
     var listening = new NioServerSocketChannel();
     listening.pipeline().addLast(new Acceptor());
     return listening;
   }
 
-  /** Returns the threads of the port. They take an accepted channel a second time, from gRPC. */
+  /**
+   * Returns the event loop threads of the port. They ignore the second registration of an accepted
+   * channel, which gRPC attempts.
+   */
   static EventLoopGroup newThreads() {
     return new MultiThreadIoEventLoopGroup(
         Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -107,7 +113,10 @@ final class ClientConnections {
       }
     }
 
-    /** gRPC adds its handlers in a task of the channel's thread, so {@code then} follows that. */
+    /**
+     * Hands a channel to gRPC, and runs {@code then} after gRPC has added its handlers, which gRPC
+     * does in a task on the channel's thread.
+     */
     private static void passToGrpc(
         ChannelHandlerContext listening, Channel channel, Runnable then) {
       listening

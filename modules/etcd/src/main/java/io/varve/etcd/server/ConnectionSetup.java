@@ -19,18 +19,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the pipeline of a new connection: TLS first, and then the handlers of the protocol that
- * the client speaks. One port thus serves gRPC and the JSON gateway, as that of etcd does.
+ * the client speaks. One port thus serves gRPC and the JSON gateway, as etcd's client port does.
  *
  * @param tls null for plain text
  */
 record ConnectionSetup(EtcdService service, @Nullable SslContext tls) {
-  /** The requests that an HTTP/2 connection of the gateway runs at a time, without tokens. */
+  /**
+   * The maximum number of concurrent requests on an HTTP/2 connection of the gateway if
+   * authentication is off.
+   */
   private static final int MAX_STREAMS = 100;
 
   /**
    * Adds the first handlers to a channel that is not registered yet.
    *
-   * @param grpc gives the channel to gRPC, and then runs its task on the thread of the channel
+   * @param grpc hands the channel to gRPC, and then runs the given task on the channel's thread
    */
   void begin(Channel channel, ClientConnection client, Executor grpc) {
     var detector = new ProtocolDetector(protocol -> serve(protocol, channel, client, grpc));
@@ -73,7 +76,10 @@ record ConnectionSetup(EtcdService service, @Nullable SslContext tls) {
     }
   }
 
-  /** With tokens, a connection runs one request at a time, which bounds the heap of a stranger. */
+  /**
+   * Adds the HTTP/2 handlers of the gateway. With authentication, a connection runs one request at
+   * a time, which limits the heap that an unauthenticated client can use.
+   */
   private void addHttp2(ChannelPipeline pipeline, ClientConnection client) {
     Http2Settings settings =
         Http2Settings.defaultSettings()

@@ -18,7 +18,7 @@ final class EncodedMessage extends FilterInputStream implements Drainable, Known
     this.bytes = bytes;
   }
 
-  /** {@link ByteString#writeTo} would make a copy first. */
+  /** Writes the bytes to {@code target} without the copy that {@link ByteString#writeTo} makes. */
   @Override
   public int drainTo(OutputStream target) throws IOException {
     ByteString rest = bytes.substring(bytes.size() - available());

@@ -77,7 +77,10 @@ final class EtcdMeters {
     Objects.requireNonNull(calls.get(method)).record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** A client that leaves is no error. Corruption counts as internal, other codes as unknown. */
+  /**
+   * Counts an error. A client that disconnects is not counted. Corruption is counted as internal,
+   * and codes without a label of their own are counted as unknown.
+   */
   void recordError(Status.Code code) {
     if (code != Status.Code.CANCELLED) {
       Status.Code other =

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** etcd's v3 API, for all of its transports. Thread-safe. */
+/** Implements etcd's v3 API for all transports. Thread-safe. */
 public final class EtcdService {
   private static final Logger log = LoggerFactory.getLogger(EtcdService.class);
 
@@ -72,13 +72,13 @@ public final class EtcdService {
     this.meters = new EtcdMeters(registry, watchLimits, keyspaces);
   }
 
-  /** Starts to end leases, and to execute what followers forward. */
+  /** Starts to expire leases and to execute the requests that followers forward. */
   public void start() {
     tasks.start();
     backend.node().serve(this::servePeer);
   }
 
-  /** Refuses new calls. Those that wait end within a second, and no lease ends any more. */
+  /** Refuses new calls and stops expiring leases. Calls that are waiting end within a second. */
   public void stop() {
     isStopping = true;
     tasks.close();
@@ -113,9 +113,9 @@ public final class EtcdService {
   }
 
   /**
-   * Decides on a call before its requests are received, and returns the id of its caller. Without
-   * valid credentials, it returns null if clients expect a response to their request, and throws
-   * otherwise.
+   * Admits a call before its requests are received, and returns the id of its caller. If the
+   * credentials are not valid, returns null for methods whose clients expect the refusal as a
+   * response to their request, and throws for other methods.
    */
   @Nullable String admit(Method method, Exchange exchange) {
     try {
@@ -136,7 +136,10 @@ public final class EtcdService {
     statusCalls.setPort(port);
   }
 
-  /** Returns, in etcd's words, why calls would fail now; empty if they would not. */
+  /**
+   * Returns etcd's text for the reason why calls would fail now, or an empty string if the node is
+   * healthy.
+   */
   String healthProblem(boolean needsLeader, boolean needsSpace) {
     try {
       if (!isStopping && (!needsLeader || backend.node().awaitCurrent())) {
@@ -148,7 +151,9 @@ public final class EtcdService {
     return "RAFT NO LEADER";
   }
 
-  /** Serves a call to its end, on this thread. Returns its error, or null if it has succeeded. */
+  /**
+   * Serves a whole call on this thread. Returns the call's error, or null if the call succeeded.
+   */
   @Nullable EtcdException serve(Method method, Exchange exchange) {
     try {
       Call call = newCall(method, exchange);
@@ -250,7 +255,10 @@ public final class EtcdService {
     };
   }
 
-  /** As in etcd, the server counts as serving also without a leader. */
+  /**
+   * Responds to gRPC's health check. As in etcd, the server reports that it is serving even if
+   * there is no leader.
+   */
   private HealthCheckResponse checkHealth(HealthCheckRequest request) {
     if (!request.getService().isEmpty()) {
       throw new EtcdException(Status.Code.NOT_FOUND, "unknown service");
@@ -288,7 +296,7 @@ public final class EtcdService {
             });
   }
 
-  /** Clients expect the refusal as the response to their first request. The call ends with it. */
+  /** Refuses a watch in the response to its first request, as clients expect, and ends the call. */
   private static void refuseWatch(Call call) {
     while (call.exchange().poll() == null && !call.exchange().isExhausted()) {
       call.await(Long.MAX_VALUE);

@@ -10,28 +10,34 @@ import org.jspecify.annotations.Nullable;
 interface Exchange {
   Credentials credentials();
 
-  /** Notes the caller, for its connection and its heap; null if the credentials are refused. */
+  /**
+   * Records the caller to which the connection and the heap are charged; null if the credentials
+   * were refused.
+   */
   void setCaller(@Nullable String callerId);
 
-  /** Whether the call has begun without valid credentials, and so within small limits. */
+  /** Whether the call began without valid credentials, and therefore has small limits. */
   boolean isStranger();
 
   /** Whether the client has sent all its requests. */
   boolean hasAllRequests();
 
-  /** Whether the client wants the call to end when this node has no leader. */
+  /** Whether the client has asked for the call to end when this node has no leader. */
   boolean requiresLeader();
 
-  /** Whether the call has come through the HTTP port of the service, not the etcd port. */
+  /** Whether the call arrived on the HTTP port of the service rather than on the etcd port. */
   boolean isOnHttpPort();
 
   /** The host and port at which the client has reached this node. */
   String authority();
 
-  /** The heap of the call, which is given back once its response is sent. */
+  /** Returns the call's heap allocation, which is released after the response is sent. */
   Allocation allocation();
 
-  /** Raised by a request, by the end of the call, and when the client has read responses. */
+  /**
+   * Returns the signal that is raised when a request arrives, when the call ends, and when the
+   * client has read responses.
+   */
   Signal signal();
 
   /** Returns the next request, or null if there is none at the moment. */

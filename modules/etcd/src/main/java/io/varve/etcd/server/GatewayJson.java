@@ -16,14 +16,14 @@ import io.varve.etcd.model.EtcdException;
 import java.util.Base64;
 
 /**
- * Reads a request of the JSON gateway. It accepts what the gateway of etcd 3.4.16 or of 3.5.16
- * accepts, except an unknown name of an enum: Debian's 3.5.16 takes that for the first name, so a
- * misspelled compare would count as true.
+ * Parses a request of the JSON gateway. It accepts every request that the gateway of etcd 3.4.16 or
+ * 3.5.16 accepts, except an unknown enum name. Debian's 3.5.16 treats an unknown name as the enum's
+ * first name, so a misspelled compare would count as true.
  */
 final class GatewayJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser();
 
-  /** The limit of {@link #PARSER}. */
+  /** The maximum nesting depth that {@link #PARSER} accepts. */
   private static final int MAX_DEPTH = 100;
 
   private GatewayJson() {}
@@ -79,7 +79,7 @@ final class GatewayJson {
     };
   }
 
-  /** etcd 3.4 parses the content of a string as JSON. */
+  /** Converts a string to an integer in the way of etcd 3.4, which parses the string as JSON. */
   private static JsonPrimitive integer(String text) {
     return new JsonPrimitive(text.equals("null") ? "0" : text);
   }
@@ -97,7 +97,10 @@ final class GatewayJson {
     return value;
   }
 
-  /** Go takes base64 with line breaks, and etcd 3.4 also takes an array of numbers. */
+  /**
+   * Returns bytes as plain base64. Go accepts base64 with line breaks, and etcd 3.4 also accepts an
+   * array of numbers.
+   */
   private static String base64(JsonElement json) {
     if (!json.isJsonArray()) {
       require(primitive(json).isString());

@@ -18,8 +18,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC call. Netty's thread only queues its messages; a virtual thread of its own parses and
- * serves them, since that may wait.
+ * One gRPC call. Netty's thread only queues the call's messages. A separate virtual thread parses
+ * and serves the messages, because serving may block.
  */
 final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exchange {
   private static final Metadata.Key<String> TOKEN = key("token");
@@ -27,7 +27,7 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
   private static final ThreadFactory THREADS = Thread.ofVirtual().name("varve-etcd").factory();
 
-  /** Requests of a stream that are received before the first is served. */
+  /** How many requests of a stream are received before the first request is served. */
   private static final int PREFETCH = 64;
 
   private final EtcdService service;
@@ -38,7 +38,10 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   private final Queue<ByteString> requests = new ConcurrentLinkedQueue<>();
   private final Signal signal = new Signal();
 
-  /** A call is not thread-safe, and Netty's thread may have to end it. */
+  /**
+   * Whether the call is closed. The flag is needed because a gRPC call is not thread-safe, and
+   * Netty's thread may have to end the call.
+   */
   @GuardedBy("this")
   private boolean isClosed;
 
@@ -70,8 +73,9 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
   }
 
   /**
-   * Asks for the requests, unless it is not known yet whose heap they would take. Without
-   * authentication, a call with one request gets its thread once the client has sent all.
+   * Starts to receive requests, unless the caller whose heap they would use is not known yet.
+   * Without authentication, a call with a single request gets its thread only after the client has
+   * sent the whole request.
    */
   GrpcExchange start() {
     if (!service.requiresCredentials()) {
@@ -115,12 +119,12 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
     }
   }
 
-  /** Estimates the heap of the headers, which stay as long as the call. */
+  /** Estimates the heap of the headers, which stay in memory until the call ends. */
   private long headerBytes() {
     return (long) String.valueOf(call.getAuthority()).length() + headers.toString().length();
   }
 
-  /** Returns whether there is room for the call. */
+  /** Reserves heap for the call, and returns whether enough heap was available. */
   private boolean open(long headerBytes) {
     if (!inbound.open(isStranger ? connection() : null, headerBytes, this::refuse)) {
       refuse();
@@ -182,7 +186,10 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
     signal.raise();
   }
 
-  /** gRPC itself ends a call whose message is too large. */
+  /**
+   * Treats the completion like a cancellation, because gRPC itself completes a call whose message
+   * is too large.
+   */
   @Override
   public void onComplete() {
     onCancel();
@@ -231,7 +238,10 @@ final class GrpcExchange extends ServerCall.Listener<ByteString> implements Exch
     return false;
   }
 
-  /** Some clients send a made-up authority; then it is the address of their connection. */
+  /**
+   * Returns the authority that the client sent. Some clients send a made-up authority, in which
+   * case the address of the connection is returned.
+   */
   @Override
   public String authority() {
     return connection().authority(call.getAuthority());

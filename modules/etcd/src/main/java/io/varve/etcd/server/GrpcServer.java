@@ -41,23 +41,29 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** The port of an {@link EtcdService}: gRPC, and beside it the JSON gateway. Thread-safe. */
+/** The port of an {@link EtcdService}, which serves both gRPC and the JSON gateway. Thread-safe. */
 public final class GrpcServer implements AutoCloseable {
   static final Attributes.Key<ClientConnection> CONNECTION =
       Attributes.Key.create("varve-connection");
 
-  /** Fits a large JSON Web Token. */
+  /** The maximum size of the metadata, which is enough for a large JSON Web Token. */
   static final int MAX_METADATA_BYTES = 32 << 10;
 
-  /** Clients ping every 5 s or more; gRPC's default would close their connections. */
+  /**
+   * The shortest ping interval allowed. Clients ping as often as every 5 s, and with gRPC's default
+   * the server would close their connections.
+   */
   private static final long MIN_PING_SECONDS = 1;
 
-  /** Finds clients that have vanished, whose calls would hold their places in locks. */
+  /**
+   * The interval of the server's pings. Pings detect vanished clients, whose calls would otherwise
+   * keep their places in the queues of locks.
+   */
   private static final long PING_SECONDS = 60;
 
   /**
-   * A message of up to so many times the limit is received, so that it gets etcd's error. gRPC
-   * refuses a larger one with the same code, and with a text of its own.
+   * A message of up to this multiple of the request limit is received, so that it can be refused
+   * with etcd's error text. gRPC refuses a larger message with the same code but a different text.
    */
   private static final long OVERSIZE_FACTOR = 4;
 
@@ -69,10 +75,11 @@ public final class GrpcServer implements AutoCloseable {
   /**
    * The TLS of the port.
    *
-   * @param trusted verifies the certificates of clients; null if none is asked for
-   * @param needsClientCertificate whether a client without one is refused
-   * @param protocols the enabled versions, or null for those of the JDK
-   * @param ciphers the enabled cipher suites, or null for those that HTTP/2 allows
+   * @param trusted verifies the certificates of clients; null if the port does not ask for
+   *     certificates
+   * @param needsClientCertificate whether a client without a certificate is refused
+   * @param protocols the enabled TLS versions, or null for the JDK's defaults
+   * @param ciphers the enabled cipher suites, or null for the suites that HTTP/2 allows
    */
   public record Tls(
       KeyManager own,
@@ -123,7 +130,7 @@ public final class GrpcServer implements AutoCloseable {
         .addServices(definitions(service));
   }
 
-  /** Refuses the calls that Varve lacks with a text that names its own way. */
+  /** Refuses the calls that Varve does not implement, with a message that names the alternative. */
   private static final class UnimplementedRegistry extends HandlerRegistry {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
@@ -159,12 +166,18 @@ public final class GrpcServer implements AutoCloseable {
     return byName.values().stream().map(ServerServiceDefinition.Builder::build).toList();
   }
 
-  /** Requests are parsed later: gRPC would do it on Netty's thread, and fail with INTERNAL. */
+  /**
+   * Returns a method that passes its requests on as bytes. Otherwise gRPC would parse them on
+   * Netty's thread, and would report a malformed request as INTERNAL.
+   */
   private static MethodDescriptor<ByteString, InputStream> withRawMessages(Method method) {
     return method.descriptor().toBuilder(new RawMarshaller(), new StreamMarshaller()).build();
   }
 
-  /** The exchange encodes its responses, since watches share some encodings. */
+  /**
+   * Passes encoded responses through. The exchange encodes responses itself, because watches share
+   * some of their encoded events.
+   */
   private static final class StreamMarshaller implements MethodDescriptor.Marshaller<InputStream> {
     @Override
     public InputStream stream(InputStream message) {
@@ -216,7 +229,7 @@ public final class GrpcServer implements AutoCloseable {
     return builder.build();
   }
 
-  /** Notes the connection for the calls. */
+  /** Makes the connection available to its calls. */
   private static final class ConnectionFilter extends ServerTransportFilter {
     private final ClientConnections connections;
 

@@ -21,13 +21,13 @@ public interface HttpCall {
 
   Credentials credentials();
 
-  /** Notes the caller for its connection; null if the credentials are refused. */
+  /** Records the caller of the connection; null if the credentials were refused. */
   void setCaller(@Nullable String callerId);
 
   /** The host and port at which the client has reached this node. */
   String authority();
 
-  /** Whether it has come through the HTTP port of the service, not the etcd port. */
+  /** Whether the request arrived on the HTTP port of the service rather than on the etcd port. */
   boolean isOnHttpPort();
 
   InputStream body() throws IOException;
@@ -37,7 +37,7 @@ public interface HttpCall {
 
   /**
    * Sends a message of a stream as one HTTP chunk, uncompressed, since some clients parse each
-   * chunk by itself. Called after {@link #respond}, instead of writing to its body.
+   * chunk by itself. Called after {@link #respond}, instead of writing to the body of the response.
    */
   void sendChunk(ByteBuffer bytes) throws IOException;
 

@@ -28,10 +28,13 @@ import org.jspecify.annotations.Nullable;
  * since a call may wait.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
-  /** How long a client may take for its next request, for a body, or to read a chunk. */
+  /** How long a client may take to send its next request, to send a body, or to read a chunk. */
   static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** Reading pauses while more parts wait. The head and the end of a request are two. */
+  /**
+   * Reading pauses while more than this many parts are queued. The head and the end of a request
+   * count as two parts.
+   */
   private static final int MAX_QUEUED_PARTS = 2;
 
   private static final ThreadFactory THREADS = Thread.ofVirtual().name("varve-etcd").factory();
@@ -41,7 +44,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final BlockingQueue<Part> parts = new LinkedBlockingQueue<>();
   private volatile @Nullable Channel channel;
 
-  /** What has arrived. */
+  /** A part of a request that has arrived. */
   sealed interface Part {
     record Head(HttpRequest request) implements Part {}
 
@@ -83,7 +86,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     readIfThereIsRoom();
   }
 
-  /** Runs only on Netty's thread, so that a pause cannot overtake its end. */
+  /**
+   * Pauses or resumes reading. This runs only on Netty's thread, so that a pause cannot take effect
+   * after the resumption that should end it.
+   */
   private void readIfThereIsRoom() {
     channel().config().setAutoRead(parts.size() <= MAX_QUEUED_PARTS);
   }
@@ -113,7 +119,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Returns what has arrived next. Throws at the end of the connection, and after the timeout. */
+  /** Returns the next part. Throws if the connection has ended or the timeout has passed. */
   Part take(long timeoutNanos) throws IOException {
     try {
       if (parts.isEmpty()) {
@@ -136,7 +142,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Sends a part of a response, and waits until the operating system has it. */
+  /** Sends a part of a response, and waits until the operating system has accepted the part. */
   void send(HttpObject part) throws IOException {
     ChannelFuture sent = channel().writeAndFlush(part);
     try {

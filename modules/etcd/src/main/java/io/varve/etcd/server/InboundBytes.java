@@ -9,26 +9,32 @@ import io.varve.etcd.model.EtcdSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a call and its requests against the heap of all requests, from their first byte on: gRPC
- * buffers a message until it is complete, however many calls do so. Thread-safe, but only Netty's
- * thread receives.
+ * Charges a call and its requests to the heap budget of all requests, starting with their first
+ * byte. This is needed because gRPC buffers each message until it is complete, regardless of how
+ * many calls are buffering. Thread-safe, but only Netty's thread receives bytes.
  */
 final class InboundBytes extends ServerStreamTracer {
   static final Context.Key<InboundBytes> KEY = Context.key("varve-inbound-bytes");
 
-  /** The objects and the thread of a call. */
+  /** The heap of the objects and the thread of one call. */
   private static final int CALL_BYTES = 8192;
 
-  /** A stranger's call does little. Clients make many of them at once when they log in. */
+  /**
+   * The heap of an unauthenticated call, which does little work. Clients make many such calls at
+   * once when they log in.
+   */
   private static final int STRANGER_CALL_BYTES = 1024;
 
   private final Allocation allocation;
   private volatile Runnable refusal = () -> {};
 
-  /** What has arrived of the next message. */
+  /** The number of bytes of the next message that have arrived. */
   private long partialBytes;
 
-  /** The connection that holds the bytes instead of the allocation; null unless for a stranger. */
+  /**
+   * For an unauthenticated call, the connection to which its bytes are charged instead of the
+   * allocation; otherwise null.
+   */
   @GuardedBy("this")
   private @Nullable ClientConnection stranger;
 
@@ -47,7 +53,8 @@ final class InboundBytes extends ServerStreamTracer {
   }
 
   /**
-   * Returns whether there is room for the call. {@code refuse} runs if a request finds none.
+   * Reserves heap for the call, and returns whether enough heap was available. {@code refuse} runs
+   * if there is no heap for a later request.
    *
    * @param ofStranger the connection of a call without valid credentials, or null
    */
@@ -58,7 +65,10 @@ final class InboundBytes extends ServerStreamTracer {
     return tryAdd(headerBytes + (ofStranger == null ? CALL_BYTES : STRANGER_CALL_BYTES));
   }
 
-  /** Returns how much of a compressed message is read. A stranger's is refused at that size. */
+  /**
+   * Returns the maximum number of bytes to inflate from a compressed message. The message of an
+   * unauthenticated call is refused if it reaches that size.
+   */
   synchronized int maxInflatedBytes() {
     return stranger == null ? Integer.MAX_VALUE : EtcdSettings.STRANGER_BYTES;
   }

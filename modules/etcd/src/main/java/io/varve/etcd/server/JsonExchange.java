@@ -31,7 +31,7 @@ final class JsonExchange implements Exchange {
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-  /** The heap that a byte of a body takes as text, as a tree and as a message. */
+  /** The heap that one byte of a body uses in its three forms: text, JSON tree and message. */
   private static final int HEAP_PER_BYTE = 8;
 
   private static final int STEP_BYTES = 16 << 10;
@@ -57,8 +57,8 @@ final class JsonExchange implements Exchange {
   /**
    * Reads the requests, which follow each other in the body. An empty body is an empty request.
    *
-   * @param isKnown whether the call has valid credentials; otherwise its body must be short, and
-   *     takes nothing of the heap that callers share
+   * @param isKnown whether the call has valid credentials; if not, the body must be short, and is
+   *     not charged to the heap that callers share
    */
   void read(int maxMessageBytes, boolean isKnown) throws IOException {
     isStranger = !isKnown;
@@ -109,7 +109,7 @@ final class JsonExchange implements Exchange {
     return all.toString(StandardCharsets.UTF_8);
   }
 
-  /** Sends a line of JSON, with {@code status} if it is the first. */
+  /** Sends a line of JSON. If it is the first line, the response begins with {@code status}. */
   void sendLine(int status, String json) throws IOException {
     byte[] line = (json + '\n').getBytes(StandardCharsets.UTF_8);
     OutputStream out = body(status);
@@ -127,7 +127,7 @@ final class JsonExchange implements Exchange {
     return body;
   }
 
-  /** Blocks while the client does not read. */
+  /** Sends a response, and blocks while the client does not read. */
   @Override
   public void send(Message response) {
     try {
@@ -144,7 +144,10 @@ final class JsonExchange implements Exchange {
     }
   }
 
-  /** A chunk begins with its length, so the whole message is encoded first. */
+  /**
+   * Sends a message of a stream. The whole message is encoded first, because a chunk begins with
+   * its length.
+   */
   private void sendInStream(Message response) throws IOException {
     var json = new Chunk(response.getSerializedSize());
     Writer out = writerOf(json);
@@ -154,7 +157,9 @@ final class JsonExchange implements Exchange {
     http.sendChunk(json.bytes());
   }
 
-  /** Has room for large values in base64 from the start, and is sent without a copy. */
+  /**
+   * A buffer that is allocated large enough for the values in base64, and is sent without a copy.
+   */
   private static final class Chunk extends ByteArrayOutputStream {
     private static final int HEADER_BYTES = 1024;
 

@@ -14,16 +14,19 @@ import java.util.regex.Pattern;
 
 /** The API as JSON over HTTP, in the form of etcd's gateway. Thread-safe. */
 public final class JsonGateway {
-  /** Also those of older clients. Debian's etcd3gw uses the oldest by default. */
+  /**
+   * Matches the path prefixes of the gateway, including the prefixes that older clients use.
+   * Debian's etcd3gw uses the oldest prefix by default.
+   */
   private static final Pattern PREFIX = Pattern.compile("/v3(?:alpha|beta)?/");
 
-  /** The OpenAPI document is below the same prefix. */
+  /** The path of the OpenAPI document, which has the same prefix but is not part of the gateway. */
   private static final String OPENAPI = "/v3/api-docs";
 
   private static final String VERSION = "/version";
   private static final String HEALTH = "/health";
 
-  /** On the HTTP port, the service has probes of its own at these paths. */
+  /** Matches the paths at which the HTTP port serves the service's own probes instead of etcd's. */
   private static final Pattern PROBE = Pattern.compile("/(livez|readyz)(?:/[a-z_]+)?");
 
   static final String JSON = "application/json";
@@ -34,14 +37,16 @@ public final class JsonGateway {
     this.service = service;
   }
 
-  /** Whether a path is the gateway's. */
+  /** Whether the gateway serves a path. */
   public static boolean serves(String path) {
     return path.equals(VERSION)
         || path.equals(HEALTH)
         || (PREFIX.matcher(path).lookingAt() && !path.startsWith(OPENAPI));
   }
 
-  /** Responds to a request whose path it {@link #serves}. Blocks until the call has ended. */
+  /**
+   * Responds to a request for a path that {@link #serves} accepts. Blocks until the call has ended.
+   */
   public void serve(HttpCall http) throws IOException {
     Matcher prefix = PREFIX.matcher(http.path());
     if (!prefix.lookingAt()) {
@@ -66,8 +71,9 @@ public final class JsonGateway {
   }
 
   /**
-   * Responds to any request on the etcd port. That port has none of the service's rules for
-   * browsers, so a page gets nothing there. Browsers send {@code Origin} with every POST.
+   * Responds to any request on the etcd port. Requests from web pages are refused, because the
+   * service's rules for browsers do not apply on that port. Such requests are recognized by {@code
+   * Origin}, which browsers send with every POST.
    */
   void serveOnEtcdPort(HttpCall http) throws IOException {
     Matcher probe = PROBE.matcher(http.path());

@@ -6,7 +6,7 @@ import io.varve.etcd.model.EtcdSettings;
 import io.varve.etcd.node.Backend;
 import org.jspecify.annotations.Nullable;
 
-/** Has the {@link Keyspace} of the store that is open now. Thread-safe. */
+/** Provides the {@link Keyspace} of the store that is open now. Thread-safe. */
 final class Keyspaces {
   private final Backend backend;
   private final EtcdSettings settings;
@@ -17,7 +17,7 @@ final class Keyspaces {
     this.settings = settings;
   }
 
-  /** Throws {@link EtcdError#NO_LEADER} while no store is open. */
+  /** Returns the current keyspace. Throws {@link EtcdError#NO_LEADER} while no store is open. */
   Keyspace current() {
     Keyspace known = latest;
     return known != null && !known.store().isClosed() ? known : open();

@@ -36,15 +36,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks and elections, by the recipe that etcd's clients run themselves, so that both kinds exclude
- * each other. Each contender has the key {@code <name>/<lease in hexadecimal>}; the one that was
- * created first holds, and each other one waits for the key before its own. Thread-safe.
+ * Implements locks and elections with the same recipe that etcd's client libraries use, so that
+ * contenders of the server and of the libraries exclude each other. Each contender has the key
+ * {@code <name>/<lease in hexadecimal>}. The contender whose key was created first holds the lock,
+ * and every other contender waits for the deletion of the key before its own key. Thread-safe.
  */
 final class LocksAndElections {
   private static final ByteString SEPARATOR = ByteString.copyFromUtf8("/");
   private static final ByteString AFTER_SEPARATOR = ByteString.copyFromUtf8("0");
 
-  /** The TTL of the lease for a request that names none, as in etcd. */
+  /** The TTL of the lease that is granted for a request without a lease, as in etcd. */
   private static final long DEFAULT_TTL_SECONDS = 60;
 
   private final Router router;
@@ -104,7 +105,10 @@ final class LocksAndElections {
     return LeaderResponse.newBuilder().setHeader(first.getHeader()).setKv(first.getKvs(0)).build();
   }
 
-  /** Sends the leader, and again at each change of it or of its value, until the call ends. */
+  /**
+   * Sends the current leader of an election, and sends it again whenever the leader or its value
+   * changes, until the call ends.
+   */
   void observe(Call call, LeaderRequest request) {
     RangeRequest.Builder first = first(request.getName());
     KeyInterval contenders = KeyInterval.of(first.getKey(), first.getRangeEnd());
@@ -123,7 +127,8 @@ final class LocksAndElections {
   }
 
   /**
-   * Reads at a revision, or now if that is compacted. The header has the revision that was read.
+   * Reads at the requested revision, or at the newest revision if the requested revision is
+   * compacted. The header contains the revision that was read.
    */
   private RangeResponse rangeAtOrNow(Call call, RangeRequest.Builder request) {
     try {
@@ -140,8 +145,9 @@ final class LocksAndElections {
   }
 
   /**
-   * Creates the key of a contender. If it exists, it keeps its place, and gets {@code value} unless
-   * that is null. As in etcd, the header is that of the first step.
+   * Creates the key of a contender. If the key exists, the contender keeps its place, and the key
+   * gets {@code value} unless {@code value} is null. As in etcd, the response has the header of the
+   * first step.
    */
   private CampaignResponse enqueue(
       Call call, ByteString name, long lease, @Nullable ByteString value) {
@@ -175,7 +181,9 @@ final class LocksAndElections {
     return ((LeaseGrantResponse) router.onLeader(call, Method.LEASE_GRANT, request)).getID();
   }
 
-  /** Waits until no earlier contender is left. Gives up the place if that fails. */
+  /**
+   * Waits until no earlier contender is left. If the wait fails, the contender leaves the queue.
+   */
   private ResponseHeader awaitTurn(Call call, LeaderKey own) {
     RangeRequest.Builder previous =
         first(own.getName())
@@ -203,7 +211,10 @@ final class LocksAndElections {
     }
   }
 
-  /** A contender keeps its place through an election, and while the service is busy. */
+  /**
+   * Reads with retries, so that a contender keeps its place while the cluster elects a leader or
+   * the service is busy.
+   */
   private TxnResponse readPatiently(Call call, TxnRequest request) {
     while (true) {
       try {
@@ -218,8 +229,9 @@ final class LocksAndElections {
   }
 
   /**
-   * Gives up a place, which would block all later contenders. A canceled call tries only once:
-   * later, its client may hold the lock through another node, with the same key.
+   * Deletes the key of a contender, which would otherwise block all later contenders. A canceled
+   * call tries only once, because its client may later hold the lock with the same key through
+   * another node.
    */
   private void leave(Call call, LeaderKey own) {
     try {
@@ -268,7 +280,7 @@ final class LocksAndElections {
     }
   }
 
-  /** Returns a transaction that succeeds if the key still has its creation revision. */
+  /** Returns a transaction that succeeds if the key has not been deleted or created again. */
   private static TxnRequest.Builder ifUnchanged(LeaderKey own) {
     return TxnRequest.newBuilder()
         .addCompare(

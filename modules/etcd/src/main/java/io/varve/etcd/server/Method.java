@@ -52,7 +52,10 @@ enum Method {
   HEALTH_CHECK(HealthGrpc.getCheckMethod(), "other"),
   IMPORT(MigrationGrpc.getImportMethod(), "other", "varve/import");
 
-  /** Each nested transaction takes two levels, and protobuf's default is 100. */
+  /**
+   * The maximum nesting depth of a message. Each nested transaction takes two levels, and
+   * protobuf's default limit is 100.
+   */
   private static final int MAX_DEPTH = 300;
 
   @SuppressWarnings("ImmutableEnumChecker") // it is immutable, but not annotated
@@ -93,7 +96,7 @@ enum Method {
     return descriptor.getFullMethodName();
   }
 
-  /** Its label in metrics, which similar methods share. */
+  /** Returns the method's label in metrics. Similar methods share a label. */
   String label() {
     return label;
   }
@@ -106,7 +109,7 @@ enum Method {
     return descriptor.getType().serverSendsOneMessage();
   }
 
-  /** Whether it needs no credentials: clients call these before they have authenticated. */
+  /** Whether the method needs no credentials, because clients call it before they authenticate. */
   boolean isPublic() {
     return this == AUTHENTICATE
         || this == AUTH_STATUS

@@ -25,7 +25,7 @@ final class NettyHttpCall implements HttpCall {
   /** How much of an unread body is discarded, so that the client can read the refusal. */
   private static final long MAX_DISCARDED_BYTES = 32 << 20;
 
-  /** What precedes the path in the absolute form of a request's target. */
+  /** Matches the scheme and authority that precede the path in an absolute request target. */
   private static final Pattern ORIGIN = Pattern.compile("(?i)^https?://[^/]*");
 
   private final HttpConnection connection;
@@ -140,7 +140,10 @@ final class NettyHttpCall implements HttpCall {
     };
   }
 
-  /** HTTP/1.0 has no chunks, so its response ends with the connection. */
+  /**
+   * Whether the request uses HTTP/1.1. HTTP/1.0 has no chunks, so a response in that version ends
+   * by closing the connection.
+   */
   private boolean isHttp11() {
     return request.protocolVersion().equals(HttpVersion.HTTP_1_1);
   }

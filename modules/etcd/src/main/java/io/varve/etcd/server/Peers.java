@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
 
 /** The calls of this node to the other members of its cluster. Thread-safe. */
 final class Peers {
-  /** Asks the leader to commit the state. */
+  /** The request that asks the leader to commit the state row. */
   static final String WRITE_STATE = "varvepb.Peer/WriteState";
 
   /** Asks a member for the URL of its gRPC port. */
@@ -34,12 +34,15 @@ final class Peers {
   private static final long POLL_MS = 100;
   private static final long QUERY_TIMEOUT_MS = 1000;
 
-  /** How long a former leader may take to respond: one that has handed over still does. */
+  /**
+   * How long to wait for the response of a former leader, which still responds after it has handed
+   * over its leadership.
+   */
   private static final long FORMER_LEADER_NANOS = Duration.ofMillis(500).toNanos();
 
   private final Node node;
 
-  /** The last URL that each member has named. */
+  /** The URL that each member reported last. */
   private final Map<Long, String> clientUrls = new ConcurrentHashMap<>();
 
   Peers(Node node) {
@@ -47,8 +50,9 @@ final class Peers {
   }
 
   /**
-   * Lets the leader execute a request for the same caller. Throws {@link EtcdError#NO_LEADER} if it
-   * can be repeated, and {@link EtcdError#TIMED_OUT} if its outcome is unknown.
+   * Forwards a request to the leader on behalf of the same caller. Throws {@link
+   * EtcdError#NO_LEADER} if the request can safely be repeated, and {@link EtcdError#TIMED_OUT} if
+   * the outcome of the request is unknown.
    */
   Message forward(Call call, Method method, Message request) {
     long leader = node.leaderId();
@@ -135,20 +139,22 @@ final class Peers {
         request.getClientAddress());
   }
 
-  /** A header names the member that the client has called. */
+  /** Changes the header of a forwarded response to name this node, which the client has called. */
   private static Message fromThisNode(Message response, Call call) {
     var field = response.getDescriptorForType().findFieldByName("header");
     long revision = ((ResponseHeader) response.getField(field)).getRevision();
     return response.toBuilder().setField(field, call.header(revision)).build();
   }
 
-  /** Asks the leader to commit the state, and returns whether it has. */
+  /** Asks the leader to commit the state row, and returns whether the leader has committed it. */
   boolean requestState() {
     long leader = node.leaderId();
     return leader != 0 && query(leader, WRITE_STATE).join().isPresent();
   }
 
-  /** Asks the other members for their URLs. One that does not respond keeps its last one. */
+  /**
+   * Asks the other members for their URLs. A member that does not respond keeps its last known URL.
+   */
   Map<Long, String> clientUrls() {
     node.peers().stream()
         .map(Node.Peer::id)

@@ -8,7 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends overdue leases while this node leads, and does the other periodic work of the API. */
+/**
+ * Ends overdue leases while this node is the leader, and does the other periodic work of the API.
+ */
 final class PeriodicTasks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PeriodicTasks.class);
   private static final long INTERVAL_MS = 100;
@@ -17,12 +19,12 @@ final class PeriodicTasks implements AutoCloseable {
   private final Keyspaces keyspaces;
   private final Router router;
 
-  /** Two threads, so that a commit that hangs does not hide the loss of the leader. */
+  /** The timer has two threads, so that a hanging commit does not hide the loss of the leader. */
   private final ScheduledExecutorService timer =
       Executors.newScheduledThreadPool(
           2, Thread.ofPlatform().name("varve-etcd-timer-", 1).daemon().factory());
 
-  /** The last failure, which is logged once. */
+  /** The last failure, kept so that a repeated failure is logged only once. */
   private volatile String lastFailure = "";
 
   PeriodicTasks(Node node, Keyspaces keyspaces, Router router) {
@@ -48,7 +50,10 @@ final class PeriodicTasks implements AutoCloseable {
     }
   }
 
-  /** A store that is unavailable or full has logged that itself. */
+  /**
+   * Runs a task. No error is logged for an unavailable or full store, because the store logs that
+   * state itself.
+   */
   private void run(Runnable task) {
     try {
       task.run();
@@ -62,7 +67,7 @@ final class PeriodicTasks implements AutoCloseable {
     }
   }
 
-  /** Does not interrupt: a thread that commits may be writing a file. */
+  /** Stops the timer without interrupting it, because a committing thread may be writing a file. */
   @Override
   public void close() {
     timer.shutdown();

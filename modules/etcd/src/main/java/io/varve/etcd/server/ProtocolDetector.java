@@ -21,17 +21,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells from the first bytes of a connection, after TLS, whether it carries gRPC or the JSON
- * gateway. It holds those bytes until it is removed from the pipeline.
+ * Detects from the first bytes of a connection, after TLS, whether the connection carries gRPC or
+ * the JSON gateway. The detector keeps those bytes until it is removed from the pipeline.
  *
- * <p>HTTP/2 is gRPC, unless the client has also offered HTTP/1.1 in its TLS handshake. Both curl
- * and some gRPC clients do that, so the content type of the first request decides then.
+ * <p>An HTTP/2 connection is treated as gRPC, unless the client has also offered HTTP/1.1 in its
+ * TLS handshake. Both curl and some gRPC clients offer both protocols, so in that case the content
+ * type of the first request decides.
  */
 final class ProtocolDetector extends ByteToMessageDecoder {
-  /** Clients of gRPC may wait for the server's settings before their first request. */
+  /**
+   * How long to wait for the first request. The wait is limited because gRPC clients may wait for
+   * the server's settings before they send a request.
+   */
   private static final long FIRST_REQUEST_MS = 1000;
 
-  /** As on the HTTP port, with its default. */
+  /** The idle timeout, which equals the default on the HTTP port. */
   private static final long IDLE_SECONDS = 20;
 
   enum Protocol {
@@ -46,7 +50,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   private boolean isWaiting;
   private boolean isDetected;
 
-  /** {@code onDetected} runs once, on the thread of the connection. */
+  /** Creates a detector. {@code onDetected} runs once, on the thread of the connection. */
   ProtocolDetector(Consumer<Protocol> onDetected) {
     this.onDetected = onDetected;
   }
@@ -150,7 +154,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
   }
 
-  /** Without a protocol, no error can be reported. It is a failed handshake, or a reset. */
+  /**
+   * Handles a failed handshake or a connection reset. No error can be sent to the client, because
+   * the protocol is not known yet.
+   */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     var _ = context.close();

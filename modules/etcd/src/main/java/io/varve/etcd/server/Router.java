@@ -29,12 +29,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Executes each request for keys and leases on a node that can. A read waits until the store here
- * is current; all else runs on the leader. A request that was certainly not executed is tried again
- * for a few seconds, since clients do not repeat writes. Thread-safe.
+ * Routes each request for keys and leases to a node that can execute it. A read runs on this node
+ * after its store has caught up, and every other request runs on the leader. A request that was
+ * certainly not executed is retried for a few seconds, because etcd's clients do not repeat writes.
+ * Thread-safe.
  */
 final class Router {
-  /** Longer than it takes to elect a leader. */
+  /** How long to wait for a leader. This is longer than an election takes. */
   private static final long LEADER_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Backend backend;
@@ -75,7 +76,7 @@ final class Router {
     return (DeleteRangeResponse) onLeader(call, Method.DELETE_RANGE, request);
   }
 
-  /** Returns the store here, current or not, once it is initialized. */
+  /** Returns the store of this node once it is initialized, even if the store is behind. */
   SessionStore localStore(Call call) {
     return retry(call, () -> initialized(keyspaces.current()).store());
   }
@@ -92,7 +93,7 @@ final class Router {
         });
   }
 
-  /** Executes a request that has passed {@link RequestCheck} on the leader. */
+  /** Executes a request on the leader. The request must have passed {@link RequestCheck}. */
   Message onLeader(Call call, Method method, Message request) {
     if (method != Method.IMPORT && request.getSerializedSize() > maxRequestBytes) {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
@@ -102,7 +103,9 @@ final class Router {
         () -> node.isLeader() ? asLeader(call, request) : peers.forward(call, method, request));
   }
 
-  /** Executes a request here. Throws {@link EtcdError#NO_LEADER} unless this node leads. */
+  /**
+   * Executes a request on this node. Throws {@link EtcdError#NO_LEADER} if it is not the leader.
+   */
   Message asLeader(Call call, Message request) {
     Keyspace keyspace = leading();
     return request instanceof LeaseKeepAliveRequest // leases must outlast a stall of writes
@@ -110,7 +113,10 @@ final class Router {
         : backend.write(call.caller(), () -> execute(keyspace, call, request));
   }
 
-  /** Even a write that changes nothing tells what is stored, so the leadership is confirmed. */
+  /**
+   * Returns the keyspace after confirming that this node is the leader. The confirmation is needed
+   * because even a write that changes nothing reveals stored data.
+   */
   Keyspace leading() {
     Keyspace keyspace = keyspaces.current();
     if (!node.isLeader() || !node.awaitCurrent() || !keyspace.store().isLeading()) {
@@ -136,8 +142,9 @@ final class Router {
   }
 
   /**
-   * Returns a keyspace whose newest revision a watch can start at. Throws {@link
-   * EtcdError#NO_LEADER} until it is initialized: its revision may be 0, or from before a restore.
+   * Returns a keyspace at whose newest revision a watch can start. Throws {@link
+   * EtcdError#NO_LEADER} until the keyspace is initialized, because until then its revision may be
+   * 0 or may predate a restore.
    */
   private Keyspace initialized(Keyspace keyspace) {
     SessionStore store = keyspace.store();

@@ -3,7 +3,10 @@ package io.varve.etcd.server;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Wakes the one thread that serves a call. A signal that nobody waits for is kept. Thread-safe. */
+/**
+ * Wakes the thread that serves a call. If the thread is not waiting, the signal is kept for its
+ * next wait. Thread-safe.
+ */
 final class Signal {
   private volatile boolean isRaised;
   private volatile @Nullable Thread waiting;
@@ -15,7 +18,9 @@ final class Signal {
     }
   }
 
-  /** Waits at most so long. The caller looks at all that may have changed afterwards. */
+  /**
+   * Waits up to {@code nanos}. Afterwards, the caller must check everything that may have changed.
+   */
   void await(long nanos) {
     waiting = Thread.currentThread();
     if (!isRaised) {

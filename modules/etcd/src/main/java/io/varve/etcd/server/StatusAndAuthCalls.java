@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls about the service itself: members, status, alarms and authentication. Thread-safe. */
 final class StatusAndAuthCalls {
-  /** Clients choose features by it; kube-apiserver needs 3.5.13 to list from its cache. */
+  /**
+   * The etcd version that Varve reports. Clients choose features by this version; kube-apiserver
+   * needs 3.5.13 to serve lists from its cache.
+   */
   static final String VERSION = "3.6.0";
 
   private final Backend backend;
@@ -34,7 +37,7 @@ final class StatusAndAuthCalls {
   private final Peers peers;
   private final EtcdSettings settings;
 
-  /** The gRPC port; 0 until it listens. */
+  /** The gRPC port; 0 until the server listens. */
   private volatile int port;
 
   StatusAndAuthCalls(Backend backend, Router router, Peers peers, EtcdSettings settings) {
@@ -49,7 +52,10 @@ final class StatusAndAuthCalls {
     this.port = port;
   }
 
-  /** Clients replace their endpoints with these URLs, so an HTTP port names the HTTP ports. */
+  /**
+   * Lists the members. A call on the HTTP port gets the URLs of the members' HTTP ports, because
+   * clients replace their endpoints with the listed URLs.
+   */
   MemberListResponse members(Call call) {
     var response = MemberListResponse.newBuilder().setHeader(call.header(revisionOrOne()));
     Exchange exchange = call.exchange();
@@ -94,7 +100,9 @@ final class StatusAndAuthCalls {
         .orElse(null);
   }
 
-  /** The revision for a response that must not wait for a store. */
+  /**
+   * Returns the revision for a response that must not wait for a store, or 1 if none is available.
+   */
   private long revisionOrOne() {
     try {
       return Math.max(1, backend.store().revision());
@@ -126,7 +134,10 @@ final class StatusAndAuthCalls {
     return response.build();
   }
 
-  /** The alarm follows the disk, so it cannot be raised, and disarming it does nothing. */
+  /**
+   * Serves the alarm call. The alarm reflects the free disk space, so a client cannot raise it, and
+   * disarming it has no effect.
+   */
   AlarmResponse alarm(Call call, AlarmRequest request) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdException(
@@ -155,7 +166,10 @@ final class StatusAndAuthCalls {
         .build();
   }
 
-  /** The password is a token, and is its own proof in later calls. The name does not count. */
+  /**
+   * Logs a client in. The password must be a Varve token, which the client also presents in later
+   * calls. The user name is ignored.
+   */
   AuthenticateResponse authenticate(Call call, AuthenticateRequest request) {
     if (!backend.requiresCredentials()) {
       throw EtcdError.AUTH_NOT_ENABLED.exception();

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What etcd's client port serves and Varve does not, each with Varve's own way. */
+/** The calls of etcd's client port that Varve does not implement, each with its alternative. */
 final class UnimplementedCalls {
-  /** {@code path} matches the path of the call in gRPC and in the gateway. */
+  /**
+   * The message for a group of calls. {@code path} matches their paths in gRPC and in the gateway.
+   */
   private record Remedy(Pattern path, String text) {
     Remedy(String path, String text) {
       this(Pattern.compile(path), text);
@@ -55,7 +57,7 @@ final class UnimplementedCalls {
 
   private UnimplementedCalls() {}
 
-  /** Returns the error for a path that etcd has; null for any other path. */
+  /** Returns the error for a path that only etcd implements, or null for any other path. */
   static @Nullable EtcdException errorOf(String path) {
     return REMEDIES.stream()
         .filter(remedy -> remedy.path().matcher(path).matches())

@@ -11,7 +11,7 @@ import io.varve.etcd.watch.WatchChannel;
 import io.varve.etcd.watch.WatchStream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a {@link WatchStream} what it needs of its call. */
+/** Adapts a call to the interface that a {@link WatchStream} needs. */
 record WatchCall(Call call, Node node) implements WatchChannel {
   @Override
   public @Nullable WatchRequest poll() {
@@ -64,7 +64,9 @@ record WatchCall(Call call, Node node) implements WatchChannel {
     return call.authenticate();
   }
 
-  /** Without a leader, a watch starts at what this node has, as in etcd. */
+  /**
+   * Tries to catch up. As in etcd, a watch starts at this node's revision if there is no leader.
+   */
   @Override
   public boolean catchUp() {
     return node.awaitCurrent();

@@ -6,7 +6,7 @@ import io.varve.model.StoreException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Words the errors of the store as those of the etcd API. */
+/** Translates the errors of the store into errors of the etcd API. */
 public final class EtcdErrors {
   private EtcdErrors() {}
 
@@ -19,7 +19,9 @@ public final class EtcdErrors {
     }
   }
 
-  /** Returns the error of the API, or {@code failure} itself if it is not to be expected. */
+  /**
+   * Returns the matching error of the API, or {@code failure} itself if the failure is unexpected.
+   */
   public static RuntimeException translate(StoreException failure) {
     if ("unknown".equals(failure.context().get("outcome"))) {
       return EtcdError.TIMED_OUT.exception();

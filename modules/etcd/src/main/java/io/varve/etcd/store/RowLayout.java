@@ -50,7 +50,10 @@ public final class RowLayout {
   private final KeyRange allKeys;
   private final int maxKeyBytes;
 
-  /** {@code maxStoredKeyBytes} is the limit of the store, which the longest row must fit. */
+  /**
+   * Creates a layout. {@code maxStoredKeyBytes} is the store's limit on the length of a key, which
+   * the longest row must not exceed.
+   */
   public RowLayout(Key prefix, int maxStoredKeyBytes) {
     this.keys = concat(prefix.array(), ByteString.copyFromUtf8("k/"));
     this.leases = concat(prefix.array(), LEASES);
@@ -66,7 +69,10 @@ public final class RowLayout {
     return all;
   }
 
-  /** Returns the rows that end with their leases, beside the keys that name a lease. */
+  /**
+   * Returns the rows of leases and attachments, which end with their leases just as the keys on a
+   * lease do.
+   */
   public static TemporaryKeys temporaryRows(Key prefix) {
     return new TemporaryKeys(
         KeyRanges.of(
@@ -83,18 +89,21 @@ public final class RowLayout {
     return imported;
   }
 
-  /** Returns 0 for a missing row, and for one that was written while the API was off. */
+  /**
+   * Returns the revision of the imported etcd from its row, or 0 if the row is missing or was
+   * written while the API was off.
+   */
   static long sourceRevisionOf(@Nullable Entry imported) {
     String text = imported == null ? "" : String.valueOf(imported.value().utf8());
     return text.matches("[0-9]{1,16}") ? Long.parseLong(text) : 0;
   }
 
-  /** A row that never exists. Deleting it makes a revision, even on a full disk. */
+  /** Returns a row that never exists. Deleting this row creates a revision, even on a full disk. */
   Key absentRow() {
     return state.successor();
   }
 
-  /** Whether the range has keys, although the API has never used it. */
+  /** Whether the range contains keys although the API has never used the range. */
   public boolean hasForeignKeys(MvccStore store) {
     try (var rows = store.snapshot()) {
       return rows.head(state) == null && rows.hasKeys(all);
@@ -114,13 +123,18 @@ public final class RowLayout {
     return allKeys.contains(row);
   }
 
-  /** Returns the rows of {@code interval}, to which grants apply too. */
+  /**
+   * Returns the range of rows that store the keys of {@code interval}. Grants apply to these rows.
+   */
   public KeyRange rowsOf(KeyInterval interval) {
     ByteString end = interval.end();
     return new KeyRange(boundOf(interval.start()), end == null ? allKeys.end() : boundOf(end));
   }
 
-  /** A bound that is longer than any key has the same keys on each side once it is cut. */
+  /**
+   * Returns the row for a bound. A bound that is longer than any key is shortened, which does not
+   * change the keys on either side of it.
+   */
   private Key boundOf(ByteString bound) {
     return rowOf(bound.size() > maxKeyBytes ? bound.substring(0, maxKeyBytes + 1) : bound);
   }
@@ -137,7 +151,10 @@ public final class RowLayout {
     return KeyRange.prefix(Key.wrap(leases));
   }
 
-  /** Returns null for a row that is no lease, because it was written while the API was off. */
+  /**
+   * Decodes a lease. Returns null if the row is not a lease because it was written while the API
+   * was off.
+   */
   @Nullable Lease decodeLease(Entry row) {
     String id = suffix(row.key(), leases.length).toStringUtf8();
     String ttlSeconds = String.valueOf(row.value().utf8());
@@ -170,12 +187,18 @@ public final class RowLayout {
         lease.owner().isEmpty() ? null : OWNER_TYPE + lease.owner());
   }
 
-  /** A creation revision of 0 is left out: it is that of the commit, which is not known yet. */
+  /**
+   * Encodes an entry. A creation revision of 0 is omitted, because it stands for the revision of
+   * the commit, which is not known yet.
+   */
   static Value encode(KeyValue entry) {
     return Value.wrap(entry.getValue().toByteArray(), typeOf(entry).toString());
   }
 
-  /** Also stores the mod_revision of the source, if there is one. Otherwise it is the row's. */
+  /**
+   * Encodes an imported entry, including its mod_revision in the source if it has one. Without a
+   * stored mod_revision, the revision of the row applies.
+   */
   static Value encodeImported(KeyValue entry) {
     StringBuilder type = typeOf(entry);
     if (entry.getModRevision() != 0) {
@@ -208,7 +231,10 @@ public final class RowLayout {
     return type;
   }
 
-  /** A row that was written while the API was off counts as the first version of its key. */
+  /**
+   * Decodes a row. A row that was written while the API was off counts as the first version of its
+   * key.
+   */
   KeyValue decode(Key row, Value value, long revision) {
     String parameters = parametersOf(value);
     return KeyValue.newBuilder()

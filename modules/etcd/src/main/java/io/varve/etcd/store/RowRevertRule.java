@@ -14,11 +14,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a revert write the rows that puts and deletes of the etcd API would write. It never touches
- * leases, so their deadlines in the heap stay right. See ADR 41.
+ * Makes a revert write the rows that puts and deletes of the etcd API would write. A revert never
+ * changes leases, so their deadlines in the heap stay valid. See ADR 41.
  */
 public record RowRevertRule(RowLayout layout) implements RevertRule {
-  /** Imported keys have the revisions of their source, at which this store did not have them. */
+  /**
+   * Refuses a revision that may belong to an imported etcd. Imported keys keep the revisions of
+   * their source, but this store did not contain the keys at those revisions.
+   */
   @Override
   public void requireOwnRevision(Revision named, Function<Key, @Nullable Entry> current) {
     Entry imported = current.apply(layout.imported());

@@ -19,12 +19,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The keys and leases at one revision. It must be closed. Used by one thread at a time. */
+/** The keys and leases at one revision. A snapshot must be closed. Used by one thread at a time. */
 public sealed class RowSnapshot implements AutoCloseable permits RowTransaction {
   /** The {@link #compactedRevision} of a store that was never compacted, as in etcd. */
   public static final long NEVER_COMPACTED = -1;
 
-  /** The most entries that are read on the calling thread; a larger page uses a pool. */
+  /** The maximum number of entries that are read on the calling thread. Larger pages use a pool. */
   public static final int SMALL_PAGE = 128;
 
   private static final int PAGE_BYTES = 2 << 20;
@@ -38,7 +38,7 @@ public sealed class RowSnapshot implements AutoCloseable permits RowTransaction 
   /**
    * A part of a scan.
    *
-   * @param hasMore whether keys follow; then {@code entries} is not empty
+   * @param hasMore whether more keys follow; if so, {@code entries} is not empty
    */
   public record Page(List<KeyValue> entries, boolean hasMore) {}
 
@@ -81,7 +81,7 @@ public sealed class RowSnapshot implements AutoCloseable permits RowTransaction 
         });
   }
 
-  /** Counts keys in steps; {@code betweenSteps} may throw to end that. */
+  /** Counts keys in steps. {@code betweenSteps} may throw to stop the count. */
   public final long count(KeyInterval keys, Runnable betweenSteps) {
     long count = 0;
     int limit = SMALL_PAGE;
@@ -96,7 +96,7 @@ public sealed class RowSnapshot implements AutoCloseable permits RowTransaction 
     return count;
   }
 
-  /** The revision of the last compaction up to this one. */
+  /** Returns the compacted revision as of this snapshot. */
   public final long compactedRevision() {
     StateRow state = state();
     return state == null ? NEVER_COMPACTED : Objects.requireNonNull(state.compactedRevision());
@@ -150,7 +150,10 @@ public sealed class RowSnapshot implements AutoCloseable permits RowTransaction 
     }
   }
 
-  /** Runs a long step on the pool, since it would hold the carrier of a virtual thread. */
+  /**
+   * Runs a step of a scan. A long step runs on the pool, because it would otherwise block the
+   * carrier of a virtual thread.
+   */
   private <T> T step(int keys, Supplier<T> work) {
     return EtcdErrors.translating(keys > SMALL_PAGE ? () -> pool.run(work) : work);
   }

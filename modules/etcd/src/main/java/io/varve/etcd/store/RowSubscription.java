@@ -21,15 +21,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of some keys as events of the etcd API, in order and once each. Used by one thread at
- * a time.
+ * Delivers the changes of some keys as events of the etcd API, in order and exactly once. Used by
+ * one thread at a time.
  */
 public record RowSubscription(
     Watcher watcher, KeyRange rows, SessionStore store, RowLayout layout, ScanPool pool)
     implements AutoCloseable {
   private static final int SMALL_VALUE_BYTES = 2048;
 
-  /** The forms under which the watchers of a commit share its events. */
+  /** The forms of events that the watchers of a commit share: with or without previous values. */
   private enum Form {
     PLAIN,
     WITH_PREVIOUS
@@ -39,8 +39,8 @@ public record RowSubscription(
    * Takes the next commits, none above {@code maxRevision}, without waiting. Throws {@link
    * EtcdError#COMPACTED} if neither the log nor the history can supply them.
    *
-   * @param reserve gets the heap of commits that are read from the log. If it throws, the next call
-   *     reads them again.
+   * @param reserve receives the heap size of commits that are read from the log. If it throws, the
+   *     next call reads those commits again.
    */
   public List<CommitGroup> take(long maxRevision, LongConsumer reserve) {
     LongPredicate hasCapacity =
@@ -55,17 +55,17 @@ public record RowSubscription(
     return groups;
   }
 
-  /** All commits up to this revision were taken. */
+  /** Returns the revision up to which all commits have been taken. */
   public long position() {
     return watcher.position();
   }
 
-  /** Whether {@link #take} has more to do, without another call of the listener. */
+  /** Whether {@link #take} should be called again without waiting for the listener. */
   public boolean hasMore() {
     return watcher.hasMore();
   }
 
-  /** Whether it is behind, and {@link #take} reads earlier commits. */
+  /** Whether the subscription is behind, so that {@link #take} reads earlier commits. */
   public boolean isCatchingUp() {
     return watcher.needsCatchUp();
   }
@@ -80,7 +80,7 @@ public record RowSubscription(
     watcher.close();
   }
 
-  /** Consecutive commits, at least one, which subscriptions of the same keys may share. */
+  /** One or more consecutive commits, which subscriptions to the same keys may share. */
   public record CommitGroup(RowSubscription owner, EventGroup group) {
     public long firstRevision() {
       return group.firstRevision();
@@ -91,8 +91,8 @@ public record RowSubscription(
     }
 
     /**
-     * Returns the result of {@code encoder}, or that of an earlier call with an equal {@code form}
-     * by any subscription.
+     * Returns the result of {@code encoder}. If any subscription has already called this method
+     * with an equal {@code form}, returns the earlier result instead.
      */
     public <T> T shared(Object form, Supplier<T> encoder) {
       return group.shared(form, encoder);
@@ -106,11 +106,11 @@ public record RowSubscription(
     }
 
     /**
-     * Passes its events to {@code action}. Throws {@link EtcdError#COMPACTED} if they are not
-     * known, since it was not made through this API.
+     * Passes the commit's events to {@code action}. Throws {@link EtcdError#COMPACTED} if the
+     * events are not known because the commit was not made through this API.
      *
-     * @param withPrevious whether events other than creations get {@code prev_kv}, unless it is
-     *     pruned
+     * @param withPrevious whether events other than creations get {@code prev_kv}, unless the
+     *     previous version is pruned
      */
     public void forEachEvent(boolean withPrevious, Consumer<Event> action) {
       if (!commit.deletedRanges().isEmpty()) {
@@ -159,7 +159,7 @@ public record RowSubscription(
       return event.build();
     }
 
-    /** Returns null if it is pruned. */
+    /** Returns the previous version of a key, or null if that version is pruned. */
     private @Nullable KeyValue previous(ByteString key) {
       try (RowSnapshot before = owner.store.snapshotAt(revision() - 1)) {
         return before.get(key);

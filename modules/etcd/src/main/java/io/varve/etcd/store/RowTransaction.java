@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes that get one revision. Its reads see every commit that was ordered before it began,
- * durable or not, and none of its own changes. Only one may be open at a time.
+ * A transaction whose changes get one revision. Its reads see every commit that was ordered before
+ * the transaction began, even if that commit is not durable yet, but do not see the transaction's
+ * own changes. Only one such transaction may be open at a time.
  */
 public final class RowTransaction extends RowSnapshot {
   private static final String LABEL = "etcd";
@@ -54,7 +55,7 @@ public final class RowTransaction extends RowSnapshot {
    * Stores a key, which gets the revision of the commit. Throws {@link EtcdError#REQUEST_TOO_LARGE}
    * if the key or its value exceeds the limits of the store.
    *
-   * @param entry has the {@code create_revision} 0 if this commit creates the key
+   * @param entry the entry; its {@code create_revision} is 0 if this commit creates the key
    * @param previousLease the lease that the key has now, or 0
    */
   public void put(KeyValue entry, long previousLease) {
@@ -78,7 +79,7 @@ public final class RowTransaction extends RowSnapshot {
     }
   }
 
-  /** Deletes a key, and takes it off {@code lease} unless that is 0. */
+  /** Deletes a key, and detaches the key from {@code lease} unless {@code lease} is 0. */
   public void delete(ByteString key, long lease) {
     write(layout.rowOf(key), null);
     attach(lease, key, null);
@@ -104,8 +105,8 @@ public final class RowTransaction extends RowSnapshot {
   }
 
   /**
-   * Records the revision of an imported etcd. Gives the commit a revision above the one that
-   * follows it, and compacts all revisions before the commit.
+   * Records the revision of an imported etcd. The commit gets a revision above {@code
+   * sourceRevision + 1}, and all revisions before the commit become compacted.
    */
   public void continueAbove(long sourceRevision) {
     long highest = Math.max(sourceRevision, RowLayout.sourceRevisionOf(row(layout.imported())));
@@ -119,8 +120,8 @@ public final class RowTransaction extends RowSnapshot {
   }
 
   /**
-   * Initializes the store, or makes a commit that changes nothing if it is initialized. After a
-   * restore, all revisions before this commit are compacted.
+   * Initializes the store. If the store is already initialized, makes a commit that changes
+   * nothing. After a restore, all revisions before this commit become compacted.
    */
   public void writeState() {
     StateRow state = state();
@@ -145,9 +146,10 @@ public final class RowTransaction extends RowSnapshot {
   /**
    * Orders the changes, so that the next transaction sees them.
    *
-   * @param author who made them; empty if the caller is not known
-   * @return waits until the changes, and all that was read, are durable and visible. It returns the
-   *     revision of the commit, or {@link #revision} if there were no changes.
+   * @param author the caller that made the changes; empty if the caller is not known
+   * @return a supplier that waits until the changes, and all data that was read, are durable and
+   *     visible. The supplier returns the revision of the commit, or {@link #revision} if there
+   *     were no changes.
    */
   public LongSupplier commit(String author) {
     WriteSet changes = WriteSet.of(List.copyOf(writes.values()));

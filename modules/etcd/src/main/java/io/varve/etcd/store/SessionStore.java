@@ -28,13 +28,13 @@ public final class SessionStore {
   private final ScanPool pool;
   private final BooleanSupplier isDiskFull;
 
-  /** The pins of the last two calls of {@link #pinNewest}, the older first. */
+  /** The log pins of the last two calls of {@link #pinNewest}, the older pin first. */
   @GuardedBy("this")
   private final Queue<LogPins.Pin> pins = new ArrayDeque<>();
 
   private volatile boolean isInitialized;
 
-  /** {@code isDiskFull} tells whether puts are refused for lack of space. */
+  /** Creates the store. {@code isDiskFull} reports whether puts are refused for lack of space. */
   public SessionStore(
       StoreSession session, RowLayout layout, ScanPool pool, BooleanSupplier isDiskFull) {
     this.session = session;
@@ -56,12 +56,15 @@ public final class SessionStore {
     }
   }
 
-  /** The oldest revision that can be read: it is neither compacted nor pruned. */
+  /** Returns the oldest revision that can be read because it is neither compacted nor pruned. */
   public long floor() {
     return Math.max(compacted(), store.retention().safePoints().highest(layout.all()));
   }
 
-  /** The oldest revision at which every watch can start. Most can start earlier. */
+  /**
+   * Returns the oldest revision at which a watch of any keys can start. Most watches can start
+   * earlier.
+   */
   public long watchFloor() {
     return Math.max(floor(), logBase() + 1);
   }
@@ -76,8 +79,9 @@ public final class SessionStore {
   }
 
   /**
-   * Opens an earlier state. It, or its reads, throw {@link EtcdError#COMPACTED} if that is pruned.
-   * Throws {@link EtcdError#FUTURE_REVISION}.
+   * Opens an earlier state. If that state is pruned, this method or a read of the snapshot throws
+   * {@link EtcdError#COMPACTED}. Throws {@link EtcdError#FUTURE_REVISION} if the revision does not
+   * exist yet.
    */
   public RowSnapshot snapshotAt(long revision) {
     return new RowSnapshot(
@@ -96,7 +100,7 @@ public final class SessionStore {
   /**
    * Follows the changes of {@code keys} after a visible revision.
    *
-   * @param onChange called when there may be something to take; it must not block
+   * @param onChange called when the subscription may have new commits; must not block
    */
   public RowSubscription subscribe(KeyInterval keys, long afterRevision, Runnable onChange) {
     KeyRange rows = layout.rowsOf(keys);
@@ -106,7 +110,10 @@ public final class SessionStore {
     return new RowSubscription(watcher, rows, this, layout, pool);
   }
 
-  /** Whether {@link RowTransaction#writeState} was committed since it was created or restored. */
+  /**
+   * Whether {@link RowTransaction#writeState} was committed since the store was created or
+   * restored.
+   */
   public boolean isInitialized() {
     if (!isInitialized) {
       try (RowSnapshot newest = snapshot()) {
@@ -119,12 +126,15 @@ public final class SessionStore {
     return isInitialized;
   }
 
-  /** Whether the log no longer has the newest revision, so that no watch could start there. */
+  /**
+   * Whether the log no longer has the newest revision, so that no watch could start at that
+   * revision.
+   */
   public boolean isNewestTrimmed() {
     return logBase() >= revision();
   }
 
-  /** Keeps the log of the newest revision, until this has been called twice more. */
+  /** Keeps the newest revision in the commit log until this method has been called twice more. */
   public synchronized void pinNewest() {
     pins.add(store.commitReader().pin(new Revision(Math.max(0, revision() - 1))));
     if (pins.size() > 2) {
@@ -132,7 +142,10 @@ public final class SessionStore {
     }
   }
 
-  /** Whether it orders commits: it is alone or leads its cluster, and has not failed. */
+  /**
+   * Whether the store orders commits, which requires that the store has not failed and that its
+   * node is standalone or the leader.
+   */
   public boolean isLeading() {
     return store.state() == StoreState.OPEN && !isClosed();
   }
@@ -145,7 +158,7 @@ public final class SessionStore {
     return isDiskFull.getAsBoolean();
   }
 
-  /** The bytes of its files. */
+  /** Returns the size of the store's files, in bytes. */
   public long sizeBytes() {
     return EtcdErrors.translating(() -> store.storage().stats().totalSstBytes())
         + store.memTableBytes();

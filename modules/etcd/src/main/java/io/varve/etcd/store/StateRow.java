@@ -9,16 +9,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row that says that the range is initialized, and how far it is compacted.
+ * The row that marks the range as initialized, and records its compacted revision.
  *
- * @param storeId the store that wrote it; after a restore, the store has another id
- * @param compactedRevision null stands for the revision of the commit that writes the row
+ * @param storeId the id of the store that wrote the row; a restore gives the store a different id
+ * @param compactedRevision the compacted revision, or null for the revision of the commit that
+ *     writes the row
  */
 record StateRow(String storeId, @Nullable Long compactedRevision) {
   private static final Pattern FORM =
       Pattern.compile("\\{\"storeId\":\"([0-9a-f]+)\"(?:,\"compactedRevision\":(-?[0-9]{1,16}))?}");
 
-  /** A row of another form belongs to no store. */
+  /** Decodes the row. A row in an unknown format is treated as belonging to no store. */
   static StateRow decode(Entry row) {
     Matcher fields = FORM.matcher(Objects.requireNonNullElse(row.value().utf8(), ""));
     boolean isValid = fields.matches();

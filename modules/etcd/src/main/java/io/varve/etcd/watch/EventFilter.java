@@ -15,16 +15,22 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** What a watch gets of a commit. Watches of the same keys with equal filters get equal events. */
+/**
+ * Selects the events of a commit that a watch receives. Watches of the same keys with equal filters
+ * receive equal events.
+ */
 record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPrevious) {
-  /** Events that exceed it together are not worth a copy, and need heap reserved for each. */
+  /**
+   * The maximum total size of events that are encoded once and shared. Larger events are not worth
+   * the copy, and need heap reserved for each event.
+   */
   private static final int MAX_ENCODED_BYTES = 256 << 10;
 
   /**
    * The events of some commits.
    *
    * @param bytes a {@link WatchResponse} that has only these events
-   * @param lastRevision that of the last event; 0 if there is none
+   * @param lastRevision the revision of the last event; 0 if there is no event
    */
   record EncodedEvents(ByteString bytes, int count, long lastRevision) {}
 
@@ -39,9 +45,9 @@ record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPreviou
   /**
    * Returns the events of a commit. Throws {@link EtcdError#COMPACTED}.
    *
-   * @param floor the compacted revision, or 0 for a watch that keeps up: that gets its events even
-   *     if a compaction has just overtaken it
-   * @param reserve gets the size of each event
+   * @param floor the compacted revision, or 0 for a watch that is up to date, because such a watch
+   *     gets its events even if a compaction has just overtaken it
+   * @param reserve receives the size of each event
    */
   List<Event> eventsOf(
       RowSubscription.Commit commit, SessionStore store, long floor, LongConsumer reserve) {
@@ -72,8 +78,9 @@ record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPreviou
   }
 
   /**
-   * Returns the events of a group for a watch that keeps up, encoded once for all equal watches.
-   * Returns nothing if they are large or a commit fails; then {@link #eventsOf} tells which.
+   * Returns the events of a group for a watch that is up to date, encoded once for all equal
+   * watches. Returns an empty result if the events are large or if the events of a commit cannot be
+   * read; the caller then uses {@link #eventsOf} for each commit.
    */
   Optional<EncodedEvents> encodedEventsOf(RowSubscription.CommitGroup group, SessionStore store) {
     return group.shared(this, () -> encode(group.commits(), store));

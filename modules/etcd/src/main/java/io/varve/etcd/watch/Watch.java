@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of a stream: turns commits into responses. Used by the thread of its stream. */
+/** One watch of a stream, which turns commits into responses. Used by the thread of its stream. */
 final class Watch {
-  /** Responses end at the first revision beyond this size. */
+  /** A response ends with the first revision that makes it exceed this size. */
   private static final int RESPONSE_BYTES = 1 << 20;
 
-  /** The heap of a watch with its subscription, beside the copies of its bounds. */
+  /** The heap of a watch and its subscription, excluding the copies of the watch's bounds. */
   private static final int WATCH_BYTES = 1024;
 
   private final long id;
@@ -32,13 +32,13 @@ final class Watch {
   private final SessionStore store;
   private final WatchChannel channel;
 
-  /** Whether it waits in the queue of its stream. */
+  /** Whether this watch is in the queue of its stream. */
   private final AtomicBoolean isQueued = new AtomicBoolean();
 
-  /** Null before it is opened, and after it has ended. */
+  /** The subscription; null before the watch is opened and after the watch has ended. */
   private @Nullable RowSubscription subscription;
 
-  /** The last revision of which events were sent; 0 before the first. */
+  /** The last revision whose events were sent; 0 if no event was sent yet. */
   private long lastSent;
 
   private boolean isIdle = true;
@@ -51,7 +51,7 @@ final class Watch {
     this.channel = channel;
   }
 
-  /** Returns the keys that a request names. An empty key is the lowest one. */
+  /** Returns the keys that a request names. An empty key stands for the lowest key. */
   static KeyInterval keysOf(WatchCreateRequest request) {
     ByteString key = request.getKey().isEmpty() ? KeyInterval.ZERO : request.getKey();
     return KeyInterval.of(key, request.getRangeEnd());
@@ -70,10 +70,10 @@ final class Watch {
   }
 
   /**
-   * Subscribes, or tells the client that the start is compacted.
+   * Subscribes, or tells the client that the start revision is compacted.
    *
    * @param now the revision in the response that has confirmed the creation
-   * @param queue gets this watch whenever it has something to do
+   * @param queue receives this watch whenever the watch has work to do
    */
   void open(long now, Consumer<Watch> queue) {
     long start = request.getStartRevision();
@@ -152,7 +152,10 @@ final class Watch {
     return responses.sent;
   }
 
-  /** Tells the client the first revision above {@code lacking} that it may watch from. */
+  /**
+   * Cancels the watch if {@code error} reports a compaction. The response names the first revision
+   * above {@code lacking} from which the client can watch.
+   */
   private void cancelIfCompacted(EtcdException error, long lacking) {
     if (!error.is(EtcdError.COMPACTED)) {
       throw error;
@@ -165,7 +168,10 @@ final class Watch {
             .build());
   }
 
-  /** Sends its position if it asks for that, and has had no event since the last call. */
+  /**
+   * Sends a progress notification if the watch has requested such notifications and has had no
+   * event since the last call.
+   */
   void notifyIfIdle() {
     RowSubscription open = subscription;
     if (open != null
@@ -196,10 +202,13 @@ final class Watch {
 
   /** Collects the events of whole revisions into responses. */
   private final class Responses {
-    /** The next response has either these, or {@link #encoded}. */
+    /** The events of the next response, unless that response consists of {@link #encoded}. */
     private final List<Event> events = new ArrayList<>();
 
-    /** Encoded messages in a row are one message with all their fields. */
+    /**
+     * The encoded events of the next response. Concatenated protobuf messages parse as one message
+     * with the fields of all of them.
+     */
     private ByteString encoded = ByteString.EMPTY;
 
     private int count;
@@ -207,10 +216,13 @@ final class Watch {
     private long revision;
     private int sent;
 
-    /** What was collected since the client was last ready. */
+    /** The number of bytes that were collected since the client was last ready for more. */
     private long unreadBytes;
 
-    /** Runs a step until there is heap for it. Holds none while it waits, so others can finish. */
+    /**
+     * Retries a step until enough heap is available. This watch holds no reserved heap while it
+     * waits, so that other calls can finish.
+     */
     <T> T withHeap(Supplier<T> step) {
       while (true) {
         try {
@@ -231,7 +243,9 @@ final class Watch {
       unreadBytes = 0;
     }
 
-    /** Returns false if the commits of the group must be added one by one. */
+    /**
+     * Adds the shared encoding of a group. Returns false if its commits must be added one by one.
+     */
     boolean tryAddEncoded(RowSubscription.CommitGroup group) {
       Optional<EncodedEvents> found =
           withHeap(
@@ -289,7 +303,10 @@ final class Watch {
       send(false);
     }
 
-    /** The header has the revision of the last event, since some clients resume above it. */
+    /**
+     * Sends the collected events. The header has the revision of the last event, because some
+     * clients resume after the revision in the header.
+     */
     private void send(boolean isFragment) {
       if (count == 0) {
         return;

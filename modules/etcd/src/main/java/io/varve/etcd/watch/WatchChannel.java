@@ -17,15 +17,18 @@ public interface WatchChannel {
   /** Returns the next request, or null if there is none at the moment. */
   @Nullable WatchRequest poll();
 
-  /** Sends a response, once the client has read most of the earlier ones. */
+  /** Sends a response, after the client has read most of the earlier responses. */
   void send(WatchResponse response);
 
-  /** Waits until the client has read most responses, and gives back what was {@link #reserve}d. */
+  /**
+   * Waits until the client has read most responses, and releases the heap from {@link #reserve}.
+   */
   void awaitReady();
 
   /**
-   * Counts the heap of events. Throws {@link EtcdError#TOO_MANY_REQUESTS} if it is not available at
-   * the moment, and {@link EtcdError#COMPACTED} if it never is: the client can then list again.
+   * Reserves heap for events. Throws {@link EtcdError#TOO_MANY_REQUESTS} if the heap is not
+   * available at the moment. Throws {@link EtcdError#COMPACTED} if that much heap can never be
+   * available, which makes the client list the keys again.
    */
   void reserve(long bytes);
 
@@ -35,18 +38,21 @@ public interface WatchChannel {
   /** Sends an encoded {@link WatchResponse} whose heap is reserved, without waiting. */
   void sendEncoded(ByteString response);
 
-  /** Waits for a request or for {@link #wake}, at most so long. May return early. */
+  /** Waits up to {@code nanos} for a request or for {@link #wake}. May return early. */
   void await(long nanos);
 
   void wake();
 
-  /** Waits a moment, whatever is signaled. */
+  /** Waits briefly, ignoring any signal. */
   void pause();
 
-  /** Identifies the caller anew, since a token may expire or lose rights. */
+  /** Authenticates the caller again, because a token may expire or lose permissions. */
   Caller authenticate();
 
-  /** Tries to catch up with the cluster; returns whether it has all that a client may have seen. */
+  /**
+   * Tries to catch up with the cluster. Returns whether this node has every commit that a client
+   * may have seen.
+   */
   boolean catchUp();
 
   ResponseHeader header(long revision);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The settings and the heap of all watches together. Thread-safe. */
+/** The settings of watches, and the heap budget that all watches share. Thread-safe. */
 public final class WatchLimits {
   private final Duration progressInterval;
   private final long maxBytes;
@@ -22,8 +22,9 @@ public final class WatchLimits {
   /**
    * Creates limits.
    *
-   * @param progressInterval the time between two responses to an idle watch that asks for them
-   * @param maxBytes the heap of all watches
+   * @param progressInterval the time between two progress notifications to an idle watch that has
+   *     requested them
+   * @param maxBytes the maximum heap of all watches together
    */
   public WatchLimits(Duration progressInterval, long maxBytes) {
     this.progressInterval = progressInterval;
@@ -35,8 +36,8 @@ public final class WatchLimits {
   }
 
   /**
-   * Counts a watch that takes so many bytes. Throws {@link EtcdError#TOO_MANY_REQUESTS} beyond the
-   * share of its caller.
+   * Counts a watch that uses {@code watchBytes} of heap. Throws {@link EtcdError#TOO_MANY_REQUESTS}
+   * if the caller would exceed its share.
    */
   synchronized void add(Caller caller, long watchBytes) {
     long own = bytesByCaller.getOrDefault(caller.id(), 0L) + watchBytes;

@@ -25,21 +25,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves all watches of one call on one thread. It takes events from the store only as fast as the
- * client reads them, so a slow client delays nobody else.
+ * client reads them, so a slow client does not delay other clients.
  */
 public final class WatchStream implements AutoCloseable {
   /** The id of responses that belong to no watch. */
   private static final long NO_WATCH = -1;
 
-  /** Requests, and steps of one watch that catches up, before the others have their turn. */
+  /**
+   * How many requests, or how many steps of a watch that is catching up, are handled before other
+   * work gets its turn.
+   */
   private static final int STEPS_PER_TURN = 64;
 
   private static final long RECHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** The store does not wake a watch for commits to other keys, so progress is polled. */
+  /**
+   * How often progress is polled. Polling is needed because the store does not wake a watch for
+   * commits to other keys.
+   */
   private static final long PROGRESS_POLL_NANOS = Duration.ofMillis(1).toNanos();
 
-  /** The pause between two attempts to catch up for a progress request that waits. */
+  /** The pause between two attempts to catch up while a progress request is waiting. */
   private static final long CATCH_UP_RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
   private final SessionStore store;
@@ -48,7 +54,7 @@ public final class WatchStream implements AutoCloseable {
   private final IntConsumer onEvents;
   private final Map<Long, Watch> watches = new HashMap<>();
 
-  /** The watches that have something to do. The store adds to it. */
+  /** The watches that have work to do. The store adds watches to this queue. */
   private final Queue<Watch> ready = new ConcurrentLinkedQueue<>();
 
   private final Consumer<Watch> enqueue = this::enqueue;
@@ -57,19 +63,22 @@ public final class WatchStream implements AutoCloseable {
   /** The caller, once a watch was requested. */
   private @Nullable String callerId;
 
-  /** Whether the audit log has a refusal of this call. */
+  /** Whether a refusal of this call has already been written to the audit log. */
   private boolean isAudited;
 
   /** The highest revision that any response has named as a position. */
   private long highestSent;
 
-  /** Whether a progress request waits for this node to catch up. One response serves all. */
+  /**
+   * Whether a progress request is waiting for this node to catch up. One response answers all
+   * waiting progress requests.
+   */
   private boolean owesProgress;
 
   private long authorizedNanos = System.nanoTime();
   private long notifiedNanos = System.nanoTime();
 
-  /** {@code onEvents} gets the numbers of events that are sent. */
+  /** Creates a stream. {@code onEvents} receives the number of events each time events are sent. */
   public WatchStream(
       SessionStore store, WatchChannel channel, WatchLimits limits, IntConsumer onEvents) {
     this.store = store;
@@ -78,7 +87,7 @@ public final class WatchStream implements AutoCloseable {
     this.onEvents = onEvents;
   }
 
-  /** Runs until the call must end, which it throws as {@link EtcdException}. */
+  /** Runs until the call must end, and then throws the reason as an {@link EtcdException}. */
   public void run() {
     long intervalNanos = limits.progressInterval().toNanos();
     while (true) {
@@ -150,7 +159,10 @@ public final class WatchStream implements AutoCloseable {
     serve(watch); // before a later request, such as a compaction, can overtake it
   }
 
-  /** Returns why a watch is refused. If it is not, it counts against the limits from now on. */
+  /**
+   * Returns the reason why a watch is refused. A watch that is not refused counts against the
+   * limits from now on.
+   */
   private @Nullable String refusalOf(WatchCreateRequest request) {
     KeyInterval keys = Watch.keysOf(request);
     try {
@@ -209,7 +221,10 @@ public final class WatchStream implements AutoCloseable {
     return "rpc error: code = %s desc = %s".formatted(nameInGo(error.code()), error.text());
   }
 
-  /** Go's client compares a reason with the text of its own errors. */
+  /**
+   * Returns Go's name for a status code. etcd's Go client compares the reason for a canceled watch
+   * with the text of its own errors.
+   */
   private static String nameInGo(Status.Code code) {
     StringBuilder name = new StringBuilder();
     for (String word : code.name().split("_", -1)) {
@@ -234,8 +249,9 @@ public final class WatchStream implements AutoCloseable {
   }
 
   /**
-   * A node that is behind responds later. Its revision may be below the start of a watch that has
-   * moved here, and a client that resumed there would get events again.
+   * Responds to a progress request, or postpones the response if this node is behind. The revision
+   * of such a node may be below the start of a watch that has moved here from another node, and a
+   * client that resumed from that revision would get events twice.
    */
   private void reportProgress(boolean isCurrent) {
     owesProgress = !isCurrent;
@@ -245,8 +261,8 @@ public final class WatchStream implements AutoCloseable {
   }
 
   /**
-   * Responds once every watch has sent its events up to one revision, and none beyond it: clients
-   * resume all watches of the stream above that revision.
+   * Sends a progress response once every watch has sent its events up to the same revision and no
+   * further, because clients resume all watches of the stream after that revision.
    */
   private void sendProgress() {
     long revision = Math.max(store.revision(), highestSent);
@@ -280,7 +296,7 @@ public final class WatchStream implements AutoCloseable {
     rest(watch);
   }
 
-  /** Only the watch whose turn it is holds buffers of the log. */
+  /** Releases the log buffers of a watch, so that only the watch whose turn it is holds buffers. */
   private void rest(Watch watch) {
     watch.releaseBuffers();
     if (watch.hasMore()) {
@@ -297,7 +313,10 @@ public final class WatchStream implements AutoCloseable {
     }
   }
 
-  /** Also moves the position of each watch forward, which the log must not be trimmed beyond. */
+  /**
+   * Sends progress notifications to idle watches. Also advances the position of each watch, so that
+   * the log is not trimmed beyond that position.
+   */
   private void notifyIdleWatches() {
     for (Watch watch : watches.values()) {
       serve(watch);
@@ -305,7 +324,10 @@ public final class WatchStream implements AutoCloseable {
     }
   }
 
-  /** Checks the rights again once a second. A client that watches anew learns what is wrong. */
+  /**
+   * Checks the caller's permissions again once a second. If they have changed, the client learns
+   * the details when it watches again.
+   */
   private void requireRights() {
     long nowNanos = System.nanoTime();
     if (nowNanos - authorizedNanos < RECHECK_NANOS) {

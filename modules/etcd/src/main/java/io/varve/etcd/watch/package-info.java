@@ -1,4 +1,4 @@
-/** The protocol of a watch stream. Knows no transport. */
+/** Implements the protocol of a watch stream, independently of the transport. */
 @NullMarked
 package io.varve.etcd.watch;
 

@@ -6,7 +6,7 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The overrides of a block for a simulated call. A null field stays as it is.
+ * The overrides of a block for a simulated call. A null field is not overridden.
  *
  * @param timestamp seconds since 1970
  * @param baseFee wei for a unit of gas

@@ -11,7 +11,8 @@ import io.varve.evm.model.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction with the state and the block in which it runs. Running it changes nothing.
+ * A transaction with the state and the block in which it runs. Running the execution changes no
+ * state.
  *
  * @param checkDeadline see {@link Evm.Options}
  */
@@ -35,7 +36,10 @@ public record Execution(
     return new Execution(other, block, transaction, sender, mode, checkDeadline);
   }
 
-  /** Runs the transaction. Exceptions of the state, the tracer and the deadline pass through. */
+  /**
+   * Runs the transaction. Exceptions from the state, the tracer and the deadline check propagate to
+   * the caller.
+   */
   public ExecutionResult run(@Nullable Tracer tracer) {
     checkDeadline.run();
     return Evm.execute(

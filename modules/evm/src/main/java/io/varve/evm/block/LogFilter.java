@@ -10,7 +10,8 @@ import java.util.stream.IntStream;
 /**
  * A search for logs in a range of blocks, both ends included. An empty set matches everything.
  *
- * @param topics for each position, the topics of which a log must have one
+ * @param topics for each position, the accepted topics; a log must have one of them at that
+ *     position
  */
 public record LogFilter(
     long fromBlock, long toBlock, Set<Address> addresses, List<Set<Word>> topics) {

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a simulation changes before it runs.
+ * The changes that a simulation applies before it runs.
  *
- * @param movedPrecompiles the new address of some precompiles, by their usual one
+ * @param movedPrecompiles maps the usual address of a precompile to its new address
  */
 public record Overrides(
     Map<Address, StateOverride> accounts,
@@ -23,7 +23,7 @@ public record Overrides(
     accounts.forEach((address, override) -> override.applyTo(state, address));
   }
 
-  /** Returns the changed block. An address that is given code is no longer a precompile. */
+  /** Returns the changed block. An address whose code is overridden is no longer a precompile. */
   public BlockContext applyTo(BlockContext context) {
     return new BlockContext(
         context.fork(),

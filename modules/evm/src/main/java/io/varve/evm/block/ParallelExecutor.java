@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the transactions of a block on several threads, with the result of executing them in
- * order. Thread-safe.
+ * Executes the transactions of a block on several threads, with the same result as executing them
+ * in order. Thread-safe.
  */
 public final class ParallelExecutor implements AutoCloseable {
   /*
@@ -36,7 +36,10 @@ public final class ParallelExecutor implements AutoCloseable {
    * bounds the memory of the results.
    */
 
-  /** Transactions that may run again before their share of the block is judged. */
+  /**
+   * How many re-executions are tolerated before the executor checks whether speculation still pays
+   * off for the block.
+   */
   private static final int TOLERATED_REEXECUTIONS = 8;
 
   private final int threads;
@@ -45,13 +48,16 @@ public final class ParallelExecutor implements AutoCloseable {
   /**
    * The result of a block.
    *
-   * @param executions one for each of the first transactions; the others did not fit in the block
-   * @param changes the changes of all that are valid, tips included
-   * @param reexecuted how many ran again because their reads had changed
+   * @param executions the results of the leading transactions that fit in the block
+   * @param changes the state changes of all valid transactions, including tips
+   * @param reexecuted how many transactions ran again because data that they had read had changed
    */
   public record Result(List<ExecutionResult> executions, StateChanges changes, int reexecuted) {}
 
-  /** Creates an executor with so many threads, the caller's included; 1 executes serially. */
+  /**
+   * Creates an executor with {@code threads} threads, including the caller's thread. With 1,
+   * transactions are executed serially.
+   */
   public ParallelExecutor(int threads) {
     this.threads = threads;
     this.workers =
@@ -62,7 +68,7 @@ public final class ParallelExecutor implements AutoCloseable {
 
   /**
    * Executes transactions in order until the block is full. {@code state} must be thread-safe; its
-   * exceptions pass through.
+   * exceptions propagate to the caller.
    */
   public Result execute(
       WorldState state, BlockContext block, List<SignedTransaction> transactions) {
@@ -79,7 +85,7 @@ public final class ParallelExecutor implements AutoCloseable {
     }
   }
 
-  /** Does the same on the calling thread alone. */
+  /** Executes transactions like {@link #execute}, but only on the calling thread. */
   public static Result executeSerially(
       WorldState state, BlockContext block, List<SignedTransaction> transactions) {
     return new Run(new StateOverlay(state), block, transactions).inOrder();
@@ -99,7 +105,7 @@ public final class ParallelExecutor implements AutoCloseable {
     private final List<SignedTransaction> transactions;
     private final AtomicReferenceArray<@Nullable Speculation> speculations;
 
-    /** The first transaction that no thread has taken. */
+    /** The index of the first transaction that no thread has taken yet. */
     private final AtomicInteger untaken = new AtomicInteger();
 
     private final AtomicLong speculatedGas = new AtomicLong();
@@ -159,9 +165,7 @@ public final class ParallelExecutor implements AutoCloseable {
       while (speculate()) {}
     }
 
-    /**
-     * Runs the next untaken transaction ahead of its turn; returns false if there is no more to do.
-     */
+    /** Runs the next untaken transaction speculatively. Returns false if there is no more work. */
     private boolean speculate() {
       if (!runsAhead || speculatedGas.get() > block.gasLimit()) {
         return false;

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class ReadSet implements WorldState {
   private final StateOverlay state;
 
-  /** For each read, whether it gives the same value now. An unchanged key needs no second read. */
+  /**
+   * For each read, a check of whether the read would return the same value now. An unchanged key is
+   * not read again.
+   */
   private final List<BooleanSupplier> reads = new ArrayList<>();
 
   ReadSet(StateOverlay state) {
@@ -49,7 +52,10 @@ final class ReadSet implements WorldState {
     return read;
   }
 
-  /** Whether the overlay has every value that was read. Only the thread that changes it may ask. */
+  /**
+   * Whether the overlay still has every value that was read. Only the thread that changes the
+   * overlay may call this method.
+   */
   boolean isCurrent() {
     for (BooleanSupplier read : reads) {
       if (!read.getAsBoolean()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A transaction in a block, with its result.
  *
  * @param cumulativeGasUsed the gas of the block up to and including this transaction
- * @param firstLogIndex the number of logs in the block before it
+ * @param firstLogIndex the number of logs that earlier transactions in the block emitted
  */
 public record Receipt(
     SignedTransaction transaction,
@@ -31,7 +31,7 @@ public record Receipt(
     return sent.to() == null ? Address.ofCreate(transaction.sender(), sent.nonce()) : null;
   }
 
-  /** Returns the bytes of which Ethereum computes the root of the receipts. */
+  /** Returns the encoding from which Ethereum computes the receipts root. */
   public byte[] consensusEncoding(Data bloom) {
     return transaction
         .transaction()

@@ -15,8 +15,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Builds blocks that are never stored, each on the state after the one before it, as {@code
- * eth_simulateV1} does. Their state root is zero. Not thread-safe.
+ * Builds blocks that are never stored, as {@code eth_simulateV1} does. Each block starts from the
+ * state after the previous block. The state root of these blocks is zero. Not thread-safe.
  */
 public final class Simulation {
   private final StateOverlay state;
@@ -27,10 +27,10 @@ public final class Simulation {
   private long gasLeft;
 
   /**
-   * Begins after a block.
+   * Begins a simulation after a block.
    *
    * @param state the state after that block
-   * @param base its context
+   * @param base the context of that block
    * @param gasCap the gas that all transactions together may use
    */
   public Simulation(

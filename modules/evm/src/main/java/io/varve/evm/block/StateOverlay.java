@@ -17,11 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state with the changes of some transactions over it. It keeps only the last value of a slot, so
- * a block writes each slot once.
+ * A state overlaid with the changes of some transactions. The overlay keeps only the last value of
+ * a slot, so a block writes each slot once.
  *
- * <p>One thread applies changes. Others may read meanwhile, and then see parts of a change; a
- * {@link ReadSet} detects that.
+ * <p>One thread applies changes. Other threads may read at the same time, and may then see a
+ * partial change, which a {@link ReadSet} detects.
  */
 public final class StateOverlay implements WorldState {
   private final WorldState base;
@@ -55,8 +55,9 @@ public final class StateOverlay implements WorldState {
   }
 
   /**
-   * Counts a stored slot even if it was set to zero since. Only code can do that, and the machine
-   * asks only about accounts that have never had any.
+   * Whether an account has storage. A stored slot counts even if it has since been set to zero.
+   * This is safe because only code can clear a slot, and the EVM asks only about accounts that have
+   * never had code.
    */
   @Override
   public boolean hasStorage(Address address) {
@@ -72,7 +73,7 @@ public final class StateOverlay implements WorldState {
     return accounts.containsKey(address);
   }
 
-  /** Returns the value that a change gave to a slot, or null if none did. */
+  /** Returns the changed value of a slot, or null if no change has written the slot. */
   @Nullable Word changedSlot(Address address, Word slot) {
     AccountChange change = accounts.get(address);
     if (change == null) {
@@ -118,7 +119,7 @@ public final class StateOverlay implements WorldState {
     }
   }
 
-  /** Returns all changes as one. No more may be applied afterwards. */
+  /** Returns all changes combined. No further changes may be applied afterwards. */
   public StateChanges changes() {
     Map<Word, Data> bytes = new HashMap<>();
     codes.forEach((hash, code) -> bytes.put(hash, Data.wrap(code.bytes())));

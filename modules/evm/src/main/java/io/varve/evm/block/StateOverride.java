@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of an account that no transaction makes, as for a simulated call. A null field stays as
- * it is.
+ * Changes to an account that are made without a transaction, for example for a simulated call. A
+ * null field is not changed.
  *
  * @param replacesStorage whether all slots other than {@code slots} are zero
  */
@@ -22,7 +22,7 @@ public record StateOverride(
     @Nullable Data code,
     boolean replacesStorage,
     Map<Word, Word> slots) {
-  /** Returns the change of the balance alone, in wei. */
+  /** Returns an override that changes only the balance, in wei. */
   public static StateOverride ofBalance(BigInteger balance) {
     return new StateOverride(null, balance, null, false, Map.of());
   }
@@ -32,7 +32,7 @@ public record StateOverride(
     return new StateOverride(1L, null, code, false, Map.of());
   }
 
-  /** Returns the change of one slot alone. */
+  /** Returns an override that changes only one slot. */
   public static StateOverride ofSlot(Word slot, Word value) {
     return new StateOverride(null, null, null, false, Map.of(slot, value));
   }

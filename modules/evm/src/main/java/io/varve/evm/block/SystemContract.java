@@ -47,9 +47,9 @@ public enum SystemContract {
   }
 
   /**
-   * Returns the state with which the transactions of a block begin. Ethereum deployed these
-   * contracts by transactions; here, the first block of a fork does, since a chain may advance to
-   * it at any time. There is no beacon chain, so its root is zero.
+   * Returns the state with which the transactions of a block begin. Ethereum deployed the system
+   * contracts with transactions. Here, the first block of a fork deploys them, because a chain may
+   * advance to the fork at any time. The beacon root is zero because there is no beacon chain.
    */
   public static StateOverlay beginBlock(WorldState before, BlockContext block) {
     StateOverlay state = new StateOverlay(before);
@@ -58,7 +58,7 @@ public enum SystemContract {
     return state;
   }
 
-  /** Gives each contract of the fork its code, unless its account has some. */
+  /** Deploys each system contract of the fork whose account has no code yet. */
   public static void deployMissing(StateOverlay state, Fork fork) {
     for (SystemContract contract : of(fork)) {
       Address address = contract.address();
@@ -68,14 +68,17 @@ public enum SystemContract {
     }
   }
 
-  /** Makes the calls that begin a block above block 0. A call that fails changes nothing. */
+  /**
+   * Makes the system calls at the start of every block except block 0. A failed call changes
+   * nothing.
+   */
   public static void call(StateOverlay state, BlockContext block, Word parentBeaconBlockRoot) {
     of(block.fork()).forEach(contract -> contract.callOnce(state, block, parentBeaconBlockRoot));
   }
 
   /**
-   * Does the same for a simulation. It leaves out a contract whose code was overridden: nobody pays
-   * for the gas of these calls, so that code would escape the cap.
+   * Makes the system calls for a simulation, skipping any contract whose code was overridden. These
+   * calls are not charged gas, so overridden code would escape the gas cap.
    */
   static void callUnlessOverridden(StateOverlay state, BlockContext block) {
     of(block.fork()).stream()

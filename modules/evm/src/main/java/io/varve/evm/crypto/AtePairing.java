@@ -27,9 +27,9 @@ final class AtePairing {
   record Pair(Point<Fp> p, Point<Fp2> q) {}
 
   /**
-   * Whether a point of the twist is in the subgroup of order r. With the Frobenius map f, that is
-   * so if (u + 1) Q + f(uQ) + f^2(uQ) = 2 f^3(uQ): Dai, Lin, Zhao and Zhou, "Fast Subgroup
-   * Membership Testings for G1, G2 and GT on Pairing-friendly Curves" (2022).
+   * Whether a point of the twist is in the subgroup of order r. With the Frobenius map f, the point
+   * is in the subgroup if (u + 1) Q + f(uQ) + f^2(uQ) = 2 f^3(uQ): Dai, Lin, Zhao and Zhou, "Fast
+   * Subgroup Membership Testings for G1, G2 and GT on Pairing-friendly Curves" (2022).
    */
   static boolean isInG2(Point<Fp2> q) {
     Point<Fp2> multiple = q.times(U);
@@ -97,8 +97,9 @@ final class AtePairing {
 
   /**
    * The multiple (x / z, y / z) of a pair's point of G2 that the loop has reached. Each step also
-   * multiplies by its line at the point of G1. The formulas are those of Aranha and others, "Faster
-   * Explicit Formulas for Computing Pairings over Ordinary Curves" (2011).
+   * multiplies the result by the step's line, evaluated at the point of G1. The formulas are those
+   * of Aranha and others, "Faster Explicit Formulas for Computing Pairings over Ordinary Curves"
+   * (2011).
    */
   private static final class Multiple {
     final Pair pair;
@@ -142,8 +143,8 @@ final class AtePairing {
     }
 
     /**
-     * The line is run * y - rise * x * w + offset * w^3. The final exponentiation removes any
-     * factor in Fp2.
+     * Multiplies {@code f} by the line run * y - rise * x * w + offset * w^3. The line may be
+     * scaled by any factor in Fp2, because the final exponentiation removes such factors.
      */
     private Fp12 timesLine(Fp12 f, Fp2 run, Fp2 rise, Fp2 offset) {
       return f.timesSparse(run.times(pair.p.y()), rise.times(minusPx), offset);

@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The curve BLS12-381 in the encoding of EIP-2537, computed by Supranational's blst. Calls its C
- * interface, because its Java binding lacks the maps from a field element. Thread-safe.
+ * The curve BLS12-381 in the encoding of EIP-2537, computed by Supranational's blst. This class
+ * calls the C interface of blst, because its Java binding lacks the maps from a field element.
+ * Thread-safe.
  *
  * <p>Every operation throws {@link MissingLibraryException} unless {@link #isAvailable}.
  */

@@ -124,7 +124,10 @@ public final class BlsGroup {
     }
   }
 
-  /** Uses Pippenger's bucket method. There must be a point, and none may be infinity. */
+  /**
+   * Sums products with Pippenger's bucket method. There must be at least one point, and no point
+   * may be infinity.
+   */
   private MemorySegment sumByPippenger(
       Arena arena, List<MemorySegment> points, List<MemorySegment> scalars) {
     long count = points.size();

@@ -66,7 +66,7 @@ public final class Bn254 {
     return point(element(input, offset), element(input, offset + 32), B, Fp.ONE);
   }
 
-  /** EIP-197 puts the imaginary part first. */
+  /** Reads a point of G2. EIP-197 encodes the imaginary part of a coordinate first. */
   private static Point<Fp2> g2(byte[] input, int offset) throws MalformedInputException {
     Fp2 x = new Fp2(element(input, offset + 32), element(input, offset));
     Fp2 y = new Fp2(element(input, offset + 96), element(input, offset + 64));

@@ -6,9 +6,10 @@ import java.util.Arrays;
 import org.bouncycastle.util.BigIntegers;
 
 /**
- * An element of the base field of {@link Bn254} in Montgomery form: the number times 2^260, fully
- * reduced unless it is only a factor. The limbs have 52 bits, least significant first. Java has no
- * addition with carry, and the spare bits let carries wait until the end of an operation.
+ * An element of the base field of {@link Bn254} in Montgomery form, which is the number times
+ * 2^260. An element is fully reduced, unless it is used only as a factor of a product. The limbs
+ * have 52 bits, least significant first. Java has no addition with carry, so the spare bits collect
+ * carries until the end of an operation.
  */
 record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<Fp> {
   static final BigInteger MODULUS =
@@ -58,8 +59,8 @@ record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<F
   }
 
   /**
-   * Each round adds one limb's product and the multiple of p that clears the lowest limb, which it
-   * drops.
+   * Multiplies by Montgomery's method. Each round adds the product with one limb, adds the multiple
+   * of p that clears the lowest limb, and drops that limb.
    */
   @Override
   public Fp times(Fp other) {
@@ -121,14 +122,17 @@ record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<F
   }
 
   /**
-   * Returns a sum that is not reduced, so it may only be a factor. The 260 bits of a product's
-   * reduction leave room for factors up to 4p.
+   * Returns a sum that is not reduced, and that may therefore be used only as a factor of a
+   * product. The 260 bits of a product's reduction leave room for factors up to 4p.
    */
   Fp plusAsFactor(Fp b) {
     return carried(l0 + b.l0, l1 + b.l1, l2 + b.l2, l3 + b.l3, l4 + b.l4);
   }
 
-  /** Returns 2p minus this, which may be a sum below 2p. Like that, it may only be a factor. */
+  /**
+   * Returns 2p minus this element, which may be an unreduced sum below 2p. The result may be used
+   * only as a factor of a product.
+   */
   Fp negatedAsFactor() {
     return carried(2 * P.l0 - l0, 2 * P.l1 - l1, 2 * P.l2 - l2, 2 * P.l3 - l3, 2 * P.l4 - l4);
   }
@@ -179,7 +183,10 @@ record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<F
     };
   }
 
-  /** Returns what two neighboring limbs times {@code factor} add to the place of the upper one. */
+  /**
+   * Returns the contribution of two neighboring limbs, multiplied by {@code factor}, to the column
+   * of the upper limb.
+   */
   private static long column(long lower, long upper, long factor) {
     return high(lower, factor) + low(upper, factor);
   }

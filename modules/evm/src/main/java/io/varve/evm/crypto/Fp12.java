@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The number {@code c0 + c1 * w} over {@link Fp6}, where w^2 = v. Pairings have their values here.
+ * The number {@code c0 + c1 * w} over {@link Fp6}, where w^2 = v. The value of a pairing is an
+ * element of this field.
  */
 record Fp12(Fp6 c0, Fp6 c1) {
   static final Fp12 ONE = new Fp12(Fp6.ONE, Fp6.ZERO);

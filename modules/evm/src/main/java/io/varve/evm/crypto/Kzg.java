@@ -17,7 +17,8 @@ public final class Kzg {
 
   /**
    * The generator of G2 times -s, where s is the secret of Ethereum's KZG ceremony. This is {@code
-   * g2_monomial[1]} of the trusted setup with its sign bit cleared: there it begins with b5.
+   * g2_monomial[1]} of the trusted setup with its sign bit cleared: in the setup, the value begins
+   * with b5.
    */
   private static final byte[] MINUS_SECRET_IN_G2 =
       HexFormat.of()

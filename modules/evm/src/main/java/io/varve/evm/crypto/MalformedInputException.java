@@ -1,8 +1,8 @@
 package io.varve.evm.crypto;
 
 /**
- * Refuses the input of a curve operation. A contract can cause it at will, so it has no stack
- * trace.
+ * Reports invalid input to a curve operation. The exception has no stack trace, because a contract
+ * can cause it at will.
  */
 public final class MalformedInputException extends Exception {
   private static final long serialVersionUID = 1;

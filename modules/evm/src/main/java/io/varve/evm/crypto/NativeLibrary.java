@@ -68,8 +68,8 @@ final class NativeLibrary {
    * Loads a library. Returns null if there is none for this platform, or if loading fails, which is
    * logged.
    *
-   * @param resources the path in the class path by platform: {@code os.name}, a slash, and {@code
-   *     os.arch}
+   * @param resources the library's path in the class path for each platform, keyed by {@code
+   *     os.name}, a slash, and {@code os.arch}
    */
   static @Nullable NativeLibrary load(Map<String, String> resources) {
     String resource =
@@ -92,7 +92,10 @@ final class NativeLibrary {
     }
   }
 
-  /** The file is deleted as soon as it is mapped, so that a later kill leaves nothing behind. */
+  /**
+   * Unpacks and loads a library. The file is deleted as soon as it is mapped, so that killing the
+   * process later leaves nothing behind.
+   */
   private static NativeLibrary unpack(String resource, String name) throws IOException {
     Path file = Files.createTempFile("varve-", '-' + name);
     try (InputStream source = NativeLibrary.class.getResourceAsStream(resource)) {

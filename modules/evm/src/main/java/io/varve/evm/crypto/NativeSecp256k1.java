@@ -13,14 +13,14 @@ import org.bouncycastle.util.BigIntegers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers public keys with Bitcoin Core's libsecp256k1, as built by ACINQ. Calls its C interface,
- * because ACINQ's own binding needs the Kotlin runtime. Thread-safe.
+ * Recovers public keys with Bitcoin Core's libsecp256k1, as built by ACINQ. This class calls the
+ * library's C interface, because ACINQ's own binding needs the Kotlin runtime. Thread-safe.
  */
 final class NativeSecp256k1 {
   private static final String RESOURCES = "/fr/acinq/secp256k1/jni/native/";
   private static final int UNCOMPRESSED = 2;
 
-  /** Null where the library cannot be loaded. */
+  /** The instance, or null if the library cannot be loaded. */
   static final @Nullable NativeSecp256k1 INSTANCE = load();
 
   private final MemorySegment context;
@@ -61,8 +61,8 @@ final class NativeSecp256k1 {
   }
 
   /**
-   * The caller must check the size of the hash, and the parity: the library aborts on an illegal
-   * one.
+   * Recovers a public key. The caller must check the size of the hash and the parity, because the
+   * library aborts the process on an illegal argument.
    */
   byte @Nullable [] recover(byte[] hash, Secp256k1.Signature signature) {
     byte[] compact = new byte[64];

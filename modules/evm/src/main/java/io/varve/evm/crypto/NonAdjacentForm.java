@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Writes a number with few digits other than zero, for a group in which inverses are cheap
- * (Hankerson, Menezes and Vanstone, "Guide to Elliptic Curve Cryptography", algorithm 3.35).
+ * Represents a number with few nonzero digits, for a group in which inverses are cheap (Hankerson,
+ * Menezes and Vanstone, "Guide to Elliptic Curve Cryptography", algorithm 3.35).
  */
 final class NonAdjacentForm {
   private NonAdjacentForm() {}

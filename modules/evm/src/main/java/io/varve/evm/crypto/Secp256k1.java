@@ -68,7 +68,10 @@ public final class Secp256k1 {
     return key.isInfinity() ? null : coordinates(key);
   }
 
-  /** Signs {@code hash} by RFC 6979. Not in constant time, so only for keys that are no secret. */
+  /**
+   * Signs {@code hash} by RFC 6979. The method does not run in constant time, so use it only with
+   * keys that are not secret.
+   */
   public static Signature sign(byte[] hash, BigInteger key) {
     HMacDSAKCalculator nonces = new HMacDSAKCalculator(new SHA256Digest());
     nonces.init(ORDER, key, hash);
@@ -85,7 +88,7 @@ public final class Secp256k1 {
         : new Signature(1 - signature.yParity(), r, ORDER.subtract(s));
   }
 
-  /** Returns the public key of a private one: both coordinates, 64 bytes. */
+  /** Returns the public key for a private key: both coordinates, 64 bytes. */
   public static byte[] publicKey(BigInteger key) {
     return coordinates(timesGenerator(key));
   }

@@ -16,9 +16,9 @@ import java.util.function.LongFunction;
  *
  * @param timestamp seconds since 1970, unsigned
  * @param baseFee wei for each unit of gas
- * @param blockHashes returns the hash of a block; asked only for the 256 blocks before this one
+ * @param blockHashes returns the hash of a block; called only for the 256 blocks before this block
  * @param blobBaseFee wei for each unit of blob gas
- * @param precompiles by their addresses
+ * @param precompiles the precompiled contracts, by address
  */
 public record BlockContext(
     Fork fork,
@@ -36,7 +36,7 @@ public record BlockContext(
   /** The blob gas that one blob uses (EIP-4844). */
   public static final long GAS_PER_BLOB = 1 << 17;
 
-  /** The most gas of a transaction since Osaka (EIP-7825). */
+  /** The maximum gas of a transaction since Osaka (EIP-7825). */
   public static final long TRANSACTION_GAS_CAP = 1 << 24;
 
   /** Creates a block with the price of blob gas and the precompiles that its fork prescribes. */

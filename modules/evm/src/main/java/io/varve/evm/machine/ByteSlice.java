@@ -5,8 +5,8 @@ import io.varve.evm.model.Data;
 import java.util.Arrays;
 
 /**
- * A view of a part of an array. A call does not pay for the length of its input, so the callee must
- * read the caller's memory in place. Not thread-safe.
+ * A view of a part of an array. The callee of a call reads the caller's memory through such a view,
+ * because a call does not pay gas for copying its input. Not thread-safe.
  */
 public final class ByteSlice {
   static final ByteSlice EMPTY = of(new byte[0]);

@@ -12,7 +12,10 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The instructions that send a message or end one. The {@link CallStack} runs what they send. */
+/**
+ * The instructions that send a message or end a message. The {@link CallStack} runs the messages
+ * that these instructions send.
+ */
 final class CallInstructions {
   private final JournaledState world;
   private final Fork fork;

@@ -13,13 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a message and all that it sends (Yellow Paper, sections 7 and 8). Waiting frames are on the
- * heap, so the depth of calls does not depend on the stack of the thread.
+ * Runs a message and all nested messages (Yellow Paper, sections 7 and 8). Waiting frames are on
+ * the heap, so the depth of calls does not depend on the stack of the thread.
  */
 final class CallStack {
   private static final int MAX_DEPTH = 1024;
 
-  /** The first byte that no new contract may have (EIP-3541). */
+  /** The byte with which the code of a new contract must not begin (EIP-3541). */
   private static final byte RESERVED_PREFIX = (byte) 0xef;
 
   private final JournaledState world;

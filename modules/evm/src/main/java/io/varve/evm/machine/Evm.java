@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * ExecutionResult.Done#tip}.
  *
  * <p>A transaction holds at most about 2 bytes of heap for each unit of gas, by filling transient
- * storage, or 1.2 by the jump destinations of the code that it calls. Memory can be cheaper, but
- * grows only with the square root of the gas: up to 25 MB for 10 million, and 65 MB for 60 million.
- * Stored code adds up to 8 MiB, and that of the waiting calls.
+ * storage, or 1.2 by the jump destinations of the code that it calls. EVM memory can cost less gas
+ * per byte, but grows only with the square root of the gas: up to 25 MB for 10 million, and 65 MB
+ * for 60 million. Cached code adds up to 8 MiB, plus the code of the calls that are waiting.
  */
 public final class Evm {
   private static final Address SYSTEM = Address.parse("ff".repeat(Address.BYTES - 1) + "fe");
@@ -39,8 +39,8 @@ public final class Evm {
     /** All checks, but the sender may be a contract. */
     IMPERSONATED,
     /**
-     * As for {@code eth_call}: any nonce and any gas limit are accepted, the sender may be a
-     * contract, and a fee cap of zero waives that fee.
+     * The checks of {@code eth_call}: any nonce and any gas limit are accepted, the sender may be a
+     * contract, and a fee whose cap is zero is not charged.
      */
     SIMULATED;
 
@@ -51,7 +51,7 @@ public final class Evm {
   }
 
   /**
-   * The ways to execute a transaction.
+   * The options for executing a transaction.
    *
    * @param checkDeadline runs about every 50,000 gas, and ends the execution by throwing
    */
@@ -62,7 +62,7 @@ public final class Evm {
 
   /**
    * Executes a transaction of {@code sender}, and returns its changes without applying them.
-   * Exceptions of the state, the tracer and the deadline check pass through.
+   * Exceptions of the state, the tracer and the deadline check propagate to the caller.
    */
   public static ExecutionResult execute(
       WorldState state,
@@ -89,7 +89,7 @@ public final class Evm {
 
   /**
    * Calls a contract as the protocol does, without a transaction and without fees (EIP-4788).
-   * Returns its changes without applying them; a call that fails has none.
+   * Returns the call's changes without applying them; a failed call has no changes.
    */
   public static StateChanges systemCall(
       WorldState state, BlockContext block, Address contract, Data input) {

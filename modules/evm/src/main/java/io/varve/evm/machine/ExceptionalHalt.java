@@ -2,7 +2,10 @@ package io.varve.evm.machine;
 
 import io.varve.evm.machine.ExecutionResult.Status;
 
-/** Ends the running message exceptionally. It has no stack trace, as contracts cause it cheaply. */
+/**
+ * Ends the running message exceptionally. The exception has no stack trace, because contracts can
+ * cause it cheaply.
+ */
 final class ExceptionalHalt extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The facts about the block and the transaction that code can read. Costly ones are cached. */
+/**
+ * The facts about the block and the transaction that code can read. Values that are expensive to
+ * compute are cached.
+ */
 final class ExecutionEnvironment {
   private static final int VISIBLE_BLOCKS = 256;
 
@@ -27,7 +30,7 @@ final class ExecutionEnvironment {
     this.blobHashes = blobHashes;
   }
 
-  /** Executes an instruction that reads one of these facts, or halts if it is any other. */
+  /** Executes an instruction that reads one of these facts. Halts on any other instruction. */
   void execute(int opcode, OperandStack stack) {
     switch (opcode) {
       case Opcodes.ORIGIN -> stack.push(origin);

@@ -11,7 +11,7 @@ public sealed interface ExecutionResult {
   /**
    * A transaction that cannot be part of the block. It changes nothing and costs nothing.
    *
-   * @param message begins with the phrase by which Ethereum's client libraries know the reason
+   * @param message begins with the phrase by which Ethereum's client libraries recognize the reason
    */
   record Invalid(Reason reason, String message) implements ExecutionResult {}
 
@@ -19,7 +19,7 @@ public sealed interface ExecutionResult {
    * A transaction that ran, successfully or not, and paid for its gas.
    *
    * @param gasUsed the gas that the sender paid for, after the refund
-   * @param gasRefunded the gas that was needed to run, but not paid for
+   * @param gasRefunded the gas that the transaction needed to run, but that was refunded
    * @param output the data of RETURN or REVERT; for a successful creation, the deployed code
    * @param changes the accounts and slots that differ from the state before, without the tip
    * @param tip the wei that the caller must add to the balance of the coinbase
@@ -70,7 +70,10 @@ public sealed interface ExecutionResult {
     }
   }
 
-  /** The way in which a message ended. All but {@link #SUCCESS} undo its changes. */
+  /**
+   * The way in which a message ended. Every status except {@link #SUCCESS} undoes the message's
+   * changes.
+   */
   enum Status {
     SUCCESS("success"),
     REVERT("execution reverted"),
@@ -97,7 +100,7 @@ public sealed interface ExecutionResult {
       this.description = description;
     }
 
-    /** Returns the phrase by which Ethereum's tools know this status. */
+    /** Returns the phrase by which Ethereum's tools recognize this status. */
     public String description() {
       return description;
     }

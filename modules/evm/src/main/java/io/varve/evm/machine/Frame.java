@@ -3,7 +3,7 @@ package io.varve.evm.machine;
 import io.varve.evm.machine.ExecutionResult.Status;
 import org.jspecify.annotations.Nullable;
 
-/** The registers of a message that has begun. */
+/** The execution state of a message that has begun. */
 final class Frame {
   final Message message;
 
@@ -22,13 +22,13 @@ final class Frame {
   /** The mark to which the journal returns if the message fails. */
   int journalMark;
 
-  /** The message that the last instruction has sent, until it ends. */
+  /** The message that the last instruction has sent, while that message is running. */
   @Nullable Message awaited;
 
   /** The part of the memory that takes the output of the awaited call. */
   ByteSlice returnArea = ByteSlice.EMPTY;
 
-  /** The way in which the message ended, or null until then. */
+  /** How the message ended, or null while it is running. */
   @Nullable Status status;
 
   ByteSlice output = ByteSlice.EMPTY;
@@ -59,7 +59,9 @@ final class Frame {
     }
   }
 
-  /** Pays for a part of the memory, and returns a view that is valid until the memory grows. */
+  /**
+   * Charges gas for a part of the memory, and returns a view that is valid until the memory grows.
+   */
   ByteSlice area(int offset, int length) {
     if (length > 0) {
       gas -= memory.expand((long) offset + length, gas);
@@ -67,7 +69,7 @@ final class Frame {
     return memory.slice(offset, length);
   }
 
-  /** Returns the {@link #area} whose offset and length it takes from the stack. */
+  /** Pops an offset and a length from the stack, and returns that {@link #area}. */
   ByteSlice popArea() {
     return area(stack.popInt(), stack.popInt());
   }

@@ -4,7 +4,7 @@ import io.varve.evm.model.Fork;
 import io.varve.evm.model.Transaction;
 
 /**
- * The prices that depend on operands or on the state. {@link InstructionSet} has the fixed ones.
+ * The prices that depend on operands or on the state. {@link InstructionSet} has the fixed prices.
  */
 final class GasCosts {
   static final long TRANSACTION = 21_000;
@@ -44,7 +44,7 @@ final class GasCosts {
     return 3 * words + words * words / 512;
   }
 
-  /** Returns the most that a message with {@code gas} may pass on (EIP-150). */
+  /** Returns the maximum gas that a message with {@code gas} may pass to a callee (EIP-150). */
   static long forwardable(long gas) {
     return gas - gas / 64;
   }
@@ -52,8 +52,8 @@ final class GasCosts {
   /**
    * The gas that a transaction costs regardless of its code.
    *
-   * @param upfront is charged before the first instruction
-   * @param floor is the least that the transaction pays in the end (EIP-7623)
+   * @param upfront the gas that is charged before the first instruction
+   * @param floor the minimum gas that the transaction pays in total (EIP-7623)
    */
   record Intrinsic(long upfront, long floor) {
     static Intrinsic of(Fork fork, Transaction transaction) {

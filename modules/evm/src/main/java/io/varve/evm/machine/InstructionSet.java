@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * The instructions of a fork, with the fixed gas and the stack effect of each (Yellow Paper,
  * appendix H). Immutable.
  *
- * <p>A rule packs all that is checked before an instruction into one {@code int}, so that the
- * checks cost one load.
+ * <p>A rule packs everything that is checked before an instruction into one {@code int}, so that
+ * the checks cost one load.
  */
 final class InstructionSet {
   private static final Map<Fork, InstructionSet> BY_FORK =
@@ -54,7 +54,10 @@ final class InstructionSet {
     return names[opcode];
   }
 
-  /** Returns the opcode, or one that stands for its family: PUSH32, DUP1, SWAP1, LOG0, INVALID. */
+  /**
+   * Returns the opcode, or the opcode that represents its family: PUSH32, DUP1, SWAP1, LOG0 or
+   * INVALID.
+   */
   static int family(int rule) {
     return rule & 0xff;
   }

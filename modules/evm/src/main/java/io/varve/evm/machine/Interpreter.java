@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the code of a frame until it ends or sends a message.
  *
- * <p>The instructions have two tiers. {@link #compute} has the frequent ones that need only the
- * stack and the memory, and keeps the registers in local variables. It leaves the others to {@link
- * SlowPathInstructions}. HotSpot stops inlining into a method after 8000 bytes of bytecode, so a
- * single switch would spend that budget on rare instructions.
+ * <p>The instructions have two tiers. {@link #compute} executes the frequent instructions that need
+ * only the stack and the memory, and keeps the registers in local variables. All other instructions
+ * are left to {@link SlowPathInstructions}. HotSpot stops inlining into a method after 8000 bytes
+ * of bytecode, so a single switch would spend that budget on rare instructions.
  */
 final class Interpreter {
-  /** The most steps in one call of {@link #compute}. */
+  /** The maximum number of steps in one call of {@link #compute}. */
   private static final int BURST_STEPS = 4096;
 
   private static final long GAS_BETWEEN_DEADLINE_CHECKS = 50_000;
@@ -94,9 +94,9 @@ final class Interpreter {
   }
 
   /**
-   * Runs up to {@code maxSteps} steps; if that is 1, exactly one instruction. If it meets one of
-   * the second tier, it checks the stack, charges the fixed gas, and returns the instruction's
-   * family. The method is long because its parts share the registers.
+   * Runs up to {@code maxSteps} steps, or exactly one instruction if {@code maxSteps} is 1. At an
+   * instruction of the second tier, this method checks the stack, charges the fixed gas, and
+   * returns the instruction's family. The method is long because its parts share the registers.
    */
   private int compute(Frame frame, int maxSteps) {
     int[] rules = this.rules;

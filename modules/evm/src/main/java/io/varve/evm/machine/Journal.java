@@ -3,7 +3,10 @@ package io.varve.evm.machine;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The steps that undo the changes of a transaction. Each was paid for with gas. */
+/**
+ * The steps that undo the changes of a transaction. Gas limits their number, because each change
+ * was paid for.
+ */
 final class Journal {
   private final List<Runnable> undos = new ArrayList<>();
 

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The state as a running transaction sees it: accounts, code, logs and the refund counter. */
 final class JournaledState {
-  /** The most stored code that is cached. With 60 million gas, 560 MB could be read. */
+  /**
+   * The maximum size of cached code. Without this limit, 60 million gas could load 560 MB of code.
+   */
   private static final long MAX_CACHED_CODE_BYTES = 8 << 20;
 
   final Journal journal = new Journal();
@@ -67,8 +69,9 @@ final class JournaledState {
   }
 
   /**
-   * Returns the jump destinations of an account's code. They are cached even if the code is not:
-   * only the first call of an account pays enough gas for the search.
+   * Returns the jump destinations of an account's code. The destinations are cached even if the
+   * code is not, because only the first call to an account pays enough gas to cover the search for
+   * them.
    */
   long[] destinations(Code code) {
     return destinations.computeIfAbsent(code.hash(), _ -> code.destinations());
@@ -110,7 +113,10 @@ final class JournaledState {
     return refund;
   }
 
-  /** Returns the changes of the transaction. A coinbase that gets a tip will not stay empty. */
+  /**
+   * Returns the changes of the transaction. {@code tipped} means that the coinbase gets a tip, and
+   * therefore does not count as empty.
+   */
   StateChanges changes(boolean tipped) {
     Map<Address, AccountChange> changed = new HashMap<>();
     Map<Word, Data> newCodes = new HashMap<>();

@@ -6,7 +6,10 @@ import java.util.Arrays;
 
 /** The memory of a message, which grows in words of 32 bytes for a quadratic price. */
 final class Memory {
-  /** The limit of an array. To reach it costs 8.8 trillion gas; more counts as out of gas. */
+  /**
+   * The maximum size of an array. Memory of this size costs 8.8 trillion gas, and a larger size is
+   * treated as out of gas.
+   */
   private static final int MAX_BYTES = Integer.MAX_VALUE - 31;
 
   private static final int SPARE_BYTES = 256;
@@ -18,7 +21,7 @@ final class Memory {
     return sizeBytes;
   }
 
-  /** Grows to at least {@code end} bytes if {@code gas} pays for it, and returns the price. */
+  /** Grows to at least {@code end} bytes if {@code gas} covers the price, and returns the price. */
   long expand(long end, long gas) {
     return end <= sizeBytes ? 0 : grow(end, gas);
   }
@@ -56,7 +59,7 @@ final class Memory {
     return price;
   }
 
-  /** Returns a view of bytes that are paid for. It is valid until the memory grows. */
+  /** Returns a view of bytes whose gas has been paid. The view is valid until the memory grows. */
   ByteSlice slice(int offset, int length) {
     return length == 0 ? ByteSlice.EMPTY : new ByteSlice(bytes, offset, length);
   }

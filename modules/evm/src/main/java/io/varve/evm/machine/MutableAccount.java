@@ -12,17 +12,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An account as a running transaction sees it. It reads the state on first use, so an account that
- * is only warm is no dependency of the transaction. Every change goes to the journal.
+ * An account as a running transaction sees it. The account is read from the state on first use, so
+ * a transaction does not depend on an account that it has only marked as warm. Every change is
+ * recorded in the journal.
  */
 final class MutableAccount {
   /** The facts that a transaction notes about an account. */
   enum Flag {
-    /** It was accessed, so further access is cheap (EIP-2929). */
+    /** The account was accessed, so further access is cheap (EIP-2929). */
     WARM,
-    /** It is deleted in the end if it is empty (EIP-161). */
+    /** The account is deleted at the end of the transaction if it is empty (EIP-161). */
     TOUCHED,
-    /** The transaction created it, so it can destroy itself (EIP-6780). */
+    /** The transaction created the account, so the account can destroy itself (EIP-6780). */
     CREATED,
     DESTROYED
   }
@@ -59,7 +60,7 @@ final class MutableAccount {
     return current;
   }
 
-  /** Tells whether the state has the account, even an empty one, or will have it. */
+  /** Whether the state contains the account, even as an empty account, or will contain it. */
   boolean exists() {
     return !get().isEmpty() || original != null;
   }
@@ -68,7 +69,7 @@ final class MutableAccount {
     return flags.contains(flag);
   }
 
-  /** Sets a flag, and tells whether it was clear. */
+  /** Sets a flag, and returns whether the flag was clear before. */
   boolean mark(Flag flag) {
     boolean added = flags.add(flag);
     if (added) {

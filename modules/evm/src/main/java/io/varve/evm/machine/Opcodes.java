@@ -2,7 +2,7 @@ package io.varve.evm.machine;
 
 import io.varve.evm.model.Fork;
 
-/** The bytes that stand for instructions. They are constants so that a switch is one jump. */
+/** The opcodes of the instructions. They are constants, so that a switch compiles to one jump. */
 public final class Opcodes {
   public static final int STOP = 0x00;
   public static final int ADD = 0x01;

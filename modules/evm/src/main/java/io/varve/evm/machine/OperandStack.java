@@ -6,8 +6,8 @@ import io.varve.evm.model.Word;
 import java.util.Arrays;
 
 /**
- * The stack of a message. It begins small, since a call costs too little gas to clear 32 KiB. The
- * {@link Interpreter} checks its bounds before each instruction.
+ * The stack of a message. The array starts small, because a call costs too little gas to pay for
+ * clearing 32 KiB. The {@link Interpreter} checks its bounds before each instruction.
  */
 final class OperandStack {
   static final int MAX_LIMBS = 1024 * Limbs.WORD;
@@ -30,7 +30,9 @@ final class OperandStack {
     return top;
   }
 
-  /** Removes an offset or a length. A huge one becomes a number that no memory can reach. */
+  /**
+   * Pops an offset or a length. A huge value is capped at a number that exceeds any memory size.
+   */
   int popInt() {
     return Limbs.toInt(limbs, pop());
   }

@@ -11,9 +11,9 @@ import io.varve.evm.model.Word;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second tier of instructions: the rare, the costly, and those that look beyond the frame. The
- * {@link Interpreter} has checked the stack, charged the fixed gas and advanced the program
- * counter.
+ * The second tier of instructions: instructions that are rare or costly, or that access data
+ * outside of the frame. The {@link Interpreter} has checked the stack, charged the fixed gas and
+ * advanced the program counter.
  */
 final class SlowPathInstructions {
   private final JournaledState world;

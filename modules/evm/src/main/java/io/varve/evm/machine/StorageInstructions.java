@@ -53,7 +53,10 @@ final class StorageInstructions {
     return original.isZero() ? GasCosts.SLOT_SET : GasCosts.SLOT_RESET;
   }
 
-  /** Returns the refund for a write that changes the value. It may take back an earlier one. */
+  /**
+   * Returns the refund for a write that changes the value. The refund may be negative, which
+   * cancels an earlier refund.
+   */
   private static long refund(Word original, Word current, Word next) {
     long gas = next.equals(original) ? firstWriteGas(original) - GasCosts.WARM_ACCESS : 0;
     if (!original.isZero() && next.isZero()) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Observes one transaction, on the thread that executes it. An invalid transaction causes no calls.
- * An exception ends the execution, and passes through the machine.
+ * An exception ends the execution, and propagates to the caller of the EVM.
  */
 public interface Tracer {
   /** Tells whether to call {@link #beforeStep} and {@link #afterStep}, which is much slower. */
@@ -22,7 +22,7 @@ public interface Tracer {
   /** Reports a valid transaction, before its first message. */
   default void begin(BlockContext block, Transaction transaction) {}
 
-  /** Reports that a message begins. Its input is valid only during this call. */
+  /** Reports that a message begins. The message's input is valid only during this call. */
   default void enter(Message message) {}
 
   /** Reports an instruction before any check. The step is valid only during this call. */
@@ -39,7 +39,7 @@ public interface Tracer {
   /** Reports the value that SLOAD has read or SSTORE has written. */
   default void storage(Address address, Word key, Word value) {}
 
-  /** Reports a log, which is undone if its message or an enclosing one fails. */
+  /** Reports a log, which is undone if its message or an enclosing message fails. */
   default void log(Log log) {}
 
   /** Reports that the innermost message has ended. */

@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides whether a transaction may be part of a block. The rules give the checks no order, so all
- * faults are collected.
+ * Decides whether a transaction may be part of a block. All violations are collected, because the
+ * rules do not define an order for the checks.
  */
 final class TransactionValidator {
   /** The nonce that cannot be incremented, 2^64 - 1 (EIP-2681). */
   static final long MAX_NONCE = -1;
 
-  /** The most blobs in a transaction since Osaka (EIP-7594). */
+  /** The maximum number of blobs in a transaction since Osaka (EIP-7594). */
   private static final int MAX_BLOBS = 6;
 
   private static final int BLOB_HASH_VERSION = 1;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state before a transaction. The machine reads it on the calling thread, only where needed,
- * and each account and slot at most once. Exceptions pass through the machine to its caller.
+ * and each account and slot at most once. Exceptions propagate to the caller of the machine.
  */
 public interface WorldState {
   /** Returns the account, or null if it does not exist. */
@@ -19,6 +19,8 @@ public interface WorldState {
   /** Returns the code with the code hash of an account that has code. */
   Code code(Word hash);
 
-  /** Tells whether any slot of the account is not zero. No contract can be created there. */
+  /**
+   * Whether any slot of the account is not zero. If so, no contract can be created at that address.
+   */
   boolean hasStorage(Address address);
 }

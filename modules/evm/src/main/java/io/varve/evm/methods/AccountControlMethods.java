@@ -26,12 +26,15 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Sets the accounts of a dev chain, and lets callers send as any of them. */
+/**
+ * The methods that modify the accounts of a dev chain, and that let callers impersonate any
+ * account.
+ */
 final class AccountControlMethods {
   private static final String BALANCE_OF = "0x70a08231";
   private static final String ALLOWANCE = "0xdd62ed3e";
 
-  /** A value that no slot has by chance, and that fits a field of 96 bits. */
+  /** A value that no slot contains by chance, and that fits in a field of 96 bits. */
   private static final Word PROBE = Word.of(0x5eed_1e55_ca11_ab1eL);
 
   private final Chain chain;
@@ -73,7 +76,7 @@ final class AccountControlMethods {
     chain.dev().changeAccount(params.at(0).address(), _ -> change);
   }
 
-  /** For this control, anvil too says true. */
+  /** Sets a storage slot. Unlike its other controls, anvil returns true for this control. */
   private boolean setSlot(Params params) {
     set(params, StateOverride.ofSlot(params.at(1).word(), params.at(2).word()));
     return true;
@@ -103,7 +106,10 @@ final class AccountControlMethods {
     set(params, new StateOverride(null, null, code, false, Map.of()));
   }
 
-  /** Makes a getter of a token return {@code result}, by writing the slot that it returns. */
+  /**
+   * Makes a getter of a token contract return {@code result}, by writing the storage slot that the
+   * getter reads.
+   */
   private void setResult(Param token, String selector, Param result, Param... addresses) {
     DevControls dev = chain.dev();
     Word value = result.word();

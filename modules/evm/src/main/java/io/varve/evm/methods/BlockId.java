@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Names a block by a tag, a number, a hash, or an object of EIP-1898. */
 sealed interface BlockId {
-  /** The head of the chain. Every block is final, so "safe" and "finalized" mean it too. */
+  /** The head of the chain. Every block is final, so "safe" and "finalized" also mean the head. */
   enum Tag implements BlockId {
     LATEST,
     /**
-     * The block that the waiting transactions would make. Where only stored blocks count, the head.
+     * The block that would result from mining the waiting transactions. In methods that accept only
+     * stored blocks, this tag means the head.
      */
     PENDING
   }
@@ -25,7 +26,7 @@ sealed interface BlockId {
 
   record ByHash(Word hash) implements BlockId {}
 
-  /** Reads a parameter; an absent one means the head. */
+  /** Reads a parameter. An absent parameter means the head. */
   static BlockId of(Param param) {
     if (param.isAbsent()) {
       return Tag.LATEST;

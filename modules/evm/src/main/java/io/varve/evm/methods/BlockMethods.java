@@ -23,13 +23,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up blocks, transactions and receipts. The result for an unknown one is null. */
+/** Looks up blocks, transactions and receipts. The result is null if the object is unknown. */
 final class BlockMethods {
   private final Chain chain;
 
   /** Makes the result of a call from the block that its first parameter names. */
   private interface OfBlock {
-    /** {@code receipts} reads the receipt at an index of the block. */
+    /** Computes the result. {@code receipts} returns the receipt at an index of the block. */
     @Nullable Object apply(Block block, IntFunction<Receipt> receipts);
   }
 
@@ -190,7 +190,10 @@ final class BlockMethods {
     return chain.read(view -> mined(view, hash, ChainJson::receipt)).orElse(null);
   }
 
-  /** Returns a transaction in one of its forms, if it is in a block. */
+  /**
+   * Returns a transaction in the JSON form that {@code form} builds, if the transaction is in a
+   * block.
+   */
   static Optional<JsonObject> mined(
       ChainView view, Word hash, BiFunction<Block, Receipt, JsonObject> form) {
     return Optional.ofNullable(view.receipt(hash))

@@ -41,7 +41,10 @@ final class CallMethods {
                     request.asCall(state, params.at(2), params.at(3)).run(null)));
   }
 
-  /** These methods prepare a transaction, so it sees the real base fee even if it names no fee. */
+  /**
+   * Creates a method that prepares a transaction for sending. Such a method runs the transaction
+   * with the real base fee, even if the request names no fee.
+   */
   private RpcMethod ofNextBlock(
       String name, BiFunction<HistoricalState, TransactionRequest, Object> work) {
     RpcMethod.Body body =
@@ -62,7 +65,10 @@ final class CallMethods {
     return new RpcMethod(name, MethodKind.CALL, 4, body);
   }
 
-  /** Repeats the call until its list stays the same, or the deadline of {@code state} passes. */
+  /**
+   * Repeats the call until its access list stops changing, or until the deadline of {@code state}
+   * passes.
+   */
   private static JsonObject accessList(HistoricalState state, TransactionRequest request) {
     List<Transaction.Access> list = request.accessList();
     while (true) {

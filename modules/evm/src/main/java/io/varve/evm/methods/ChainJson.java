@@ -41,7 +41,7 @@ final class ChainJson {
                 : receipts.stream().map(each -> transaction(block, each)));
   }
 
-  /** Returns the header of a block. If the block is stored, it has the revision too. */
+  /** Returns the header of a block. For a stored block, the header includes the revision. */
   static JsonObject header(Block block) {
     BlockHeader header = block.header();
     JsonObject json =
@@ -102,7 +102,7 @@ final class ChainJson {
         .putIfPresent("yParity", isLegacy ? null : quantity(signed.signature().yParity()));
   }
 
-  /** Returns the members of a transaction that its sender signs. */
+  /** Returns the fields of a transaction that its sender signs. */
   static JsonObject unsigned(Transaction transaction) {
     JsonObject json =
         new JsonObject()

@@ -6,7 +6,7 @@ import io.varve.evm.rpc.RpcMethod;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Gives a control of a dev chain the names of both Hardhat and anvil. */
+/** Registers a control of a dev chain under the names that Hardhat and anvil use. */
 final class DevMethod {
   private DevMethod() {}
 
@@ -16,7 +16,10 @@ final class DevMethod {
         .map(prefix -> new RpcMethod(prefix + name, kind, maxParams, body));
   }
 
-  /** Does the same for a control without a result, for which Hardhat says true and anvil null. */
+  /**
+   * Returns both names for a control without a result. Hardhat's method returns true, and anvil's
+   * method returns null.
+   */
   static Stream<RpcMethod> ofCommand(String name, int maxParams, Consumer<Params> command) {
     return Stream.of(
         command("hardhat_" + name, maxParams, command),

@@ -12,20 +12,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns failed executions into the errors that clients decode. */
 final class ExecutionErrors {
-  /** How Solidity's {@code Error(string)} begins: its selector, and the offset of the string. */
+  /** The prefix of Solidity's {@code Error(string)}: its selector and the offset of the string. */
   private static final byte[] ERROR = HexFormat.of().parseHex("08c379a0" + "00".repeat(31) + "20");
 
-  /** How Solidity's {@code Panic(uint256)} begins if its code has one byte, as all do. */
+  /**
+   * The prefix of Solidity's {@code Panic(uint256)} with a one-byte code. All panic codes fit in
+   * one byte.
+   */
   private static final byte[] PANIC = HexFormat.of().parseHex("4e487b71" + "00".repeat(31));
 
   private static final int TEXT_OFFSET = ERROR.length + 32;
 
-  /** A longer reason is only in the data of the error. */
+  /**
+   * The maximum size of a revert reason in the error's message. A longer reason appears only in the
+   * error's data.
+   */
   private static final Word MAX_REASON_BYTES = Word.of(1024);
 
   private ExecutionErrors() {}
 
-  /** Throws unless the transaction was valid. It may have failed. */
+  /** Throws unless the transaction was valid. A valid transaction may still have failed. */
   static ExecutionResult.Done requireValid(ExecutionResult execution) {
     return switch (execution) {
       case ExecutionResult.Done done -> done;
@@ -53,14 +59,19 @@ final class ExecutionErrors {
         output);
   }
 
-  /** Returns the gas limit that a transaction needs. Throws if it fails with every limit. */
+  /**
+   * Returns the gas limit that a transaction needs. Throws if the transaction fails with every
+   * limit.
+   */
   static long estimateGas(HistoricalState state, TransactionRequest request) {
     var estimate = state.estimateGas(request.toSimulate(state), request.from());
     requireSuccess(estimate.execution());
     return estimate.gas();
   }
 
-  /** Returns the text of an {@code Error(string)} or the code of a panic; else null. */
+  /**
+   * Returns the text of an {@code Error(string)}, the code of a panic, or null for other output.
+   */
   static @Nullable String revertReason(Data output) {
     byte[] bytes = output.array();
     if (bytes.length == PANIC.length + 1 && Arrays.mismatch(bytes, PANIC) == PANIC.length) {

@@ -22,14 +22,16 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Tells the fees. They do not follow demand, and a transaction needs no tip to get into a block.
+ * The methods that report fees. Fees do not change with demand, and a transaction needs no tip to
+ * get into a block.
  */
 final class FeeMethods {
   private static final int MAX_HISTORY_BLOCKS = 1024;
   private static final int MAX_PERCENTILES = 100;
 
   /**
-   * A history with rewards ends after the blocks with so much gas, since it reads their receipts.
+   * The maximum total gas of the blocks for which one call of {@code eth_feeHistory} computes
+   * rewards. The limit exists because computing rewards reads the receipts of each block.
    */
   private static final long MAX_HISTORY_GAS = 1_000_000_000;
 

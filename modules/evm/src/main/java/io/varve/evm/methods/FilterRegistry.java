@@ -20,11 +20,14 @@ public final class FilterRegistry implements TableUsage.Source {
   @GuardedBy("this")
   private final RandomGenerator random;
 
-  /** In the order of their last use. */
+  /** The filters, in the order of their last use. */
   @GuardedBy("this")
   private final SequencedMap<Name, Installed> filters = new LinkedHashMap<>();
 
-  /** The caller is part of the name, so the filters of others do not exist for them. */
+  /**
+   * The key of a filter. It includes the caller, so a caller cannot see the filters of other
+   * callers.
+   */
   private record Name(String caller, BigInteger id) {}
 
   private record Installed(PollingFilter filter, long usedNanos) {}
@@ -37,7 +40,8 @@ public final class FilterRegistry implements TableUsage.Source {
   }
 
   /**
-   * Returns the id of the new filter. It is random, so an id from before a restart finds nothing.
+   * Adds a filter and returns its id. The id is random, so an id from before a restart matches no
+   * filter.
    */
   synchronized BigInteger add(String caller, PollingFilter filter) {
     expire();
@@ -55,7 +59,7 @@ public final class FilterRegistry implements TableUsage.Source {
     return id;
   }
 
-  /** Returns a filter, and renews it. */
+  /** Returns a filter, and restarts its expiry. */
   synchronized PollingFilter use(String caller, BigInteger id) {
     expire();
     Name name = new Name(caller, id);

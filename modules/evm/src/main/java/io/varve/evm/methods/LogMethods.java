@@ -74,7 +74,10 @@ final class LogMethods {
     throw params.at(0).mustBe("the id of a filter of logs");
   }
 
-  /** A subscription is a filter that its connection polls, so it counts against their limits. */
+  /**
+   * Creates a subscription. A subscription is a filter that its connection polls, so it counts
+   * against the limits on filters.
+   */
   private String subscribe(Params params) {
     Subscriptions subscriptions = params.subscriptions();
     Param options = params.at(1);

@@ -25,7 +25,7 @@ record LogQuery(BlockId from, BlockId to, Set<Address> addresses, List<Set<Word>
 
   private static final int MAX_TOPICS = 4;
 
-  /** Addresses and topics together. This bounds the memory of a filter. */
+  /** The maximum number of addresses and topics together, which limits the memory of a filter. */
   private static final int MAX_TERMS = 1000;
 
   static LogQuery of(Param param) {
@@ -92,7 +92,8 @@ record LogQuery(BlockId from, BlockId to, Set<Address> addresses, List<Set<Word>
   }
 
   /**
-   * Returns the logs of some new blocks. A tag does not limit them, since it moves with the head.
+   * Returns the matching logs of some new blocks. A bound that is a tag does not restrict these
+   * blocks, because a tag moves with the head.
    */
   List<MinedLog> within(ChainView view, long first, long last) {
     return logs(

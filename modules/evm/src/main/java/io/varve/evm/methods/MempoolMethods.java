@@ -25,8 +25,8 @@ final class MempoolMethods {
   /**
    * The transactions of the mempool.
    *
-   * @param pending those that can run
-   * @param queued those that wait for a lower nonce
+   * @param pending the transactions that can run
+   * @param queued the transactions that wait for a lower nonce
    */
   private record Content(List<SignedTransaction> pending, List<SignedTransaction> queued) {
     JsonObject toJson(Function<List<SignedTransaction>, Object> form) {

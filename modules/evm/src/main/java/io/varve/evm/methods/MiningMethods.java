@@ -19,14 +19,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Controls the blocks and the time of a dev chain, and takes them back. */
+/**
+ * The methods that control the blocks and the time of a dev chain, and that revert to snapshots.
+ */
 final class MiningMethods {
-  /** Times have at most so many bits, so that sums of them do not overflow. */
+  /** The maximum number of bits of a time, chosen so that sums of times do not overflow. */
   private static final int TIME_BITS = 40;
 
   /**
-   * For evm_setIntervalMining, anvil takes seconds and Hardhat milliseconds. Nobody tests with
-   * blocks 100 s or less than 100 ms apart, so the size of the number tells its unit.
+   * The smallest argument of evm_setIntervalMining that is read as milliseconds. For this method,
+   * anvil takes seconds and Hardhat takes milliseconds. Tests do not use block intervals of 100 s
+   * or more, or below 100 ms, so the size of the number indicates its unit.
    */
   private static final long LEAST_MILLISECONDS = 100;
 
@@ -147,12 +150,12 @@ final class MiningMethods {
     return JsonObject.quantity(0);
   }
 
-  /** The interval lies between the blocks, and is 1 s by default. */
+  /** Mines blocks as Hardhat does: the interval separates the blocks, and is 1 s by default. */
   private void mineAsHardhat(Params params) {
     chain.dev().mine(blocks(params.at(0)), null, params.at(1).orElse(MiningMethods::seconds, 1L));
   }
 
-  /** The interval lies before each block. */
+  /** Mines blocks as anvil does: the interval precedes each block. */
   private void mineAsAnvil(Params params) {
     DevControls dev = chain.dev();
     long blocks = blocks(params.at(0));

@@ -80,7 +80,8 @@ final class NodeMethods {
   }
 
   /**
-   * Ignition forgets its deployments if the instance changes: after a reset, not after a restart.
+   * Returns Hardhat's metadata. The instance id changes after a reset but not after a restart,
+   * because Hardhat Ignition forgets its deployments when the id changes.
    */
   private JsonObject metadata() {
     chain.requireDev();
@@ -98,7 +99,10 @@ final class NodeMethods {
         });
   }
 
-  /** Describes the rules of the newest block (EIP-7910). No change of them is ever scheduled. */
+  /**
+   * Describes the rules of the newest block (EIP-7910). No future change of the rules is ever
+   * reported.
+   */
   private JsonObject config(ChainView view) {
     Fork fork = view.head().header().fork();
     JsonObject systemContracts = new JsonObject();

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the overrides of a simulation. It refuses members that it does not know, since ignoring one
- * would give a wrong result.
+ * Reads the overrides of a simulation. Unknown fields are refused, because ignoring a field would
+ * give a wrong result.
  */
 final class OverrideParams {
   private OverrideParams() {}
@@ -24,7 +24,7 @@ final class OverrideParams {
   /**
    * Reads the overrides of accounts and of the block; either may be absent.
    *
-   * @param baseFee the base fee unless it is overridden; null for that of the block
+   * @param baseFee the base fee unless it is overridden; null for the base fee of the block
    */
   static Overrides read(Param accounts, Param block, Fork fork, @Nullable BigInteger baseFee) {
     return new Overrides(
@@ -78,7 +78,9 @@ final class OverrideParams {
     return to;
   }
 
-  /** Older clients have other names for four of the members. */
+  /**
+   * Reads the overrides of a block. Also accepts the names that older clients use for four fields.
+   */
   private static BlockOverride block(Param param, @Nullable BigInteger baseFee) {
     param.requireOnly(
         "number",

@@ -23,10 +23,13 @@ final class PollingFilter {
    * along the chain. So the new blocks are exactly those above the revision of the position.
    */
 
-  /** Blocks in one response. The next poll continues after them. */
+  /** The maximum number of blocks in one response. The next poll continues after these blocks. */
   private static final int MAX_BLOCKS = 1_000;
 
-  /** A response with transactions ends after the block that reaches so many, or so much gas. */
+  /**
+   * A response with transactions ends after the block at which it reaches this number of
+   * transactions, or the limit on gas.
+   */
   private static final int MAX_TRANSACTIONS = 10_000;
 
   private static final long MAX_GAS = 100_000_000;
@@ -41,12 +44,15 @@ final class PollingFilter {
 
     record Logs(LogQuery query) implements Events {}
 
-    /** Transactions as they are accepted, into the mempool or at once into a block. */
+    /**
+     * Transactions as they are accepted, whether they enter the mempool or go straight into a
+     * block.
+     */
     record Transactions(boolean isFull) implements Events {}
   }
 
   /**
-   * What was reported.
+   * The point up to which a filter has reported events.
    *
    * @param number the last block
    * @param revision the revision of that block
@@ -56,7 +62,7 @@ final class PollingFilter {
 
   private record Changes(Stream<?> items, Block last) {}
 
-  /** Begins after all that {@code view} shows. */
+  /** Creates a filter that reports only events after the state that {@code view} shows. */
   PollingFilter(Events events, ChainView view) {
     this.events = events;
     Block head = view.head();
@@ -68,7 +74,10 @@ final class PollingFilter {
     return events;
   }
 
-  /** Returns the changes since the last poll. Of concurrent polls, one gets them. */
+  /**
+   * Returns the changes since the last poll. If polls are concurrent, only one poll gets each
+   * change.
+   */
   RpcMethod.Consumed poll(Chain chain) {
     Position before = Objects.requireNonNull(position.get());
     return chain.read(

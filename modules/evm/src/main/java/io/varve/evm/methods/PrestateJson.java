@@ -15,13 +15,14 @@ import java.util.TreeMap;
 /**
  * The two forms of the {@code prestateTracer}. A nonce of zero and empty code are left out.
  *
- * @param before the accounts that a transaction has used, as they were before it
+ * @param before the state before the transaction of each account that the transaction has used
  */
 record PrestateJson(
     SortedMap<Address, PrestateRecorder.Prestate> before, boolean withCode, boolean withStorage) {
 
   /**
-   * Returns all that is needed to run the transaction, which is not the contracts that it creates.
+   * Returns the state that is needed to run the transaction, which excludes the contracts that the
+   * transaction creates.
    */
   JsonObject all(StateChanges changes) {
     JsonObject json = new JsonObject();
@@ -36,7 +37,10 @@ record PrestateJson(
     return json;
   }
 
-  /** Returns the changed accounts before the transaction, and their changed members after it. */
+  /**
+   * Returns the changed accounts as they were before the transaction, and their changed fields as
+   * they are after the transaction.
+   */
   JsonObject difference(StateChanges changes) {
     JsonObject pre = new JsonObject();
     JsonObject post = new JsonObject();

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * Completes, signs and sends transactions. Only a dev chain signs, and only for its own accounts.
  */
 final class SendMethods {
-  /** The field {@code v} of a signed message is this plus the parity. */
+  /** The field {@code v} of a signed message is this constant plus the parity. */
   private static final int FIRST_V = 27;
 
   private final Chain chain;
@@ -138,7 +138,7 @@ final class SendMethods {
     return complete(request).sign(key);
   }
 
-  /** Gives a transaction the nonce, the fees and the gas that it lacks. */
+  /** Fills in the nonce, the fees and the gas limit if the request omits them. */
   private Transaction complete(Param param) {
     var request = new TransactionRequest(param, chain.settings().chainId());
     return chain.read(
@@ -152,7 +152,10 @@ final class SendMethods {
         });
   }
 
-  /** Hashes a message with the prefix of EIP-191, so that it cannot be a transaction. */
+  /**
+   * Hashes a message with the prefix of EIP-191, so that its signature is not valid for a
+   * transaction.
+   */
   private static Word hashOfMessage(Param message) {
     byte[] text = message.data().array();
     byte[] prefix =

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one request of {@code eth_simulateV1}. Not thread-safe. */
 final class SimulateRequest {
-  /** Empty blocks that fill a gap count too. */
+  /** The maximum number of simulated blocks, including the empty blocks that fill gaps. */
   private static final int MAX_BLOCKS = 256;
 
-  /** The time between blocks unless it is overridden: a slot of Ethereum. */
+  /** The default time between blocks, which is the length of a slot in Ethereum. */
   private static final long BLOCK_SECONDS = 12;
 
   private final ChainSettings settings;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/** Traces calls, and executes transactions and blocks again for a trace. */
+/** Traces calls, and re-executes transactions and blocks to trace them. */
 final class TraceMethods {
   private final Chain chain;
   private final long maxResponseBytes;

@@ -20,8 +20,8 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Records the traces of one call, in the JSON that Ethereum's debuggers read. They share one limit
- * on their size. Not thread-safe.
+ * Records the traces of one call, in the JSON that Ethereum's debuggers read. The traces share one
+ * size limit. Not thread-safe.
  */
 final class TraceRunner {
   private final Param options;
@@ -53,7 +53,7 @@ final class TraceRunner {
   /**
    * Runs an execution with the tracer that the options describe.
    *
-   * @param firstLogIndex the number of logs in its block before it
+   * @param firstLogIndex the number of logs that earlier transactions in the block emitted
    */
   Trace record(Execution execution, int firstLogIndex) {
     try {
@@ -121,7 +121,7 @@ final class TraceRunner {
                 config.get("onlyTopCall").flag(), config.get("withLog").flag(), limit));
     ExecutionResult.Done done = ExecutionErrors.requireValid(execution.run(tracer));
     IdentityHashMap<Log, Integer> indexes =
-        new IdentityHashMap<>(); // equal logs have different ones
+        new IdentityHashMap<>(); // equal logs have different indexes
     done.logs().forEach(log -> indexes.put(log, firstLogIndex + indexes.size()));
     return new Trace(done, call(tracer.root(), log -> Objects.requireNonNull(indexes.get(log))));
   }

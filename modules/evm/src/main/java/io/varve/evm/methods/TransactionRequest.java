@@ -14,9 +14,14 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An unsigned transaction in a call, whose members are all optional. Unknown ones are ignored. */
+/**
+ * An unsigned transaction in a JSON-RPC call. All its fields are optional, and unknown fields are
+ * ignored.
+ */
 final class TransactionRequest {
-  /** Each authorization costs the recovery of a signature. */
+  /**
+   * The maximum number of authorizations, because each authorization costs a signature recovery.
+   */
   private static final int MAX_AUTHORIZATIONS = 1000;
 
   private final Param param;
@@ -49,7 +54,7 @@ final class TransactionRequest {
 
   /**
    * Returns the execution of {@code eth_call}. If the request names no fee, the base fee is zero
-   * too, so that a contract never sees a gas price below it.
+   * too, so that a contract never sees a gas price below the base fee.
    */
   Execution asCall(HistoricalState state, Param stateOverrides, Param blockOverrides) {
     boolean isFree =
@@ -65,7 +70,7 @@ final class TransactionRequest {
     return changed.prepare(toSimulate(changed), from());
   }
 
-  /** Returns the transaction for a simulation, which is free unless it names a fee. */
+  /** Returns the transaction for a simulation, which pays no fee unless the request names a fee. */
   Transaction toSimulate(HistoricalState state) {
     return toSimulate(state, accessList());
   }
@@ -121,7 +126,9 @@ final class TransactionRequest {
         param.get("authorizationList").list(TransactionRequest::authorization, MAX_AUTHORIZATIONS));
   }
 
-  /** Returns the type that the request names, or a newer one if its members need that. */
+  /**
+   * Returns the type that the request names, or a newer type if the request's fields require it.
+   */
   private Transaction.Type type(List<Transaction.Access> accessList) {
     long named = param.get("type").orElse(Param::number, has("gasPrice") ? 0L : 2L);
     if (named > Transaction.Type.SET_CODE.id()) {

@@ -58,7 +58,10 @@ final class TypedData {
             .toList());
   }
 
-  /** A name that came twice would have its value hashed twice, at each level of nesting. */
+  /**
+   * Reads the members of a type, and refuses duplicate names. The value of a duplicate name would
+   * be hashed twice at each level of nesting.
+   */
   private static List<Member> members(Param param) {
     List<Member> members = param.list(TypedData::member, MAX_MEMBERS);
     if (members.stream().map(Member::name).distinct().count() < members.size()) {
@@ -161,7 +164,10 @@ final class TypedData {
         : new BigInteger(text.group(1) + text.group(2), 16);
   }
 
-  /** Hashes the signature of a type, followed by those of the types that it refers to, by name. */
+  /**
+   * Hashes the signature of a type, followed by the signatures of the types that it refers to,
+   * sorted by name.
+   */
   private Word typeHash(String type) {
     SortedSet<String> referenced = new TreeSet<>();
     collect(type, referenced);

@@ -9,7 +9,7 @@ import java.math.BigInteger;
  * @param balance in wei
  */
 public record Account(long nonce, BigInteger balance, Word codeHash) {
-  /** The hash of code of no bytes. */
+  /** The hash of empty code. */
   public static final Word NO_CODE = Word.keccak(new byte[0]);
 
   public static final Account EMPTY = new Account(0, BigInteger.ZERO, NO_CODE);

@@ -6,7 +6,10 @@ import io.varve.evm.crypto.Secp256k1.Signature;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The 160 bits that name an account. Comparable for the reason given at {@link Word}. */
+/**
+ * The 160 bits that name an account. Addresses are comparable, so that a {@code HashMap} stays fast
+ * when a contract chooses addresses that collide.
+ */
 public record Address(int high, long middle, long low) implements Comparable<Address> {
   public static final int BYTES = 20;
   public static final Address ZERO = of(0);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The consent of an account to run the code at {@code address} as its own (EIP-7702).
  *
- * @param chainId the chain on which it is valid, or 0 for all
+ * @param chainId the chain on which the authorization is valid, or 0 for all chains
  * @param nonce unsigned
  */
 public record Authorization(BigInteger chainId, Address address, long nonce, Signature signature) {

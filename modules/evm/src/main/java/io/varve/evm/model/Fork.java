@@ -14,7 +14,7 @@ public enum Fork {
     return compareTo(other) >= 0;
   }
 
-  /** Returns the most blobs of a block (EIP-4844, EIP-7691). */
+  /** Returns the maximum number of blobs in a block (EIP-4844, EIP-7691). */
   public int maxBlobs() {
     return switch (this) {
       case SHANGHAI -> 0;
@@ -23,7 +23,7 @@ public enum Fork {
     };
   }
 
-  /** Returns the blobs of a block at which their price stays the same. */
+  /** Returns the number of blobs per block at which the price of blob gas stays the same. */
   public int targetBlobs() {
     return switch (this) {
       case SHANGHAI -> 0;
@@ -32,12 +32,12 @@ public enum Fork {
     };
   }
 
-  /** Returns the excess blob gas that multiplies its price by e. */
+  /** Returns the amount of excess blob gas that multiplies the price of blob gas by e. */
   public long blobBaseFeeUpdateFraction() {
     return isAtLeast(PRAGUE) ? 5_007_716 : 3_338_477;
   }
 
-  /** Returns the RLP of its name. */
+  /** Returns the RLP of the fork's name. */
   public byte[] encoded() {
     return Rlp.bytes(name().getBytes(US_ASCII));
   }

@@ -11,8 +11,8 @@ import java.util.function.Function;
  * An item in Recursive Length Prefix encoding (Yellow Paper, appendix B): a string of bytes or a
  * list of items. The static methods encode.
  *
- * <p>Decoding accepts only the shortest encoding, so that a transaction has one hash. It goes one
- * level at a time, so deep nesting costs nothing. All methods that decode throw {@link
+ * <p>Decoding accepts only the shortest encoding, so that a transaction has one hash. Items are
+ * decoded one level at a time, so deep nesting costs nothing. All methods that decode throw {@link
  * IllegalArgumentException} if the item is malformed or of another kind.
  */
 public final class Rlp {
@@ -72,7 +72,7 @@ public final class Rlp {
     return items;
   }
 
-  /** Returns the items of a list that must have exactly {@code count}. */
+  /** Returns the items of a list that must have exactly {@code count} items. */
   public List<Rlp> items(int count) {
     List<Rlp> items = items();
     require(items.size() == count, "a list has too few or too many items");

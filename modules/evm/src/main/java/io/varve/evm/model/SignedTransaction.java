@@ -4,9 +4,9 @@ import io.varve.evm.crypto.Secp256k1.Signature;
 import java.math.BigInteger;
 
 /**
- * A transaction with a valid signature, or one that is {@linkplain #isImpersonated impersonated}.
+ * A transaction that has a valid signature or is {@linkplain #isImpersonated impersonated}.
  *
- * @param encoded its bytes as in a block, of which {@code hash} is the hash
+ * @param encoded the bytes of the transaction as they appear in a block; {@code hash} is their hash
  */
 public record SignedTransaction(
     Transaction transaction, Signature signature, Address sender, Word hash, Data encoded) {
@@ -30,7 +30,10 @@ public record SignedTransaction(
     return TransactionCodec.v(transaction, signature);
   }
 
-  /** Whether it was made by {@link Transaction#impersonate}. No valid signature has an s of 0. */
+  /**
+   * Whether the transaction was made by {@link Transaction#impersonate}. Such a transaction has an
+   * s of 0, which no valid signature has.
+   */
   public boolean isImpersonated() {
     return signature.s().signum() == 0;
   }

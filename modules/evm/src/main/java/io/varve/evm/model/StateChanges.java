@@ -14,7 +14,8 @@ public record StateChanges(Map<Address, AccountChange> accounts, Map<Word, Data>
    * The changes of one account.
    *
    * @param account the account afterwards, or null if it is deleted
-   * @param storageCleared whether all of its slots are deleted before {@code slots} are written
+   * @param storageCleared whether all slots of the account are deleted before {@code slots} are
+   *     written
    * @param slots the new values; zero deletes a slot
    */
   public record AccountChange(

@@ -33,7 +33,7 @@ public record Transaction(
     List<Authorization> authorizations) {
   private static final long GAS_PER_BLOB = 1 << 17;
 
-  /** The types of EIP-2718: the original one, and those of EIP-2930, 1559, 4844 and 7702. */
+  /** The types of EIP-2718: the legacy type, and the types of EIP-2930, 1559, 4844 and 7702. */
   public enum Type {
     LEGACY(0),
     ACCESS_LIST(1),
@@ -52,7 +52,7 @@ public record Transaction(
       return id;
     }
 
-    /** Whether it has the two fees of EIP-1559 in place of a gas price. */
+    /** Whether this type has the two fees of EIP-1559 instead of a gas price. */
     public boolean hasDynamicFee() {
       return id >= DYNAMIC_FEE.id;
     }
@@ -65,7 +65,9 @@ public record Transaction(
     }
   }
 
-  /** An account and slots of it that are warm from the start (EIP-2930). */
+  /**
+   * An account and some of its slots, which are warm from the start of the transaction (EIP-2930).
+   */
   public record Access(Address address, List<Word> slots) {}
 
   /** Returns the price of a unit of gas in a block with this base fee. */
@@ -73,7 +75,7 @@ public record Transaction(
     return maxFeePerGas.min(baseFee.add(maxPriorityFeePerGas));
   }
 
-  /** Returns the gas of its blobs (EIP-4844). */
+  /** Returns the gas of the transaction's blobs (EIP-4844). */
   public long blobGas() {
     return blobHashes.size() * GAS_PER_BLOB;
   }
@@ -102,7 +104,7 @@ public record Transaction(
         authorizations);
   }
 
-  /** Signs with a private key that is no secret, such as that of a dev account. */
+  /** Signs with a private key that is not secret, such as the key of a dev account. */
   public SignedTransaction sign(BigInteger key) {
     Signature signature = Secp256k1.sign(Keccak.hash(TransactionCodec.message(this)), key);
     byte[] encoded = TransactionCodec.encode(this, signature);
@@ -115,9 +117,9 @@ public record Transaction(
   }
 
   /**
-   * Returns this transaction as one of {@code sender}, without its key. In place of a signature it
-   * has the sender as r and 0 as s. So its hash differs by the sender, and its bytes are refused if
-   * a client sends them.
+   * Returns this transaction as if {@code sender} had sent it, without using the sender's key. The
+   * signature has the sender's address as r and 0 as s. The hash therefore differs for each sender,
+   * and the encoded transaction is refused if a client sends it.
    */
   public SignedTransaction impersonate(Address sender) {
     Signature signature = new Signature(0, sender.toWord().toBigInteger(), BigInteger.ZERO);

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes transactions of all types. */
 final class TransactionCodec {
-  /** The field {@code v} of a legacy transaction is this plus the parity. */
+  /** The field {@code v} of a legacy transaction is this constant plus the parity. */
   private static final BigInteger UNPROTECTED_V = BigInteger.valueOf(27);
 
-  /** With EIP-155 it is this plus the parity plus twice the chain id. */
+  /** With EIP-155, the field {@code v} is this constant plus the parity plus twice the chain id. */
   private static final BigInteger PROTECTED_V = BigInteger.valueOf(35);
 
   private TransactionCodec() {}
@@ -84,7 +84,7 @@ final class TransactionCodec {
     };
   }
 
-  /** Decodes a transaction; recovers its sender unless that is known. */
+  /** Decodes a transaction, and recovers its sender unless {@code knownSender} is given. */
   static SignedTransaction decode(byte[] encoded, @Nullable Address knownSender) {
     Transaction.Type type = typeOf(encoded);
     Rlp list = Rlp.decode(encoded, type == Transaction.Type.LEGACY ? 0 : 1);

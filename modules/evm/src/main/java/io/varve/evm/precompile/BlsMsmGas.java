@@ -2,7 +2,10 @@ package io.varve.evm.precompile;
 
 /** The gas of the multi-scalar multiplications of EIP-2537. */
 final class BlsMsmGas {
-  /** Thousandths of the full price, for 1 to 128 products. The last entry also holds for more. */
+  /**
+   * The price for 1 to 128 products, in thousandths of the full price. The last entry also applies
+   * to more products.
+   */
   private static final int[] G1_DISCOUNTS = {
     1000, 949, 848, 797, 764, 750, 738, 728, 719, 712, 705, 698, 692, 687, 682, 677, 673, 669, 665,
     661, 658, 654, 651, 648, 645, 642, 640, 637, 635, 632, 630, 627, 625, 623, 621, 619, 617, 615,

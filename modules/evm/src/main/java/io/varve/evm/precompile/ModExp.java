@@ -13,15 +13,15 @@ record ModExp(Fork fork) implements Precompile {
   private static final int HEADER_BYTES = 96;
   private static final int OSAKA_MAX_BYTES = 1024;
 
-  /** Bounds the output before Osaka. A modulus of this size costs more than 10^12 gas. */
+  /**
+   * Limits the size of the output before Osaka. A modulus of this size costs more than 10^12 gas.
+   */
   private static final int MAX_MODULUS_BYTES = 1 << 24;
 
   /** The work between two checks of the deadline: exponent bytes times squared modulus words. */
   private static final int STEP_WORK = 1 << 20;
 
-  /**
-   * Up to this length of the exponent, the preparations of {@code modPow} may outweigh its gain.
-   */
+  /** Up to this length of the exponent, the setup of {@code modPow} may cost more than it saves. */
   private static final int SHORT_EXPONENT_BITS = 16;
 
   @Override

@@ -10,7 +10,8 @@ public interface Precompile {
   long gas(PrecompileInput input);
 
   /**
-   * Runs a call whose {@link #gas} has been paid: time and memory are bounded only by that.
+   * Runs a call whose {@link #gas} has been paid. Only that gas limits the time and memory of the
+   * call.
    *
    * @param checkDeadline called between the steps of a long computation; may throw to end it
    * @return the output in a new array, or null if the call fails and consumes all its gas

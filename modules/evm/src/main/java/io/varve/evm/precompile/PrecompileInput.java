@@ -3,8 +3,8 @@ package io.varve.evm.precompile;
 import java.math.BigInteger;
 
 /**
- * The input of a precompile: a view of the caller's memory, so that only bytes that are paid for
- * are copied.
+ * The input of a precompile: a view of the caller's memory, so that a precompile copies only the
+ * bytes for which gas was paid.
  */
 public final class PrecompileInput {
   private final byte[] array;
@@ -22,7 +22,7 @@ public final class PrecompileInput {
     return length;
   }
 
-  /** Copies {@code count} bytes; those beyond the end are zeros. */
+  /** Copies {@code count} bytes. Bytes beyond the end of the input are read as zeros. */
   byte[] bytes(long from, long count) {
     byte[] bytes = new byte[Math.toIntExact(count)];
     if (from < length) {

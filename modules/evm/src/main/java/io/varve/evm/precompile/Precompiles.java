@@ -20,11 +20,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The precompiled contracts of each fork. A curve is loaded by its first call. Thread-safe. */
+/**
+ * The precompiled contracts of each fork. The code for a curve is loaded when a contract first uses
+ * the curve. Thread-safe.
+ */
 public final class Precompiles {
   /**
-   * A fixed price does not pay for copying a long input. No such contract accepts more than 512
-   * bytes, and one more shows that there is a surplus.
+   * How many bytes of input are copied for a precompile with a fixed price, which does not cover
+   * copying a long input. No such precompile accepts more than 512 bytes, and one extra byte
+   * reveals that the input is too long.
    */
   private static final int FIXED_PRICE_BYTES = 513;
 
@@ -89,7 +93,10 @@ public final class Precompiles {
         Address.of(address), new LengthPricedPrecompile(_ -> gas, FIXED_PRICE_BYTES, operation));
   }
 
-  /** Reads hash, v, r and s. An invalid signature is no failure: its output is empty. */
+  /**
+   * Recovers a signer from hash, v, r and s. For an invalid signature, the call succeeds with empty
+   * output.
+   */
   private static byte[] recoverAddress(byte[] input) {
     BigInteger v = new BigInteger(1, input, 32, 32);
     if (v.bitLength() > Byte.SIZE) {

@@ -30,7 +30,7 @@ final class BatchExecutor {
 
   private static final long SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** A larger batch of lookups counts as a scan. */
+  /** A batch with more lookups than this number is treated as a scan. */
   private static final int MAX_LOOKUPS = 16;
 
   private final List<RpcCall> calls;
@@ -43,7 +43,10 @@ final class BatchExecutor {
   private final long deadlineNanos;
   private final RpcResponseWriter json;
 
-  /** One for each call that has run. That of a transaction is provisional until it is confirmed. */
+  /**
+   * The response of each call that has run. The response for a transaction is provisional until the
+   * transaction is confirmed as durable.
+   */
   private final List<byte[]> responses = new ArrayList<>();
 
   private final List<Unconfirmed> unconfirmed = new ArrayList<>();
@@ -74,13 +77,16 @@ final class BatchExecutor {
     this.json = new RpcResponseWriter(host, shared.limits().maxAnswerBytes());
   }
 
-  /** Returns an error for each call, none of which has run. */
+  /** Returns an error for each call, without running any call. */
   List<byte[]> refuse(StoreException reason) {
     refuseRest(RpcException.of(reason, false));
     return wantedResponses();
   }
 
-  /** Returns the responses, without those to notifications. Throws only if no call has run. */
+  /**
+   * Runs the calls and returns their responses; notifications get no response. Throws only if no
+   * call has run.
+   */
   List<byte[]> run() {
     try {
       while (responses.size() < calls.size()) {
@@ -123,7 +129,10 @@ final class BatchExecutor {
     }
   }
 
-  /** Runs a call of a dev chain, which chooses its nonce after the one before it is visible. */
+  /**
+   * Runs a call of a dev chain. Such a call chooses its nonce only after the previous call's
+   * transaction is visible.
+   */
   private void runDevCall() {
     try {
       if (!devPermit.tryAcquire(deadlineNanos - nanoTime.getAsLong(), TimeUnit.NANOSECONDS)) {
@@ -141,7 +150,7 @@ final class BatchExecutor {
     }
   }
 
-  /** Runs calls for a time slice, and returns whether the next call has the same work. */
+  /** Runs calls for a time slice, and returns whether the next call needs the same kind of work. */
   private boolean runStep(MethodKind work) {
     long beganNanos = nanoTime.getAsLong();
     boolean hasMore;
@@ -191,7 +200,8 @@ final class BatchExecutor {
   }
 
   /**
-   * Awaits the submitted transactions. After one failure it waits no more: each wait may be long.
+   * Waits until the submitted transactions are durable. Stops waiting after the first failure,
+   * because each wait may take long.
    */
   private void confirm() {
     boolean hasFailed = false;
@@ -208,7 +218,10 @@ final class BatchExecutor {
     unconfirmed.clear();
   }
 
-  /** Waits for a result other than the hash. If that fails, the error says that all is stored. */
+  /**
+   * Waits for the result of a call that returns more than the transaction's hash. If the wait
+   * fails, the error says that the transaction is stored.
+   */
   private void complete(RpcCall call, Unconfirmed durable) {
     Function<Duration, Object> awaitResult = durable.transaction().awaitResult();
     try {

@@ -24,10 +24,10 @@ public final class JsonRpc {
   private static final int MAX_TOKENS = 250_000;
   private static final int MAX_DIGITS = 100;
 
-  /** The heap that a token takes in a tree, beside its text; an estimate. */
+  /** The estimated heap that a token uses in a JSON tree, in addition to its text. */
   private static final int TOKEN_BYTES = 64;
 
-  /** A larger request is not parsed on the calling thread. */
+  /** A request above this size is not parsed on the calling thread. */
   private static final int LARGE_BYTES = 64 << 10;
 
   static final JsonMapper JSON =
@@ -65,7 +65,7 @@ public final class JsonRpc {
     this.shared = new BatchExecutor.Shared(limits, new Semaphore(1, true), nanoTime, listener);
   }
 
-  /** The limits. The transport enforces the one on the bytes of a request. */
+  /** Returns the limits. The transport enforces the limit on the size of a request. */
   public RpcLimits limits() {
     return limits;
   }
@@ -88,7 +88,10 @@ public final class JsonRpc {
     return request.respond(prepare(request, host, null).run());
   }
 
-  /** Does the same on a connection, which has no other way to refuse than the errors of calls. */
+  /**
+   * Runs a request like {@link #handle}, but reports a refusal as an error for each call, because a
+   * persistent connection has no other way to refuse a request.
+   */
   List<byte[]> handleOrRefuse(
       byte[] body, RpcRequestContext host, Runnable admit, Subscriptions subscriptions) {
     Request request = Request.invalid(RpcException.UNAVAILABLE, "");

@@ -1,6 +1,9 @@
 package io.varve.evm.rpc;
 
-/** The kind of work that a method does. It decides the required right and the thread. */
+/**
+ * The kind of work that a method does. The kind determines the required permission and the thread
+ * on which the method runs.
+ */
 public enum MethodKind {
   /** Reads a few keys. */
   LOOKUP,

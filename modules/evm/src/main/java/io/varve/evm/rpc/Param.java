@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * A parameter of a call, or a part of one. Each conversion throws "invalid params" with the name of
- * the parameter and its expected form, never with its value.
+ * A parameter of a call, or a part of a parameter. Each conversion throws "invalid params" with the
+ * name of the parameter and its expected form, never with its value.
  */
 public record Param(String name, JsonNode json) {
   private static final int PREFIX = "0x".length();
@@ -58,14 +58,17 @@ public record Param(String name, JsonNode json) {
     }
   }
 
-  /** Throws unless this parameter is absent: ignoring it would give a wrong result. */
+  /** Throws unless this parameter is absent, because ignoring it would give a wrong result. */
   public void refuse() {
     if (!isAbsent()) {
       throw mustBe("left out: it is not supported");
     }
   }
 
-  /** Throws if this object has other members that are not null. An absent object has none. */
+  /**
+   * Throws if this object has a member that is not null and is not in {@code members}. An absent
+   * object passes.
+   */
   public void requireOnly(String... members) {
     List<String> known = List.of(members);
     if (!isAbsent()
@@ -104,7 +107,7 @@ public record Param(String name, JsonNode json) {
         .toList();
   }
 
-  /** Converts the items of this array, of which there may be {@code maxItems}. */
+  /** Converts the items of this array, which may have at most {@code maxItems} items. */
   public <T> List<T> list(Function<Param, T> item, int maxItems) {
     if (json.size() > maxItems) {
       throw mustBe("an array of at most " + maxItems + " items");
@@ -112,7 +115,7 @@ public record Param(String name, JsonNode json) {
     return list(item);
   }
 
-  /** Returns a boolean; an absent one is false. */
+  /** Returns a boolean, or false if the parameter is absent. */
   public boolean flag() {
     if (!isAbsent() && !json.isBoolean()) {
       throw mustBe("true or false");

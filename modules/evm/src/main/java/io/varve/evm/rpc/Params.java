@@ -3,7 +3,7 @@ package io.varve.evm.rpc;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The positional parameters of a call, and where it comes from. */
+/** The positional parameters of a call, with its caller and its connection. */
 public final class Params {
   private final JsonNode values;
   private final String caller;
@@ -25,7 +25,10 @@ public final class Params {
     return caller;
   }
 
-  /** Returns the subscriptions of its connection. Throws "method not found" if it can have none. */
+  /**
+   * Returns the subscriptions of the call's connection. Throws "method not found" if the connection
+   * does not support subscriptions.
+   */
   public Subscriptions subscriptions() {
     if (subscriptions == null) {
       throw new RpcException(

@@ -8,7 +8,7 @@ import tools.jackson.databind.node.NullNode;
 /**
  * One call of a request. An invalid call has a method that throws its error.
  *
- * @param id the id for the response; missing for a notification, which gets none
+ * @param id the id for the response; missing for a notification, which gets no response
  */
 record RpcCall(JsonNode id, RpcMethod method, JsonNode params) {
   private static final int MAX_ID_LENGTH = 128;
@@ -45,7 +45,10 @@ record RpcCall(JsonNode id, RpcMethod method, JsonNode params) {
         id, mayRunPendingBlock(method, params) ? method.as(MethodKind.CALL) : method, params);
   }
 
-  /** A read at "pending" first executes the waiting transactions. A nonce only counts them. */
+  /**
+   * Whether a call may execute the waiting transactions, as a read at the block "pending" does. A
+   * read of a nonce at "pending" only counts the waiting transactions.
+   */
   private static boolean mayRunPendingBlock(RpcMethod method, JsonNode params) {
     return !method.kind().writes()
         && !method.name().equals("eth_getTransactionCount")

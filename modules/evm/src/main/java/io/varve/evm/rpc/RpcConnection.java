@@ -32,11 +32,11 @@ public final class RpcConnection implements AutoCloseable {
   }
 
   /**
-   * Runs a request and sends its response. Throws what the sender throws.
+   * Runs a request and sends its response. Exceptions from the sender propagate to the caller.
    *
    * @param admit runs before the first call, and may refuse the request with a {@link
    *     StoreException}
-   * @return whether it has added a subscription
+   * @return whether the request has added a subscription
    */
   public boolean handle(byte[] body, RpcRequestContext host, Runnable admit) {
     var added = new NewSubscriptions();
@@ -55,11 +55,13 @@ public final class RpcConnection implements AutoCloseable {
   }
 
   /**
-   * Polls each subscription once, and sends its results. Returns whether some are left. If it
-   * throws a {@link StoreException}, none is lost, and it may be called again. After an {@link
-   * RpcException}, the connection must be closed: results are lost or exceed a limit.
+   * Polls each subscription once, and sends its results. Returns whether more results are waiting.
+   * After a {@link StoreException}, no result is lost, and the method may be called again. After an
+   * {@link RpcException}, the connection must be closed, because results were lost or exceed a
+   * limit.
    *
-   * @param afterSend runs once a notification is sent, whose heap {@code host} then need not hold
+   * @param afterSend runs after a notification is sent, so that {@code host} can release the
+   *     notification's heap
    */
   public boolean publish(RpcRequestContext host, Runnable afterSend) {
     publishing.lock();
@@ -84,7 +86,7 @@ public final class RpcConnection implements AutoCloseable {
     }
   }
 
-  /** Returns null if the subscription has ended meanwhile. */
+  /** Polls a subscription. Returns null if the subscription has ended in the meantime. */
   private RpcMethod.@Nullable Consumed poll(
       Subscriptions.Subscription subscription, RpcRequestContext host) {
     try {
@@ -119,7 +121,7 @@ public final class RpcConnection implements AutoCloseable {
     return removed != null;
   }
 
-  /** Closes all subscriptions, also those of requests that still run. */
+  /** Closes all subscriptions, including subscriptions of requests that are still running. */
   @Override
   public void close() {
     isClosed = true;

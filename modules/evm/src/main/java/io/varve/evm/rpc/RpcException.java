@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The error of one call. The codes are those of JSON-RPC 2.0 and of Ethereum, and one of our own.
+ * The error of one call. The codes come from JSON-RPC 2.0 and from Ethereum, except for one code
+ * that Varve defines.
  */
 public final class RpcException extends RuntimeException {
   public static final int PARSE_ERROR = -32700;
@@ -24,7 +25,7 @@ public final class RpcException extends RuntimeException {
   public static final int UNAVAILABLE = -32002;
   public static final int UNSUPPORTED = -32004;
 
-  /** Clients send a request again and again if it gets this code. */
+  /** The code for a full mempool. Clients retry a request repeatedly if it fails with this code. */
   static final int MEMPOOL_FULL = -32005;
 
   /** "Client adjustable limit exceeded" in Ethereum's execution APIs. Clients do not retry it. */
@@ -55,7 +56,7 @@ public final class RpcException extends RuntimeException {
   /**
    * Translates the failure of a call, and logs it if it is a fault of the service.
    *
-   * @param writes whether the call changes the chain; after a fault, its outcome is then unknown
+   * @param writes whether the call changes the chain; if so, its outcome is unknown after a fault
    */
   static RpcException of(RuntimeException failure, boolean writes) {
     return switch (failure) {

@@ -5,12 +5,12 @@ import java.time.Duration;
 /**
  * Limits on JSON-RPC.
  *
- * @param maxBatch calls in one request
- * @param maxRequestBytes bytes of a request
- * @param maxAnswerBytes bytes of all results of a request together
- * @param timeout the age of a request after which none of its calls begins
- * @param maxFilters filters of all callers together
- * @param maxFiltersPerCaller filters of one caller
+ * @param maxBatch the maximum number of calls in one request
+ * @param maxRequestBytes the maximum size of a request
+ * @param maxAnswerBytes the maximum size of all results of a request together
+ * @param timeout the age of a request after which no further call of the request begins
+ * @param maxFilters the maximum number of filters of all callers together
+ * @param maxFiltersPerCaller the maximum number of filters of one caller
  * @param filterExpiry how long an unused filter stays installed
  */
 public record RpcLimits(
@@ -21,7 +21,7 @@ public record RpcLimits(
     int maxFilters,
     int maxFiltersPerCaller,
     Duration filterExpiry) {
-  /** Returns the limits of the service, of which only the size of a response follows the heap. */
+  /** Returns the limits of the service. Only the maximum size of a response depends on the heap. */
   public static RpcLimits withMaxAnswerBytes(long maxAnswerBytes) {
     return new RpcLimits(
         1000, 5 << 20, maxAnswerBytes, Duration.ofSeconds(30), 512, 128, Duration.ofMinutes(5));

@@ -8,9 +8,9 @@ public interface RpcListener {
   /**
    * Reports a call whose response is final.
    *
-   * @param method one of the methods that exist, or "unknown"
+   * @param method the name of an existing method, or "unknown"
    * @param errorCode the code of its error, or 0 for a result
-   * @param nanos how long it ran, the wait for durability included
+   * @param nanos how long the call ran, including the wait for durability
    */
   void completed(String method, int errorCode, long nanos);
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A method of JSON-RPC.
  *
- * @param maxParams the number of its parameters, the optional ones included
+ * @param maxParams the number of parameters, including the optional parameters
  * @param body returns a value that {@link RpcResponseWriter} can write, or wraps one in {@link
  *     Submitted} or {@link Consumed}
  */
@@ -20,10 +20,11 @@ public record RpcMethod(String name, MethodKind kind, int maxParams, Body body) 
   }
 
   /**
-   * A transaction that may be reported once {@code awaitDurable} has returned.
+   * A submitted transaction, which may be reported to the client after {@code awaitDurable} has
+   * returned.
    *
-   * @param awaitResult waits for the result of the call, at most as long as its argument says; null
-   *     if the result is the hash
+   * @param awaitResult waits up to the given duration for the result of the call; null if the
+   *     result is the hash
    */
   public record Submitted(
       Word hash, Runnable awaitDurable, @Nullable Function<Duration, Object> awaitResult) {
@@ -33,10 +34,10 @@ public record RpcMethod(String name, MethodKind kind, int maxParams, Body body) 
   }
 
   /**
-   * An array that is given out only once.
+   * An array of results that the source hands out only once.
    *
    * @param hasMore whether more items are ready
-   * @param putBack runs if it does not fit the response
+   * @param putBack returns the items to their source if they do not fit in the response
    */
   public record Consumed(Stream<?> items, boolean hasMore, Runnable putBack) {}
 

@@ -2,7 +2,7 @@ package io.varve.evm.rpc;
 
 import java.util.function.Supplier;
 
-/** Gives one request the caller, the threads and the memory that its transport has for it. */
+/** Gives a request access to the caller, the threads and the memory that its transport provides. */
 public interface RpcRequestContext {
   /** Returns the id of the caller, who owns the filters that the request creates. */
   String caller();
@@ -11,8 +11,8 @@ public interface RpcRequestContext {
   void requireWriter();
 
   /**
-   * Runs a step on a thread that suits its work, and waits for it. Throws {@code TOO_MANY_REQUESTS}
-   * or {@code SHUTTING_DOWN} without running the step.
+   * Runs a step on a thread that suits the kind of work, and waits for it. Throws {@code
+   * TOO_MANY_REQUESTS} or {@code SHUTTING_DOWN} without running the step.
    */
   <T> T run(MethodKind work, Supplier<T> step);
 

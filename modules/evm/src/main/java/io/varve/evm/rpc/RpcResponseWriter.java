@@ -19,8 +19,9 @@ import tools.jackson.databind.JsonNode;
 /** Writes the responses of one request as JSON, within its limit. Used by one thread at a time. */
 final class RpcResponseWriter {
   /**
-   * Bytes that each response may have whatever the limit. The hash of a transaction and every error
-   * without revert data fit, so a limit never hides what happened to a write.
+   * The size that each response may have regardless of the limit. The hash of a transaction and
+   * every error without revert data fit in this size, so the limit never hides the outcome of a
+   * write.
    */
   static final int GRANTED_BYTES = 2048;
 
@@ -47,7 +48,10 @@ final class RpcResponseWriter {
     return encode(id, "result", result);
   }
 
-  /** Returns the response with an error, or with the reason why that error does not fit. */
+  /**
+   * Returns the response with an error. If that error is too large, the response reports this
+   * problem instead.
+   */
   byte[] error(JsonNode id, RpcException error) {
     try {
       return encode(id, "error", error.toJson());
@@ -112,7 +116,7 @@ final class RpcResponseWriter {
     json.writeEndArray();
   }
 
-  /** Collects one response. A generator passes its bytes on in blocks, never one by one. */
+  /** Collects one response. The JSON generator writes blocks of bytes, never single bytes. */
   private final class Buffer extends ByteArrayOutputStream {
     @Override
     public synchronized void write(byte[] block, int offset, int length) {

@@ -20,17 +20,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends the access list of a transaction (EIP-2930) by the accounts and slots that it uses. An
+ * Extends the access list of a transaction (EIP-2930) with the accounts and slots that it uses. An
  * account that is warm anyway is listed only if it has slots. Gas bounds the size. Not thread-safe.
  *
- * <p>A list changes the gas that is left, and so it may change what the code does. Execute again
- * with the result until it stays the same.
+ * <p>An access list changes the remaining gas, and may therefore change what the code does. Execute
+ * the transaction again with the resulting list until the list stops changing.
  */
 public final class AccessListTracer implements Tracer {
   private final Map<Address, Set<Word>> accessed = new TreeMap<>();
   private final Set<Address> warmAnyway = new HashSet<>();
 
-  /** The account that the running instruction names. It counts once its access is paid for. */
+  /**
+   * The account that the running instruction names. The account is added to the list once the gas
+   * for accessing it has been paid.
+   */
   private @Nullable Address named;
 
   /** Creates a tracer for one execution. */

@@ -27,8 +27,8 @@ public final class CallTracer implements Tracer {
   public record Options(boolean onlyTopCall, boolean withLogs, TraceSizeLimit limit) {}
 
   /**
-   * A message and those that it sent. The tree can be 1026 levels deep. The gas of its root is that
-   * of the transaction.
+   * A message and the messages that it sent. The tree can be 1026 levels deep. The gas of the root
+   * is the gas of the transaction.
    *
    * @param from the account that executed the instruction, even for DELEGATECALL
    * @param to null for a creation that failed
@@ -75,7 +75,10 @@ public final class CallTracer implements Tracer {
   private final TraceSizeLimit budget;
   private final List<Open> open = new ArrayList<>();
 
-  /** The list that holds each log in effect, so that a failure need not search the tree. */
+  /**
+   * For each log that is still in effect, the list that holds it. With these lists, a failed
+   * message can remove its logs without searching the tree.
+   */
   private final List<List<CallLog>> logHolders = new ArrayList<>();
 
   private int unrecordedDepth;

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state that records what a transaction reads of it, as the {@code prestateTracer} of Ethereum's
- * nodes does. Reads throw {@link TraceTooLargeException}. Not thread-safe.
+ * A state that records the accounts and slots that a transaction reads, as the {@code
+ * prestateTracer} of Ethereum's nodes does. Reads throw {@link TraceTooLargeException}. Not
+ * thread-safe.
  */
 public final class PrestateRecorder implements WorldState {
   private final WorldState state;
@@ -25,7 +26,7 @@ public final class PrestateRecorder implements WorldState {
    * An account before the transaction.
    *
    * @param account {@link Account#EMPTY} if it did not exist
-   * @param slots those that were read or written
+   * @param slots the slots that were read or written
    */
   public record Prestate(Account account, Data code, SortedMap<Word, Word> slots) {}
 

@@ -22,7 +22,7 @@ public final class StructLogTracer implements Tracer {
   /**
    * The details to record.
    *
-   * @param maxSteps the number of steps after which the rest is left out; 0 for all
+   * @param maxSteps the maximum number of steps to record; 0 for no limit
    * @param limit bounds the size of the recorded data
    */
   public record Options(
@@ -34,7 +34,8 @@ public final class StructLogTracer implements Tracer {
       TraceSizeLimit limit) {}
 
   /**
-   * An instruction, and the machine before it. A detail that was not asked for is null.
+   * An instruction, and the state of the machine before the instruction. A detail that was not
+   * asked for is null.
    *
    * @param depth 1 for the code that the transaction calls
    * @param stack the words from the bottom to the top

@@ -1,9 +1,9 @@
 package io.varve.evm.trace;
 
 /**
- * Counts the bytes of one or more traces. A tracer spends them before it copies anything; beyond
- * the limit, a {@link TraceTooLargeException} ends the execution. The heap and the JSON each take
- * up to about three times as much. Not thread-safe.
+ * Limits the total size of one or more traces. A tracer counts bytes here before it copies any
+ * data. Above the limit, a {@link TraceTooLargeException} ends the execution. The heap and the JSON
+ * of a trace can each be about three times the counted size. Not thread-safe.
  */
 public final class TraceSizeLimit {
   /** The estimated size of a step, a call or a log without its parts of variable length. */

@@ -1,6 +1,6 @@
 /**
  * Tracers that record what a transaction does: its instructions, its calls, or the state that it
- * accesses. Each serves one execution on one thread, and is bounded in memory.
+ * accesses. Each tracer serves one execution on one thread, and is bounded in memory.
  */
 @NullMarked
 package io.varve.evm.trace;

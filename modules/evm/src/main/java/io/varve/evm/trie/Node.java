@@ -23,10 +23,13 @@ sealed interface Node {
   /** The rest of a key, and its value. */
   record Leaf(String nibbles, Data value) implements Node {}
 
-  /** The nibbles that all keys below share. The child is a branch. */
+  /** A node for the nibbles that all keys below it share. Its child is a branch. */
   record Extension(String nibbles, Node child) implements Node {}
 
-  /** A child for each nibble, changed in place, and the value of the key that ends here. */
+  /**
+   * A node with a child for each nibble, and the value of the key that ends at this node. The list
+   * of children is changed in place.
+   */
   record Branch(List<Node> children, Data value) implements Node {
 
     static Branch empty() {
@@ -34,7 +37,7 @@ sealed interface Node {
     }
   }
 
-  /** Decodes a node, or the reference to one. */
+  /** Decodes a node, or a reference to a node. */
   static Node decode(Rlp item) {
     if (!item.isList()) {
       byte[] hash = item.asBytes();

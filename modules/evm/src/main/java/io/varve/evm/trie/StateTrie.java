@@ -21,8 +21,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ethereum's world state as stored tries: one of all accounts, and one for the storage of each
- * (Yellow Paper, section 4.1). The class has no state of its own. The keys of the nodes are:
+ * Ethereum's world state as stored tries: one trie of all accounts, and one trie for the storage of
+ * each account (Yellow Paper, section 4.1). The class has no state of its own. The keys of the
+ * nodes are:
  *
  * <pre>
  * | 'a' | path |                        the trie of accounts
@@ -40,7 +41,8 @@ public final class StateTrie {
 
   /**
    * Applies {@code changes} to the tries in {@code nodes}, and returns the new state root. Reads
-   * and writes only nodes on or next to the way to a change, each of them once.
+   * and writes only the nodes on or next to the path to a changed key, and each of these nodes only
+   * once.
    *
    * @throws IllegalStateException if a node is missing
    */

@@ -36,7 +36,10 @@ public final class Trie {
    * change opened it and no node is at its path afterward.
    */
 
-  /** A shorter node is embedded in its parent instead of being hashed and stored. */
+  /**
+   * A node that is shorter than this size is embedded in its parent instead of being hashed and
+   * stored.
+   */
   private static final int HASH_BYTES = 32;
 
   private static final HexFormat HEX = HexFormat.of();
@@ -60,7 +63,10 @@ public final class Trie {
     return new Trie(_ -> null);
   }
 
-  /** Returns the root hash of {@code entries}. Keys are not hashed; an empty value is no entry. */
+  /**
+   * Returns the root hash of {@code entries}. Keys are not hashed; an entry with an empty value is
+   * ignored.
+   */
   public static Word root(Map<Data, Data> entries) {
     Trie trie = empty();
     entries.forEach((key, value) -> trie.put(key.array(), value));
@@ -129,7 +135,9 @@ public final class Trie {
     return branch;
   }
 
-  /** Inserts a branch where {@code key} leaves the {@code nibbles} that lead to {@code end}. */
+  /**
+   * Inserts a branch where {@code key} diverges from the {@code nibbles} that lead to {@code end}.
+   */
   private static Node split(String nibbles, Node end, String key, int depth) {
     int shared = 0;
     while (nibbles.regionMatches(shared, key, depth + shared, 1)) {
@@ -172,7 +180,9 @@ public final class Trie {
     };
   }
 
-  /** Reports the changed and the obsolete nodes by path, and returns the root hash. Call once. */
+  /**
+   * Reports the changed nodes and the obsolete nodes by path, and returns the root hash. Call once.
+   */
   Word commit(BiConsumer<String, byte[]> changed, Consumer<String> obsolete) {
     byte[] reference = reference(root, "", changed);
     opened.keySet().forEach(obsolete);

@@ -1,8 +1,8 @@
 package io.varve.evm.machine.uint256;
 
 /**
- * Arithmetic modulo 2^256 on words in an array, see {@link Limbs}. As on the stack, {@code a} is
- * the first operand, and the result replaces the last, {@code b}. Nothing is allocated.
+ * Arithmetic modulo 2^256 on words in an array, see {@link Limbs}. As on the EVM's stack, {@code a}
+ * is the first operand, and the result replaces the last operand, {@code b}. Nothing is allocated.
  */
 public final class Arithmetic {
   private Arithmetic() {}

@@ -9,7 +9,10 @@ package io.varve.evm.machine.uint256;
  * and Granlund, "Improved division by invariant integers", 2011.
  */
 public final class Divider {
-  /** The dividend of up to 512 bits, with a limb to shift into; afterwards the remainder. */
+  /**
+   * The dividend of up to 512 bits, with a spare limb for shifting. After a division, this array
+   * holds the remainder.
+   */
   private final long[] u = new long[9];
 
   /** The divisor, shifted until its top bit is set. */
@@ -17,7 +20,7 @@ public final class Divider {
 
   private final long[] quotient = new long[8];
 
-  /** The top limb of the last divisor. Contracts often use one modulus many times. */
+  /** The top limb of the last divisor, which is cached because contracts often reuse a modulus. */
   private long topLimb;
 
   private long reciprocal;
@@ -99,7 +102,8 @@ public final class Divider {
   }
 
   /**
-   * Divides the first {@code limbs} of {@link #u} by the word {@code d}, which gets the remainder.
+   * Divides the first {@code limbs} of {@link #u} by the word {@code d}, and stores the remainder
+   * in {@code d}.
    */
   private void reduce(int limbs, long[] s, int d) {
     int bits = BitOperations.length(s, d);

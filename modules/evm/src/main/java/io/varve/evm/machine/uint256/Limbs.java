@@ -6,8 +6,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Moves and converts 256-bit words that lie in an array {@code s} of longs. A word is four limbs,
- * the least significant first, and is named by the index of that limb.
+ * Moves and converts 256-bit words that are stored in an array {@code s} of longs. A word is four
+ * limbs, the least significant first, and is named by the index of that limb.
  */
 public final class Limbs {
   /** The number of limbs in a word. */
@@ -78,7 +78,8 @@ public final class Limbs {
   }
 
   /**
-   * Sets the word to the {@code count} bytes at {@code offset}; those from {@code end} are zero.
+   * Sets the word to the {@code count} bytes at {@code offset}. Bytes at or after {@code end} are
+   * read as zero.
    */
   public static void readPadded(long[] s, int at, byte[] bytes, int offset, int count, int end) {
     set(s, at, 0);

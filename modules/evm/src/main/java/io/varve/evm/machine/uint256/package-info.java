@@ -1,4 +1,4 @@
-/** Allocation-free arithmetic on 256-bit words that lie in an array of longs. */
+/** Allocation-free arithmetic on 256-bit words that are stored in an array of longs. */
 @NullMarked
 package io.varve.evm.machine.uint256;
 
