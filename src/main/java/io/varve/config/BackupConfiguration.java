@@ -35,7 +35,7 @@ import org.springframework.context.annotation.Configuration;
 final class BackupConfiguration {
   private static final Logger logger = LoggerFactory.getLogger(BackupConfiguration.class);
 
-  /** The backup that {@code varve.restore} names; null for a checkpoint, or without the setting. */
+  /** Returns the backup that {@code varve.restore} names, or null if it names no backup. */
   @Bean
   @Nullable RestoreSource restoreSource(
       StoreProperties store,

@@ -16,19 +16,19 @@ import org.springframework.context.SmartLifecycle;
 final class BackupLifecycle implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(BackupLifecycle.class);
 
-  /** Starts after the store and the cluster, and stops before them. */
+  /** The backup starts after the store and the cluster, and stops before them. */
   private static final int PHASE = Integer.MIN_VALUE + 3000;
 
-  /** How often it is checked whether a checkpoint is due, and whether the disk is full. */
+  /** The interval between checks of whether a checkpoint is due and the disk is full. */
   private static final long CHECK_MS = 250;
 
-  /** One failed request must not double what a lost disk costs. */
+  /** A short retry delay, so that one failed upload does not double the possible data loss. */
   private static final long RETRY_MS = 1000;
 
   /** How long a stopping service waits for the bucket. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-  /** One each for the log, checkpoints and the disk. */
+  /** One thread each for uploading the log, uploading checkpoints, and checking the disk. */
   private static final int THREADS = 3;
 
   private final ContinuousBackup backup;
@@ -67,7 +67,7 @@ final class BackupLifecycle implements SmartLifecycle {
     isRunning = true;
   }
 
-  /** Runs a task that returns the milliseconds from its start to that of its next run. */
+  /** Repeats a task. Each run returns the milliseconds from its start to the next run. */
   private void repeat(LongSupplier task) {
     threads.execute(
         () -> {
@@ -87,7 +87,7 @@ final class BackupLifecycle implements SmartLifecycle {
         });
   }
 
-  /** Uploads sooner after a failure, and while a full disk waits for the log to be trimmed. */
+  /** Uploads the log if that is due, which is sooner after a failure or on a full disk. */
   private long checkLog() {
     boolean isUrgent = hasLogFailed || monitor.stats().verdict().alarm().isFull();
     long periodMs = Math.min(logInterval.toMillis(), isUrgent ? RETRY_MS : Long.MAX_VALUE);

@@ -18,7 +18,7 @@ import org.springframework.context.SmartLifecycle;
 final class ChainLifecycle implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(ChainLifecycle.class);
 
-  /** Starts after the store and its cluster, and before the web server. */
+  /** The chain starts after the store and its cluster, and before the web server. */
   private static final int PHASE = Integer.MIN_VALUE + 3000;
 
   private final Chain chain;
@@ -46,7 +46,7 @@ final class ChainLifecycle implements SmartLifecycle {
     return PHASE;
   }
 
-  /** A closed chain cannot be started again. */
+  /** Returns false, because a closed chain cannot be started again. */
   @Override
   public boolean isPauseable() {
     return false;

@@ -60,7 +60,8 @@ final class CheckpointConfiguration {
   }
 
   /**
-   * The store needs this service before it opens, so the service looks the store up on first use.
+   * Creates the service. It looks the store up on first use, because the store needs this service
+   * before it opens.
    */
   @Bean
   CheckpointService checkpointService(
@@ -110,7 +111,7 @@ final class CheckpointConfiguration {
         store.recovery().acceptDataLoss());
   }
 
-  /** Whether this start would create a store that replaces no other, here or in a cluster. */
+  /** Whether this start would create a store where neither this node nor its cluster has one. */
   private static boolean isNewStore(
       Path dataDirectory, @Nullable ClusterSettings member, InstantSource clock) {
     if (DataDirectory.hasStore(dataDirectory)) {
@@ -131,8 +132,9 @@ final class CheckpointConfiguration {
   }
 
   /**
-   * Closing the store does not wait for a checkpoint, which works on a copy. So this scheduler
-   * interrupts the job and waits until it has removed its files, while the beans still exist.
+   * Creates the scheduler of checkpoints. Closing the store does not wait for a checkpoint, which
+   * works on a copy. At shutdown, this scheduler therefore interrupts the job and waits until the
+   * job has removed its files, while the beans still exist.
    */
   @DependsOn("storeManager")
   @Bean(name = JobSchedules.CHECKPOINT_SCHEDULER, defaultCandidate = false)

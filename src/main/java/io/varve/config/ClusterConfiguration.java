@@ -46,13 +46,13 @@ final class ClusterConfiguration {
     return cluster.toSettings(store, httpPort, bundles);
   }
 
-  /** Closed by the {@link ClusterNode}. */
+  /** Creates the replicated store, which the {@link ClusterNode} closes. */
   @Bean(destroyMethod = "")
   ReplicatedStore replicatedStore(StoreProperties store, ClusterSettings settings) {
     return new ReplicatedStore(store.dataDir(), settings);
   }
 
-  /** Started and closed by {@link ClusterLifecycle}. */
+  /** Creates the node, which {@link ClusterLifecycle} starts and closes. */
   @Bean(destroyMethod = "")
   ClusterNode clusterNode(
       ClusterSettings settings,
@@ -65,8 +65,8 @@ final class ClusterConfiguration {
   }
 
   /**
-   * How nodes reach each other's API. Where it is encrypted, they use their certificates of the
-   * cluster.
+   * Returns how nodes reach each other's HTTP API. If the API uses TLS, the nodes present their
+   * cluster certificates.
    */
   @Bean
   ForwardingTlsSettings clusterHttpSettings(
@@ -90,7 +90,10 @@ final class ClusterConfiguration {
     return JobsConfiguration.scheduler("varve-readiness-");
   }
 
-  /** The grace period covers an election whose first vote is split: two timeouts, and a margin. */
+  /**
+   * Starts the timer that ends watches while this node is not ready. The grace period of two
+   * election timeouts plus a margin covers an election whose first vote is split.
+   */
   @Bean
   ApplicationRunner readinessTimer(
       ClusterNode member,

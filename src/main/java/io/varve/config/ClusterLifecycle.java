@@ -15,7 +15,7 @@ import org.springframework.core.annotation.Order;
 /** Joins the cluster once the store is open, and leaves it before the store is closed. */
 @Order(Ordered.HIGHEST_PRECEDENCE) // before any listener begins the shutdown
 final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
-  /** Starts after the store, and before the jobs and the web server. */
+  /** The node starts after the store, and before the jobs and the web server. */
   private static final int PHASE = Integer.MIN_VALUE + 2000;
 
   private final ClusterNode member;
@@ -40,7 +40,7 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
     return PHASE;
   }
 
-  /** A member can be started only once in a process. */
+  /** Returns false, because a member can be started only once in a process. */
   @Override
   public boolean isPauseable() {
     return false;
@@ -53,7 +53,7 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
     isRunning = true;
   }
 
-  /** Keeps the majority and the leader of the cluster while the web server stops. */
+  /** Ensures that the cluster keeps a majority and a leader while this web server stops. */
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
     if (!isRunning) {

@@ -7,8 +7,8 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.health.application.ReadinessStateHealthIndicator;
 
 /**
- * Reports a node as ready while {@link ClusterNode#isReady} says so. Evaluated at each probe, since
- * a rolling upgrade continues with the next node as soon as this one is ready.
+ * Reports a node as ready while {@link ClusterNode#isReady} says so. The state is evaluated at each
+ * probe, because a rolling upgrade continues with the next node as soon as this node is ready.
  */
 final class ClusterReadinessIndicator extends ReadinessStateHealthIndicator {
   private final ClusterNode member;

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares the store before it opens: checks its format, finishes what a crash interrupted,
+ * Prepares the store before it opens: checks its format, finishes work that a crash interrupted,
  * restores a checkpoint or a backup, and removes a store that is started standalone from its former
  * cluster.
  *
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param replication the replication of a store in a cluster, or null
  * @param raftDirectory the directory of the Raft log, if the store is or was in a cluster
  * @param mayLeaveCluster whether the store may leave a cluster that has other members
- * @param acceptDataLoss whether it may leave while it awaits a repair
+ * @param acceptDataLoss whether the store may leave its cluster while it awaits a repair
  */
 public record DirectoryPreparation(
     Path dataDirectory,
@@ -35,9 +35,9 @@ public record DirectoryPreparation(
     boolean acceptDataLoss) {
 
   /**
-   * Prepares the store, which {@code opener} opens if it has to leave its cluster, or was restored
-   * for a new one. Throws {@code STORE_LOCKED} if the store is open elsewhere, {@code
-   * UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if it may not leave its cluster.
+   * Prepares the store. If the store has to leave its cluster, or was restored for a new cluster,
+   * it is opened with {@code opener}. Throws {@code STORE_LOCKED} if the store is open elsewhere,
+   * {@code UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if it may not leave its cluster.
    */
   public void run(Function<@Nullable LogReplication, MvccStore> opener) {
     ForceStandalone forceStandalone =

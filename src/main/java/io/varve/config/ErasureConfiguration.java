@@ -53,7 +53,7 @@ final class ErasureConfiguration {
     return new Schedule(new JobRunner<>(job, System::nanoTime, listener));
   }
 
-  /** A run costs nothing unless an erasure is pending on this node. */
+  /** Schedules the erasure job, which costs nothing unless an erasure is pending on this node. */
   record Schedule(JobRunner<Long> runner) {
     @Scheduled(initialDelay = 500, fixedDelay = 500, scheduler = SCHEDULER)
     void erase() {

@@ -43,13 +43,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** Configures etcd's v3 API. Not loaded unless that is on. */
+/** Configures etcd's v3 API. This class is loaded only if that API is enabled. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.etcd.enabled")
 @EnableConfigurationProperties(EtcdProperties.class)
 @Import(EtcdLifecycle.class)
 final class EtcdConfiguration {
-  /** The keys that retention must treat alike. It is made before the store opens. */
+  /** The etcd API's keys, which must share one retention. Created before the store opens. */
   @Bean
   OwnedRange etcdRange(EtcdProperties etcd, MvccSettings store) {
     if (store.durability().visibleBeforeDurable()) {
@@ -68,7 +68,7 @@ final class EtcdConfiguration {
     return RowLayout.temporaryRows(Key.of(etcd.prefix()));
   }
 
-  /** Reserves the keys, before the web server or a mirror can write. */
+  /** Reserves the keys of the etcd API before the web server or a mirror can write them. */
   @Bean
   RowLayout etcdLayout(
       @Qualifier("etcdRange") OwnedRange range, LimitsProperties limits, WriteAdmission admission) {
@@ -143,7 +143,7 @@ final class EtcdConfiguration {
     };
   }
 
-  /** {@code FilterConfiguration} finds it by its name. */
+  /** Creates the gateway filter, which {@code FilterConfiguration} finds by its bean name. */
   @Bean
   GatewayFilter etcdGatewayFilter(EtcdService service) {
     return new GatewayFilter(new JsonGateway(service));

@@ -34,11 +34,11 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 
-/** Opens the port of the etcd API once the store is open, and closes it before the store. */
+/** Opens the etcd port after the store has opened, and closes it before the store closes. */
 final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
   private static final Logger log = LoggerFactory.getLogger(EtcdLifecycle.class);
 
-  /** Starts after the store and its cluster, and before the web server. */
+  /** The etcd port opens after the store and its cluster start, and before the web server. */
   private static final int PHASE = Integer.MIN_VALUE + 3000;
 
   private final EtcdService service;
@@ -75,7 +75,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
     return PHASE;
   }
 
-  /** A stopped service cannot be started again. */
+  /** Returns false, because a stopped etcd service cannot be started again. */
   @Override
   public boolean isPauseable() {
     return false;
@@ -107,7 +107,10 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
         etcd.prefix());
   }
 
-  /** Neither could write. The store remembers a mirror, also once its settings are gone. */
+  /**
+   * Refuses a mirror that overlaps the keys of the etcd API, because then neither could write. The
+   * store remembers a mirror even after its settings are removed.
+   */
   private void requireNoMirror() {
     Map<String, Key> targets = new TreeMap<>();
     stores
@@ -128,7 +131,10 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
         });
   }
 
-  /** The keys of an application would become read-only, or be taken for leases. */
+  /**
+   * Refuses a prefix that contains an application's keys, because those keys would become read-only
+   * or be mistaken for leases.
+   */
   private void requireUnusedOrOwn() {
     boolean isInUse;
     try {
@@ -144,9 +150,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
     }
   }
 
-  /**
-   * Returns the TLS of the HTTP port, which follows a rotation of its bundle; null if it has none.
-   */
+  /** Returns the HTTP port's TLS, which follows rotations of its bundle; null without TLS. */
   private GrpcServer.@Nullable Tls tls() {
     Ssl ssl = http.getSsl();
     if (ssl == null || !ssl.isEnabled()) {
@@ -171,7 +175,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
     return names == null ? null : List.of(names);
   }
 
-  /** Ends the streams now, since the web server waits for those of the gateway. */
+  /** Ends the streams early, because the web server would wait for the gateway's streams. */
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
     service.stop();

@@ -70,7 +70,7 @@ final class EvmConfiguration {
     return new EvmPools(callThreads, limits, admission, shared);
   }
 
-  /** The keys that retention must treat alike. */
+  /** The keys of the chain, which must all have the same retention. */
   @Bean
   OwnedRange chainRange(ChainSettings settings) {
     return OwnedRange.ofChain(settings.prefix());
@@ -120,7 +120,7 @@ final class EvmConfiguration {
     return node == null ? LeaderCheck.STANDALONE : node::awaitCurrentAsLeader;
   }
 
-  /** Lets dapps that are served from this machine use a dev chain. */
+  /** Allows web pages that are served from this machine to call a dev chain. */
   @Bean
   @ConditionalOnBooleanProperty("varve.evm.dev")
   LocalPagesPath devChainPath(EvmProperties evm) {

@@ -27,7 +27,7 @@ import org.springframework.context.annotation.Configuration;
 /** Configures the health endpoint and its indicators. */
 @Configuration(proxyBeanMethods = false)
 final class HealthConfiguration {
-  /** Below the default timeout of a Kubernetes probe, which is one second. */
+  /** The timeout of a check, which is below Kubernetes' default probe timeout of one second. */
   private static final Duration CHECK_TIMEOUT = Duration.ofMillis(800);
 
   @Bean

@@ -61,7 +61,7 @@ final class JobsConfiguration {
     return new PruneJob(storeManager::store, PruneJob.BUDGET);
   }
 
-  /** Logs the retention at the start, once the size of the disk has set its default bound. */
+  /** Logs the retention at the start, after the disk size has determined its default limit. */
   @Bean
   InitializingBean retentionLog(StoreManager storeManager, WriteMonitor monitor, PruneJob job) {
     return () -> {
@@ -169,8 +169,8 @@ final class JobsConfiguration {
   }
 
   /**
-   * A scheduler with one platform thread. It keeps running while requests drain: they may need a
-   * flush.
+   * Creates a scheduler with one platform thread. The scheduler keeps running while requests drain,
+   * because those requests may need a flush.
    */
   static ThreadPoolTaskScheduler scheduler(String threadNamePrefix) {
     ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();

@@ -73,7 +73,7 @@ final class MetricsConfiguration {
     return new CommitLogMeters(signal, registry);
   }
 
-  /** The keys of the map are the names of the jobs. */
+  /** Creates the meters of the jobs, each with its name and its interval. */
   @Bean
   JobMeters jobMeters(
       JobIntervals intervals,

@@ -13,15 +13,15 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Enables tracing only if an endpoint for traces is set: as a condition for Varve's configuration,
- * and as a filter for Spring Boot's, which would start the OpenTelemetry SDK in any case. The
- * export of logs is always off.
+ * Enables tracing only if an endpoint for traces is set. The class is a condition for Varve's
+ * configuration, and a filter for Spring Boot's auto-configuration, which would otherwise always
+ * start the OpenTelemetry SDK. The export of logs is always off.
  */
 final class OnTracingEndpoint
     implements Condition, AutoConfigurationImportFilter, EnvironmentAware, PriorityOrdered {
   static final String ENDPOINT = "management.opentelemetry.tracing.export.otlp.endpoint";
 
-  /** Has no credentials and no query, since the exporter logs the URL. */
+  /** Matches a URL without credentials and query, because the exporter logs the URL. */
   private static final Pattern URL = Pattern.compile("https?://[^/?#@]+/[^?#]+");
 
   private static final String TRACING = "org.springframework.boot.micrometer.tracing.";
@@ -51,7 +51,7 @@ final class OnTracingEndpoint
     return matches;
   }
 
-  /** Comes before Spring Boot's filter by class, which would load classes of the SDK. */
+  /** Runs before Spring Boot's {@code OnClassCondition}, which would load classes of the SDK. */
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE;

@@ -22,8 +22,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Stops a single store once its members file lists more nodes, and these are waiting for it. Its
- * supervisor then starts it again, as the first node of their cluster. Until then it serves alone.
+ * Stops a standalone server once its members file lists more nodes and those nodes are waiting for
+ * it. The supervisor then restarts the server as the first node of the cluster. Until that moment,
+ * the server keeps serving on its own.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty(ClusterProperties.MEMBERS_FILE)
@@ -46,7 +47,7 @@ final class RestartAsCluster
   private final Thread thread = Thread.ofVirtual().name("varve-members-file").unstarted(this::run);
   private volatile boolean isRequested;
 
-  /** Read once, since each reading adds a handler to the bundle. Used by the one thread. */
+  /** Read only once, because each read adds a handler to the bundle. Used by one thread. */
   private @Nullable NodeCertificates certificates;
 
   RestartAsCluster(

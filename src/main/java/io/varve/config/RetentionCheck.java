@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 
-/** Stops the start for a retention rule that would prune a part of a chain's state. */
+/** Refuses to start if a retention rule would prune only a part of a chain's state. */
 final class RetentionCheck {
   private RetentionCheck() {}
 

@@ -81,7 +81,10 @@ public final class SecurityConfiguration {
         properties.file(), properties.maxFileBytes(), properties.maxTotalSize().toBytes());
   }
 
-  /** Varve creates private files, but these places may be older or were made by the operator. */
+  /**
+   * Warns about directories that other users can read. Varve creates private files, but these
+   * directories may be older, or may have been created by the operator.
+   */
   @Bean
   ApplicationRunner sharedPathsCheck(
       ObjectProvider<StoreProperties> store, Environment environment) {
@@ -97,7 +100,7 @@ public final class SecurityConfiguration {
     };
   }
 
-  /** The tokens of mode "token"; none in any other mode. */
+  /** Authenticates the tokens of mode "token". In any other mode, it has no tokens. */
   @Bean
   TokenAuthenticator tokenAuthenticator(AccessRules rules, StoreClock clock) {
     return new TokenAuthenticator(rules.tokens().all(), clock.system());
@@ -191,7 +194,7 @@ public final class SecurityConfiguration {
     return listeners;
   }
 
-  /** Uses the Actuator's own SSL settings, or else the other server's, as Spring Boot does. */
+  /** Whether the Actuator uses TLS. Without its own SSL settings, it uses the main server's. */
   private static boolean isEncrypted(
       ManagementServerProperties management, ServerProperties server) {
     Ssl own = management.getSsl();

@@ -53,7 +53,7 @@ import org.springframework.context.annotation.Import;
 @Import({FlushSignal.class, WriteAdmission.class, StoreLifecycle.class})
 final class StoreConfiguration {
 
-  /** The only {@link InstantSource} among the beans, so that no deadline sees a step by mistake. */
+  /** The only {@link InstantSource} bean, so no deadline sees a jump of the system clock. */
   @Bean
   StoreClock clock() {
     return new StoreClock(InstantSource.system(), System::nanoTime);
@@ -116,7 +116,7 @@ final class StoreConfiguration {
     return transactions.toOptions();
   }
 
-  /** Closed by {@link StoreLifecycle}. */
+  /** Creates the store manager, which {@link StoreLifecycle} closes. */
   @Bean(destroyMethod = "")
   StoreManager storeManager(
       RocksDbSettings engine,

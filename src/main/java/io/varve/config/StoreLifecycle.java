@@ -21,7 +21,7 @@ import org.springframework.context.SmartLifecycle;
 final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGenerator {
   private static final Logger log = LoggerFactory.getLogger(StoreLifecycle.class);
 
-  /** Starts before everything else and stops after it. */
+  /** The store starts before all other components, and stops after them. */
   private static final int PHASE = Integer.MIN_VALUE + 1000;
 
   private final StoreManager storeManager;
@@ -48,7 +48,7 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
     return PHASE;
   }
 
-  /** A paused context may be resumed, but a closed store cannot. */
+  /** Returns false, because a paused context may be resumed, but a closed store cannot be. */
   @Override
   public boolean isPauseable() {
     return false;
@@ -129,7 +129,7 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
             });
   }
 
-  /** Closes a store that never got as far as {@link #start()}. */
+  /** Closes the store if the start failed before {@link #start()} was called. */
   @Override
   public void destroy() {
     close();

@@ -33,7 +33,7 @@ final class TracingConfiguration {
     return registry;
   }
 
-  /** Traces the API alone: probes and scrapes would be most of all traces. */
+  /** Traces only the API, because most traces would otherwise be probes and scrapes. */
   @Bean
   ApiFilter tracingFilter(ObservationRegistry observations) {
     var tracing = new TracingFilter(observations);

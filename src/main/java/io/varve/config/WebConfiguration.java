@@ -39,11 +39,11 @@ import org.springframework.context.event.EventListener;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
-/** Configures what the controllers need of the settings. */
+/** Provides the controllers with the values that they need from the settings. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(WatchProperties.class)
 final class WebConfiguration {
-  /** The ratio of the defaults: 32 KB of headers for keys of 4 KB. */
+  /** The ratio between the default limits: 32 KB of headers for keys of 4 KB. */
   private static final int HEADER_BYTES_PER_KEY_BYTE = 8;
 
   /**
@@ -87,7 +87,7 @@ final class WebConfiguration {
         LimitsProperties.REQUEST_BODY_TIMEOUT);
   }
 
-  /** A URL must fit a page token, which holds four keys, also if the keys may be longer. */
+  /** Raises the header limit for long keys, because a page token in a URL contains four keys. */
   @Bean
   WebServerFactoryCustomizer<TomcatServletWebServerFactory> headersForLongKeys(
       LimitsProperties limits) {
@@ -104,7 +104,7 @@ final class WebConfiguration {
             });
   }
 
-  /** Logs the addresses that Tomcat has bound, also those of the management port. */
+  /** Logs the addresses that Tomcat has bound, including those of the management port. */
   @EventListener
   void logListeners(WebServerInitializedEvent started) {
     boolean isManagement = started.getApplicationContext().getServerNamespace() != null;

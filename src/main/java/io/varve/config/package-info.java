@@ -1,6 +1,6 @@
 /**
- * Wires everything: explicit beans, start and stop. Nothing depends on it. {@code
- * StoreConfiguration} builds the store.
+ * Creates the beans of the application, and starts and stops them. No other package depends on this
+ * package. {@code StoreConfiguration} builds the store.
  */
 @NullMarked
 package io.varve.config;

@@ -9,8 +9,8 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
 /**
- * Reports the allocator of native memory in {@code /actuator/info}. With that of the C library a
- * process may grow far above its memory budget, so it is the first thing to check.
+ * Reports the allocator of native memory in {@code /actuator/info}. With the C library's allocator,
+ * a process may grow far above its memory budget, so the allocator is the first thing to check.
  */
 public final class AllocatorInfoContributor implements InfoContributor {
   private final String allocator;

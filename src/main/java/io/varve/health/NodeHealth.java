@@ -19,11 +19,11 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Judges the health of this node. The status, the health endpoint, the command line and the console
- * all show this verdict. Thread-safe; it waits for neither the disk nor the network.
+ * Evaluates the health of this node. The status, the health endpoint, the command line and the
+ * console all show this verdict. Thread-safe; it waits for neither the disk nor the network.
  */
 public final class NodeHealth implements HealthIndicator {
-  /** How far the backup may be behind beyond its interval: enough for a slow upload. */
+  /** How far the backup may lag beyond its upload interval, which allows for a slow upload. */
   private static final Duration BACKUP_GRACE = Duration.ofMinutes(5);
 
   private final StoreManager stores;
@@ -35,11 +35,11 @@ public final class NodeHealth implements HealthIndicator {
 
   /** How well a node serves. */
   public enum State {
-    /** It serves reads and writes, and nothing needs attention. */
+    /** The node serves reads and writes, and nothing needs attention. */
     HEALTHY,
-    /** It serves reads, but something needs attention. */
+    /** The node serves reads, but something needs attention. */
     DEGRADED,
-    /** It serves no requests. */
+    /** The node serves no requests. */
     UNAVAILABLE
   }
 
@@ -50,9 +50,9 @@ public final class NodeHealth implements HealthIndicator {
   public record Verdict(State state, List<String> problems) {}
 
   /**
-   * Creates the judge of a node.
+   * Creates the health check of a node.
    *
-   * @param jobErrors by the name of each job, the error of its last run, or null
+   * @param jobErrors for each job name, supplies the error of the job's last run, or null
    * @param backupInterval the time between two uploads of the log
    */
   public NodeHealth(
@@ -70,7 +70,7 @@ public final class NodeHealth implements HealthIndicator {
     this.maxBackupAge = backupInterval.multipliedBy(2).plus(BACKUP_GRACE);
   }
 
-  /** Returns the verdict of this moment. */
+  /** Returns the current verdict. */
   public Verdict judge() {
     String outage = outage();
     List<String> problems =
@@ -150,8 +150,8 @@ public final class NodeHealth implements HealthIndicator {
   }
 
   /**
-   * Reports the verdict. The probes decide about restarts and traffic, so its worst status is
-   * {@code DEGRADED}.
+   * Reports the verdict. The worst status is {@code DEGRADED}, because only the probes decide about
+   * restarts and traffic.
    */
   @Override
   public Health health() {

@@ -16,8 +16,8 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Reports whether the store can be read. A store that refuses writes is still up: to restart it or
- * take it out of service would only stop the reads as well.
+ * Reports whether the store can be read. A store that refuses writes is still up, because
+ * restarting it or taking it out of service would only stop the reads as well.
  *
  * <p>If the disk hangs, the read blocks a single thread, however often the indicator is called.
  */
@@ -30,7 +30,7 @@ public final class StorageHealthIndicator implements HealthIndicator {
       new AtomicReference<>();
 
   /**
-   * Asks the store in use.
+   * Creates an indicator for the store in use.
    *
    * @param timeout how long a read may take
    */
@@ -59,7 +59,7 @@ public final class StorageHealthIndicator implements HealthIndicator {
     }
   }
 
-  /** The probe under way, or a new one. */
+  /** Returns the probe that is in progress, or starts a new probe. */
   private FutureTask<@Nullable StoreException> currentProbe() {
     FutureTask<@Nullable StoreException> running = probe.get();
     if (running != null && !running.isDone()) {

@@ -13,7 +13,7 @@ import org.springframework.boot.health.contributor.HealthContributors;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
 
 /**
- * The health endpoint, which responds to a path below a component that does not exist with 404.
+ * The health endpoint, changed to respond with 404 to a path below an unknown component.
  *
  * <p>Spring Boot 4.1.2 responds to {@code /actuator/health/none/below} with 500: it looks for
  * {@code below} in a component that it has not found. All else is Spring Boot's behavior.
@@ -22,9 +22,7 @@ public final class StoreHealthEndpoint extends HealthEndpointWebExtension {
   private final HealthContributorRegistry registry;
   private final HealthEndpointGroups groups;
 
-  /**
-   * Reports the health of registered components; one that is slower than the threshold is logged.
-   */
+  /** Creates the endpoint. A component that is slower than the threshold is logged. */
   public StoreHealthEndpoint(
       HealthContributorRegistry registry, HealthEndpointGroups groups, Duration slowThreshold) {
     super(registry, null, groups, slowThreshold);

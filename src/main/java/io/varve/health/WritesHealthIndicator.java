@@ -9,11 +9,11 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Reports whether all writes are accepted. Not part of readiness: a read-only store is more useful
- * than none, and a restart frees no disk space.
+ * Reports whether all writes are accepted. This indicator is not part of readiness, because a
+ * read-only store is more useful than no store, and a restart frees no disk space.
  */
 public final class WritesHealthIndicator implements HealthIndicator {
-  /** Responds with 503 like {@code DOWN}, but leaves the overall status to {@link NodeHealth}. */
+  /** Gives 503 like {@code DOWN}, but {@link NodeHealth} determines the overall status. */
   private static final String REFUSED = "REFUSED";
 
   private final StoreManager sessions;

@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers that need the disk, read periodically on a separate thread: a scrape must never wait for
- * a disk, least of all one that hangs. Written by one thread, read by all.
+ * Caches statistics that require disk access. A separate thread refreshes them periodically,
+ * because a scrape must never wait for a disk, which may hang. One thread writes the values, and
+ * any thread may read them.
  */
 public final class CachedStoreStats {
   private final StoreManager sessions;
@@ -23,7 +24,7 @@ public final class CachedStoreStats {
   private volatile int checkpointCount;
   private volatile @Nullable CheckpointManifest newest;
 
-  /** Readings from these sources; there are none yet. */
+  /** Creates an empty cache of the statistics of these sources. */
   public CachedStoreStats(StoreManager sessions, CheckpointService checkpoints) {
     this.sessions = sessions;
     this.checkpoints = checkpoints;
@@ -34,12 +35,12 @@ public final class CachedStoreStats {
     sessions.latest().store().keyCounter().advance();
   }
 
-  /** Reads how far history reaches. Costs a few seeks for each retention rule. */
+  /** Reads how far back history reaches. This costs a few seeks for each retention rule. */
   public void refreshRetention() {
     try {
       retention = sessions.store().retention().status();
     } catch (StoreException _) {
-      // The store is not open; the last reading stands.
+      // The store is not open; the last reading stays in effect.
     }
   }
 
@@ -55,7 +56,7 @@ public final class CachedStoreStats {
         found.stream().map(Checkpoint::manifest).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
-  /** Returns the last count of the keys; not a number before the first count is complete. */
+  /** Returns the last count of the keys, or NaN before the first count is complete. */
   double keys() {
     KeyCounter.Result counted = sessions.latest().store().keyCounter().last();
     return counted.revision() == null ? Double.NaN : counted.keys();
@@ -65,7 +66,7 @@ public final class CachedStoreStats {
     return checkpointCount;
   }
 
-  /** Returns the manifest of the newest checkpoint that has a readable one, or null. */
+  /** Returns the newest readable manifest of a checkpoint, or null. */
   @Nullable CheckpointManifest newestCheckpoint() {
     return newest;
   }

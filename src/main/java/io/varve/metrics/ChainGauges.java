@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.evm.Chain;
 
 /**
- * Gauges of the chain. They come from the store, and a scrape must never wait for a disk. So one
- * thread reads them periodically, and all others see the cached values.
+ * Gauges of the chain. Their values come from the store, and a scrape must never wait for a disk,
+ * so one thread reads the values periodically and all other threads see cached values.
  */
 public final class ChainGauges implements MeterBinder {
   private final Chain chain;

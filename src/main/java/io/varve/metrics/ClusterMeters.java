@@ -88,7 +88,7 @@ public final class ClusterMeters implements MeterBinder {
     return Gauge.builder(name, node, self -> value.applyAsDouble(self.status()));
   }
 
-  /** A node that waits to be added, or was removed, must not raise an alert for the cluster. */
+  /** Returns 0 unless the node is ready, so a node outside of the cluster raises no alert. */
   private static double failoverProblems(ClusterNode node) {
     return node.isReady() ? node.failoverProblems().size() : 0;
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the writes of the log and times its syncs, and passes every event on. */
+/** Counts the writes of the commit log, times its syncs, and forwards every event. */
 public final class CommitLogMeters implements MvccListener {
   private static final Logger log = LoggerFactory.getLogger(CommitLogMeters.class);
 

@@ -6,12 +6,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Counts durations by size, from its creation on. Thread-safe. */
+/** A histogram of all durations that were recorded since its creation. Thread-safe. */
 final class DurationHistogram {
-  /** The upper bounds in ascending order; the last one is above any duration. */
+  /** The upper bounds in ascending order. The last bound is above any duration. */
   private final long[] boundNanos;
 
-  /** The count of each bucket alone. */
+  /** The count of each bucket, which is not cumulative. */
   private final LongAdder[] counts;
 
   DurationHistogram(Duration... bounds) {

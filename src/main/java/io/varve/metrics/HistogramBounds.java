@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 
-/** The bounds of histograms, the same for all of a kind, so that they can be compared. */
+/** The bucket bounds that histograms of the same kind share, so that they are comparable. */
 final class HistogramBounds {
   private static final long MICROS_PER_MS = 1000;
 
@@ -61,7 +61,7 @@ final class HistogramBounds {
             .toArray());
   }
 
-  /** Bounds for counts, up to the most that one transaction or one batch may hold. */
+  /** Bounds for counts, up to the maximum size of a transaction or a batch. */
   static double[] ofCounts() {
     return new double[] {1, 2, 4, 8, 16, 32, 64, 128, 512, 2_048, 10_000, 60_000};
   }

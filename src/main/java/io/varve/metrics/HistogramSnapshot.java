@@ -21,9 +21,10 @@ record HistogramSnapshot(long[] boundNanos, long[] counts) {
   }
 
   /**
-   * Returns the duration that this fraction of all durations does not exceed, or null if there are
-   * none. Durations count as spread evenly within a bucket, as in {@code histogram_quantile} of
-   * Prometheus. A result above the last finite bound is reported as that bound.
+   * Returns the duration that this fraction of all durations does not exceed, or null if the
+   * histogram is empty. Durations are assumed to be spread evenly within a bucket, as in {@code
+   * histogram_quantile} of Prometheus. A result above the last finite bound is reported as that
+   * bound.
    */
   @Nullable Duration quantile(double part) {
     int last = counts.length - 1;

@@ -29,7 +29,7 @@ public final class JobMeters implements JobListener {
       AtomicLong lastSuccessMs) {}
 
   /**
-   * Meters of these jobs.
+   * Creates the meters of these jobs.
    *
    * @param intervals the intervals of the jobs, by name; zero for a job without a schedule
    */

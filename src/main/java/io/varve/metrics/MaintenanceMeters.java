@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Meters of what flushes have written and prunes have removed, of the checkpoints that exist, and
- * of those found corrupt.
+ * Meters of the data that flushes have written and prunes have removed, and of the existing and the
+ * corrupt checkpoints.
  */
 public final class MaintenanceMeters implements MeterBinder {
   private static final String BYTES = "bytes";

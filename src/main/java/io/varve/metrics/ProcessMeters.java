@@ -22,10 +22,10 @@ public final class ProcessMeters implements MeterBinder {
   public record Versions(String varve, String java, String rocksdb) {}
 
   /**
-   * Meters of this process.
+   * Creates the meters of this process.
    *
-   * @param budgetBytes the memory that it was planned to take, by part
-   * @param limitBytes the memory that it may take
+   * @param budgetBytes the memory budget of the process, by part
+   * @param limitBytes the memory limit of the process
    */
   public ProcessMeters(Versions versions, Map<String, Long> budgetBytes, long limitBytes) {
     this.versions = versions;

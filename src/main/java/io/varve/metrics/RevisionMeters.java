@@ -18,7 +18,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Meters of revisions, of work that is pending, and of what retains old versions. */
+/** Meters of revisions, of pending work, and of the readers that retain old versions. */
 public final class RevisionMeters implements MeterBinder {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double MS_PER_SECOND = 1e3;
@@ -150,7 +150,7 @@ public final class RevisionMeters implements MeterBinder {
         .orElse(0);
   }
 
-  /** Creates a gauge of the last reading of the retention; not a number before there is one. */
+  /** Creates a gauge of the last reading of the retention, which is NaN before any reading. */
   private Gauge.Builder<?> history(String name, ToDoubleFunction<RetentionStatus> value) {
     return Gauge.builder(
         name,
@@ -210,14 +210,14 @@ public final class RevisionMeters implements MeterBinder {
     return gauge(name, value, "").baseUnit("seconds");
   }
 
-  /** Creates a gauge that reads the heap of the store in use, or of the last one. */
+  /** Creates a gauge that reads in-memory state of the current store, or of the last store. */
   private Gauge.Builder<?> gauge(
       String name, ToDoubleFunction<StoreSession> value, String description) {
     return Gauge.builder(name, sessions, s -> value.applyAsDouble(s.latest()))
         .description(description);
   }
 
-  /** Creates a gauge of the last known status; not a number before there is one. */
+  /** Creates a gauge of the last known status, which is NaN until a status is known. */
   private Gauge.Builder<?> statusGauge(
       String name, ToDoubleFunction<StoreStatus> value, String description) {
     return Gauge.builder(

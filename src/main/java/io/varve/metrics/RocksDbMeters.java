@@ -12,8 +12,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Meters of the statistics of RocksDB. Its counters start at zero when the store is opened again,
- * as those of a process do when it starts; nothing else resets them.
+ * Meters of the statistics of RocksDB. Its counters restart at zero when the store is reopened,
+ * just as when the process starts. Nothing else resets the counters.
  */
 public final class RocksDbMeters implements MeterBinder {
   private static final String PREFIX = "varve.rocksdb.";

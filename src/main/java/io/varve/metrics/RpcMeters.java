@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts and times the calls of JSON-RPC. Methods of similar cost share a label: a histogram for
- * each of over a hundred methods would add thousands of series. Thread-safe.
+ * Counts and times the calls of JSON-RPC. Methods of similar cost share a label, because a
+ * histogram for each of over a hundred methods would add thousands of series. Thread-safe.
  */
 public final class RpcMeters implements RpcListener {
   private enum Kind {
@@ -106,7 +106,7 @@ public final class RpcMeters implements RpcListener {
     };
   }
 
-  /** The codes are those of JSON-RPC 2.0 and of Ethereum; -32050 is a write of unknown outcome. */
+  /** Maps an error code of JSON-RPC or Ethereum. -32050 means a write with an unknown outcome. */
   private static Outcome outcome(int errorCode) {
     return switch (errorCode) {
       case 0 -> Outcome.OK;

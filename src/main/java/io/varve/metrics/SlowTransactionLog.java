@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * Logs transactions that were open for long, with the time of each phase. Thread-safe.
  *
  * <p>When the disk stalls, every transaction is slow. To keep the log readable and to spare the
- * disk, only a few a second are logged, and the next line says how many were not.
+ * disk, only a few transactions per second are logged, and the next line says how many were
+ * skipped.
  */
 public final class SlowTransactionLog {
   private static final Logger log = LoggerFactory.getLogger(SlowTransactionLog.class);
@@ -33,14 +34,14 @@ public final class SlowTransactionLog {
   private final AtomicInteger countInSecond = new AtomicInteger();
   private final AtomicInteger suppressed = new AtomicInteger();
 
-  /** A log of transactions longer than {@code threshold}; of none if that is zero. */
+  /** Creates a log of transactions that exceed {@code threshold}. Zero turns the log off. */
   public SlowTransactionLog(Duration threshold, LongSupplier nanoTime) {
     this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
     this.nanoTime = nanoTime;
     this.secondStartNanos.set(nanoTime.getAsLong());
   }
 
-  /** Counts and logs a transaction that is over, if it was slow. */
+  /** Counts and logs a finished transaction if it was slow. */
   void logIfSlow(TransactionEnd end) {
     if (end.nanos() < thresholdNanos) {
       return;
@@ -91,10 +92,7 @@ public final class SlowTransactionLog {
     return text.append('.').toString();
   }
 
-  /**
-   * Replaces unprintable characters: clients choose labels, and must not write log lines of their
-   * own.
-   */
+  /** Replaces unprintable characters, so that a client cannot forge log lines with a label. */
   private static String oneLine(String label) {
     return UNPRINTABLE.matcher(label).replaceAll("?");
   }
@@ -103,7 +101,7 @@ public final class SlowTransactionLog {
     return String.format(Locale.ROOT, "%.1f ms", nanos / 1e6);
   }
 
-  /** Slow transactions so far, logged or not. */
+  /** Returns the number of slow transactions so far, including those that were not logged. */
   long count() {
     return slow.sum();
   }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class TableMeters implements MeterBinder {
   private static final Logger log = LoggerFactory.getLogger(TableMeters.class);
 
-  /** Below the 90 % at which a lone caller has used its share. VarveTableNearlyFull agrees. */
+  /** The warning level, as in VarveTableNearlyFull. It is below a lone caller's 90 % share. */
   private static final double WARN_ABOVE = 0.8;
 
   private static final double CLEAR_BELOW = 0.7;

@@ -6,16 +6,14 @@ import java.util.concurrent.ThreadLocalRandom;
  * Selects the transactions that are timed: all of them up to a rate, and a random sample beyond it.
  * So timing never takes more than a small, fixed part of a processor. Thread-safe.
  *
- * <p>Taking every n-th transaction would not do: transactions that come in a rhythm, such as those
- * of one batch of commits, would be selected by their place in it.
+ * <p>Timing every n-th transaction would bias the sample, because transactions that arrive in a
+ * rhythm, such as in batches of commits, would be selected by their position in the batch.
  */
 final class TimingSampler {
-  /**
-   * Timing one costs a microsecond or two, so all of them take at most a hundredth of a processor.
-   */
+  /** Timing a transaction costs 1 to 2 microseconds, so this rate uses at most 1 % of a CPU. */
   static final int MAX_PER_SECOND = 5_000;
 
-  /** One of {@code mask + 1}, a power of two, is timed. */
+  /** One in {@code mask + 1} transactions is timed. That number is a power of two. */
   private volatile int mask;
 
   /** Whether the next transaction is timed. */

@@ -5,8 +5,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Counts of transactions that are over, since the start or between two moments, and the durations
- * of those that were timed.
+ * Counts of finished transactions, since the start or between two moments, and the durations of the
+ * transactions that were timed.
  */
 record TransactionCounts(Map<TransactionOutcome, Long> byOutcome, HistogramSnapshot durations) {
   long of(TransactionOutcome outcome) {
@@ -17,7 +17,7 @@ record TransactionCounts(Map<TransactionOutcome, Long> byOutcome, HistogramSnaps
     return byOutcome.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Returns the share of committed ones among those that their owners did not abort; 1 if none. */
+  /** Returns the share of committed transactions, ignoring aborted ones; 1 if there are none. */
   double successRatio() {
     long tried = all() - of(TransactionOutcome.ABORTED);
     return tried == 0 ? 1 : (double) of(TransactionOutcome.COMMITTED) / tried;

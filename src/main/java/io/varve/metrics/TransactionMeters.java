@@ -30,13 +30,13 @@ public final class TransactionMeters implements TransactionListener {
   private final SlowTransactionLog slow;
   private final Timer duration;
 
-  /** The durations again, for percentiles that need no Prometheus. */
+  /** A second histogram of the durations, for percentiles without Prometheus. */
   private final DurationHistogram durations = new DurationHistogram(HistogramBounds.ofRequests());
 
   private final DistributionSummary operations;
   private final Map<CommitPhase, Timer> phases = new EnumMap<>(CommitPhase.class);
 
-  /** Meters in {@code registry}; {@code slow} is told of every transaction that is over. */
+  /** Creates the meters. Every finished transaction is also passed to {@code slow}. */
   public TransactionMeters(MeterRegistry registry, SlowTransactionLog slow) {
     this.slow = slow;
     counter("varve.txn.begun", begun).description("Transactions begun").register(registry);

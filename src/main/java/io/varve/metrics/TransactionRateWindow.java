@@ -20,13 +20,13 @@ public final class TransactionRateWindow {
   private final LongSupplier nanoTime;
   private final Object lock = new Object();
 
-  /** The readings, oldest first: all that are younger than the window, and one that is not. */
+  /** The readings, oldest first: all readings within the window, and one reading before it. */
   @GuardedBy("lock")
   private final Deque<Reading> readings = new ArrayDeque<>();
 
   private record Reading(long nanos, TransactionCounts counts) {}
 
-  /** The last minute of what {@code meters} count. */
+  /** Creates a window over the last minute of the counts in {@code meters}. */
   public TransactionRateWindow(TransactionMeters meters, LongSupplier nanoTime) {
     this.meters = meters;
     this.nanoTime = nanoTime;
@@ -53,7 +53,7 @@ public final class TransactionRateWindow {
     }
   }
 
-  /** Whether the window can begin at the second reading as well. */
+  /** Whether the second reading is old enough to be the start of the window. */
   @GuardedBy("lock")
   private boolean secondIsOldEnough(Reading now) {
     var oldest = readings.iterator();

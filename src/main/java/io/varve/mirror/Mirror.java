@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a range of this store equal to a range of another one. Thread-safe. */
+/** Keeps a range of this store equal to a range of another store. Thread-safe. */
 public final class Mirror implements AutoCloseable {
   /*
    * Each commit of the source becomes one commit here, which also holds the position of the
@@ -58,23 +58,21 @@ public final class Mirror implements AutoCloseable {
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   /**
-   * How often the source reports its progress. One that is silent for three times as long counts as
-   * gone.
+   * How often the source reports its progress. A source that is silent for three times as long
+   * counts as disconnected.
    */
   private static final Duration PROGRESS = Duration.ofSeconds(3);
 
   /** The silence after which a progress report is overdue. */
   private static final long OVERDUE_MS = PROGRESS.plusSeconds(1).toMillis();
 
-  /** How often the position of a quiet range is updated, so that the source's log still has it. */
+  /** How often a quiet range's position is updated, so that it stays within the source's log. */
   private static final long POSITION_UPDATE_INTERVAL_MS = 60_000;
 
-  /**
-   * How many copies in a row the source's log may be trimmed behind, before the mirror is blocked.
-   */
+  /** The mirror is blocked if the source trims its log during this many copies in a row. */
   private static final int MAX_OVERTAKEN = 3;
 
-  /** Commits are not refused for their size: the source has them already. */
+  /** Commits are never refused for their size, because the source has already accepted them. */
   private static final long MAX_COMMIT_BYTES = 1L << 30;
 
   /** Errors that only an operator can resolve, whichever side reports them. */
@@ -120,16 +118,16 @@ public final class Mirror implements AutoCloseable {
   /** How often an operator has asked for a copy of the range. */
   private final AtomicInteger resyncsRequested = new AtomicInteger();
 
-  /** How many of those are complete or dropped. Used by the thread of the mirror. */
+  /** How many requested copies are complete or canceled. Used by the mirror's thread. */
   private int resyncsDone;
 
-  /** The request for a copy that has met its source. Used by the thread of the mirror. */
+  /** The last requested copy that has connected to its source. Used by the mirror's thread. */
   private int resyncStarted;
 
-  /** The source that this request has met: the consent does not extend to its successor. */
+  /** The source that the requested copy connected to. The request accepts no other source. */
   private @Nullable StoreId acceptedSource;
 
-  /** When the range was up to date last, and how far it was behind then. */
+  /** When the range was last up to date, and how far it was behind at that time. */
   private volatile long currentMs;
 
   private volatile long lagMs;
@@ -137,7 +135,7 @@ public final class Mirror implements AutoCloseable {
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong copies = new AtomicLong();
 
-  /** Follows {@code source}, which is closed with this, once it is started. */
+  /** Creates a mirror of {@code source}. Closing the mirror also closes {@code source}. */
   public Mirror(
       MirrorSettings settings, StoreManager stores, VarveClient source, InstantSource clock) {
     this.settings = settings;
@@ -215,7 +213,7 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  /** A resync accepts the source that responds now, not whichever store comes next. */
+  /** Cancels a resync, which accepts only the source that responds now, not a later store. */
   private void dropResync(int asked, String why) {
     if (resyncsDone != asked) {
       resyncsDone = asked;
@@ -252,7 +250,7 @@ public final class Mirror implements AutoCloseable {
     private final int asked;
     private final PendingCommits pending = new PendingCommits();
 
-    /** The stores that the range comes through, the source last. */
+    /** The stores through which the range is mirrored, with the direct source last. */
     private List<StoreId> through = List.of();
 
     private int overtaken;
@@ -311,7 +309,7 @@ public final class Mirror implements AutoCloseable {
       }
     }
 
-    /** Begins a copy. If the one before was cut short, what it has not committed is dropped. */
+    /** Begins a copy. The uncommitted writes of an interrupted earlier copy are dropped. */
     private void beginCopy() {
       overtaken = hasJustCopied ? overtaken + 1 : 0;
       hasJustCopied = false;
@@ -470,7 +468,7 @@ public final class Mirror implements AutoCloseable {
     return !used.equals(stores.latest());
   }
 
-  /** Why the stream, which tries again by itself, has no connection; null if it has one. */
+  /** Returns why the stream is disconnected and retrying, or null if it is connected. */
   private @Nullable VarveException streamFailure() {
     WatchStream events = stream;
     return events == null ? null : events.failure();
@@ -488,8 +486,8 @@ public final class Mirror implements AutoCloseable {
   }
 
   /**
-   * How far the range is behind its source, in milliseconds. If it does not follow at the moment,
-   * or a progress report is overdue, this is the time since it was last up to date.
+   * How far the range is behind its source, in milliseconds. If the mirror is not following at the
+   * moment, or a progress report is overdue, this is the time since it was last up to date.
    */
   public long lagMs() {
     long silentMs = Math.max(0, clock.millis() - currentMs);
@@ -504,7 +502,7 @@ public final class Mirror implements AutoCloseable {
     return commits.get();
   }
 
-  /** Keys that these have changed. */
+  /** Returns the number of keys that the applied commits have changed. */
   public long changes() {
     return changes.get();
   }
@@ -530,8 +528,8 @@ public final class Mirror implements AutoCloseable {
   }
 
   /**
-   * Continues from the current position, also after the mirror was blocked or this store was
-   * restored. The latter takes a commit, and throws what any write throws.
+   * Continues from the current position, even if the mirror was blocked or this store was restored.
+   * Resuming after a restore makes a commit, and can fail like any other write.
    */
   public void resume() {
     stores.transactions().mirrors().resumeAfterRestore(settings.name());
@@ -539,8 +537,8 @@ public final class Mirror implements AutoCloseable {
   }
 
   /**
-   * Compares the whole range with its source, even a replaced one, and writes what differs. Throws
-   * as {@link #resume} does.
+   * Compares the whole range with the source, even if the source was replaced, and writes the
+   * differences. Throws in the same cases as {@link #resume}.
    */
   public void resync() {
     stores.transactions().mirrors().resumeAfterRestore(settings.name());
@@ -564,7 +562,7 @@ public final class Mirror implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  /** Stops; what was applied stays, and the next start resumes there. */
+  /** Stops the mirror. Applied commits stay, and the next start resumes after them. */
   @Override
   public void close() {
     isClosed = true;

@@ -73,8 +73,8 @@ public final class MirrorRegistry implements AutoCloseable {
   }
 
   /**
-   * Releases the range of a mirror: its keys stay and can be written again. The mirror, if the
-   * settings still have it, is paused. Throws NOT_FOUND.
+   * Releases the range of a mirror, so that its keys stay and can be written again. If the mirror
+   * is still in the settings, it is paused. Throws NOT_FOUND.
    */
   public void detach(String name) {
     var mirrors = stores.transactions().mirrors();

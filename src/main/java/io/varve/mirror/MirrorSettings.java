@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param source the address of the other store, for display; null if the settings have none
  * @param prefix the prefix of the keys in the other store
  * @param into the prefix of the keys in this store, in place of {@code prefix}
- * @param overwrite whether keys may be deleted that exist when the mirror begins
+ * @param overwrite whether keys that exist when the mirror begins may be deleted
  */
 public record MirrorSettings(
     String name, @Nullable String source, Key prefix, Key into, boolean overwrite) {

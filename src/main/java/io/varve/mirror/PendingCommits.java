@@ -10,13 +10,14 @@ import java.util.Queue;
 import java.util.function.Supplier;
 
 /**
- * The commits that a mirror has ordered but not awaited yet, so that they share syncs. Each keeps
- * its keys and values in the heap until it is awaited, even after a flush. Used by one thread.
+ * The commits that a mirror has ordered but not awaited yet, so that they share syncs. Each commit
+ * keeps its keys and values in the heap until it is awaited, even after a flush. Used by one
+ * thread.
  */
 final class PendingCommits {
   static final int MAX_COMMITS = 1_000;
 
-  /** Fits a full commit of a {@link RangeCopy}, which is then synced while the next is read. */
+  /** Enough for a full commit of a {@link RangeCopy}, which is synced while the next is read. */
   static final long MAX_HEAP_BYTES = HeapShare.of(8, 32 << 20);
 
   private record Pending(Supplier<Revision> outcome, long heapBytes) {}
@@ -24,7 +25,7 @@ final class PendingCommits {
   private final Queue<Pending> oldestFirst = new ArrayDeque<>();
   private long heapBytes;
 
-  /** Adds an ordered commit, and awaits the oldest ones while a bound is exceeded. */
+  /** Adds an ordered commit, and waits for the oldest commits while a limit is exceeded. */
   void add(WriteSet changes, Supplier<Revision> outcome) {
     long bytes =
         changes.writes().stream().mapToLong(one -> Entry.heapBytes(one.key(), one.value())).sum()

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a range equal to a list of entries in the order of their keys, by writing only the
- * differences. If these are few, they are written in one commit, so that readers never see a part
- * of them. Used by one thread, which is the only one that writes to the range.
+ * differences. If there are few differences, they are written in one commit, so that readers never
+ * see a partial copy. Used by one thread, which must be the only writer of the range.
  */
 final class RangeCopy {
   private static final int MAX_WRITES = HeapShare.of(32 * 128, 50_000);
@@ -29,7 +29,7 @@ final class RangeCopy {
 
   private final StoreTransactionManager store;
 
-  /** Commits a part when there is more to come. */
+  /** Commits a part of the differences when more differences will follow. */
   private final Consumer<List<Write>> commit;
 
   private final Deque<Entry> here = new ArrayDeque<>();

@@ -3,7 +3,8 @@ package io.varve.offline;
 import java.io.PrintStream;
 
 /**
- * Damage that a check has found. Each part but the first consists of sentences for an operator.
+ * Damage that a check has found. Each component except {@code subject} consists of sentences for an
+ * operator.
  *
  * @param subject the file or directory
  * @param effect the keys and revisions that it affects

@@ -11,14 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Words what an operator can do about damage to a store.
+ * Describes how an operator can repair damage to a store.
  *
  * @param intact the checkpoints that can be restored, newest first
  * @param database the directory of the damaged database
  */
 record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOfCluster) {
 
-  /** The footer of an SST file, which has a random number that no other file has. */
+  /** The size of an SST file's footer, which contains a random number unique to that file. */
   private static final int FOOTER_BYTES = 53;
 
   private static final String REPAIR =
@@ -45,7 +45,7 @@ record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOf
     try {
       return Files.readAllLines(database.resolve("RESTORED")).contains(id);
     } catch (IOException _) {
-      return false; // there is none, or the start explains what is wrong with it
+      return false; // the file is missing, or the start reports its damage
     }
   }
 

@@ -14,7 +14,7 @@ final class SstDamage {
 
   private SstDamage() {}
 
-  /** Reads {@code file} of {@code storage} from both ends, and describes what lies between. */
+  /** Reads {@code file} from both ends up to the damage, and describes the unreadable part. */
   static String describe(RocksDbStorageService storage, StorageFile file) {
     StorageFile.Rows all = file.rows();
     if (all == null) {
@@ -51,7 +51,7 @@ final class SstDamage {
                 .formatted(revisions.getMin(), revisions.getMax());
   }
 
-  /** The readable beginning of a row of the metadata. */
+  /** Returns the leading letters of a metadata row, which name its table. */
   private static String table(byte[] row) {
     return new String(row, StandardCharsets.ISO_8859_1).replaceFirst("(?s)[^a-z-].*", "");
   }

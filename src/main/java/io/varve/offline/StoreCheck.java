@@ -170,7 +170,7 @@ final class StoreCheck {
     }
   }
 
-  /** Adds why the store does not open, unless that is an SST file with a finding of its own. */
+  /** Reports why the store does not open, unless an SST file's finding already explains it. */
   private void addRefusal(StoreException e) {
     String problem = StoreErrors.damage(e);
     Matcher file = FILE.matcher(problem);
@@ -186,7 +186,7 @@ final class StoreCheck {
     }
   }
 
-  /** The logs of a store whose database is locked; a claim could create a file. */
+  /** The logs of a store whose database is locked. Claiming them could create a file. */
   private record UnclaimedLogs(Path directory) implements LogDirectory {
     @Override
     public LogFiles open(LogIdentity identity) throws IOException {

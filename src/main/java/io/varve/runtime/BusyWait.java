@@ -7,28 +7,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
- * Lets a virtual thread wait briefly without sleeping, where that delays no other (ADR 27). If all
- * carriers are busy, the thread lets the queued threads go first. If it is the only one that runs,
+ * Lets a virtual thread wait briefly without sleeping, if that delays no other thread (ADR 27). If
+ * all carriers are busy, the thread yields to the queued threads. If it is the only running thread,
  * it polls. Thread-safe.
  */
 public final class BusyWait {
   /**
    * How long after its start a thread may yield. A carrier prefers the queue that it last took a
-   * thread from, so threads that yield without end would starve those in other queues.
+   * thread from, so threads that yield without end would starve the threads in other queues.
    */
   private static final long YIELD_NANOS = Duration.ofMillis(5).toNanos();
 
   /** Long enough for a client on the same machine to wake up, and to send its next request. */
   private static final long POLL_NANOS = 300_000;
 
-  /** Polls in a row that may be in vain. After that, only a few waits try it. */
+  /** How many polls in a row may fail. After that, only a few of the waits try polling. */
   static final int MAX_MISSES = 3;
 
   static final int RETRY_EVERY = 128;
 
   private final VirtualThreadSchedulerMXBean scheduler;
 
-  /** Waits of a lone thread since a poll last succeeded. */
+  /** The number of waits of a lone thread since a poll last succeeded. */
   private final AtomicInteger misses = new AtomicInteger();
 
   /** A condition that can be checked without blocking. */

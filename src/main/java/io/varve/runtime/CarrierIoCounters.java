@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Sums Linux's I/O counters over the carriers, so that flush and compaction do not count. */
+/** Sums Linux's I/O counters of the carrier threads, which excludes flush and compaction. */
 final class CarrierIoCounters {
   private static final String CARRIER_PREFIX = "ForkJoinPool-";
 
@@ -18,7 +18,7 @@ final class CarrierIoCounters {
     return Files.isReadable(Path.of("/proc/thread-self/io"));
   }
 
-  /** Returns the bytes that the present carriers have read from disks, past the page cache. */
+  /** Returns the bytes that the current carriers have read from disk rather than from cache. */
   static long diskReadBytes() {
     return sum("read_bytes");
   }

@@ -10,25 +10,25 @@ import jdk.management.VirtualThreadSchedulerMXBean;
  * Sets how many platform threads carry virtual threads (ADR 27).
  *
  * <p>Short requests are cheapest with one carrier for each processor, since carriers then rarely
- * sleep. But a native call or a computation keeps its carrier, so two of them could hold up all
- * requests. The scaler therefore allows many carriers while the few are held up, or while they read
- * from the disk. Used by one thread.
+ * sleep. But a native call or a computation keeps its carrier, so two such calls could hold up all
+ * requests. The scaler therefore allows many carriers while the usual few carriers are blocked or
+ * are reading from disk. Used by one thread.
  */
 public final class CarrierScaler {
   static final String PARALLELISM = "jdk.virtualThreadScheduler.parallelism";
 
-  /** Ticks without a reason for many carriers, after which few are tried again. */
+  /** After this many ticks without a need for many carriers, the scaler returns to few. */
   static final int QUIET_TICKS = 100;
 
-  /** Ticks with a queue between two looks at the disk reads, which take a file for each thread. */
+  /** Ticks with queued threads between checks of disk reads, which read a file per thread. */
   static final int DISK_TICKS = 10;
 
-  /** Ticks that a probe may wait. Counted, not timed, so that a pause of the JVM is only one. */
+  /** How many ticks a probe may wait. Ticks are counted, so a JVM pause counts as one tick. */
   private static final int LATE_TICKS = 2;
 
   private static final Duration TICK = Duration.ofMillis(10);
 
-  /** A lone commit syncs on its carrier. With a single one, every commit would be alone. */
+  /** A lone commit syncs on its carrier, so with one carrier no commits could share a sync. */
   private static final int MIN_FEW = 2;
 
   private static final int MIN_MANY = 16;
@@ -117,9 +117,9 @@ public final class CarrierScaler {
   }
 
   /**
-   * The scheduler wakes a carrier only when a task enters an empty queue, and each thread submits
-   * to a queue of its own choice. This thread's has the probe, so a new thread submits the task. If
-   * it too finds a used queue, the next tick tries again.
+   * Wakes a carrier. The scheduler does that only when a task enters an empty queue, and each
+   * thread submits to a queue of its own choice. This thread's queue contains the probe, so a new
+   * thread submits the task. If that thread's queue is not empty either, the next tick tries again.
    */
   private void wakeCarrier() {
     if (probeTicks >= LATE_TICKS && scheduler.getMountedVirtualThreadCount() < many) {

@@ -5,8 +5,9 @@ import java.security.Security;
 /**
  * Sets how long the JVM caches the address of a host name.
  *
- * <p>By default that is 30 s, and 10 s for a name that was not found. A node of a cluster, or the
- * source of a mirror, that comes back under a new address would be out of reach for that long.
+ * <p>By default, an address is cached for 30 s, and 10 s for a name that was not found. A node of a
+ * cluster, or the source of a mirror, that comes back under a new address would be out of reach for
+ * that long.
  */
 public final class DnsCacheTuning {
   private static final String FOUND = "networkaddress.cache.ttl";
@@ -19,7 +20,7 @@ public final class DnsCacheTuning {
 
   private DnsCacheTuning() {}
 
-  /** Sets a second, unless the operator has set another time. Call before the first lookup. */
+  /** Sets the time to one second, unless the operator has set it. Call before any lookup. */
   public static void setUp() {
     if (Security.getProperty(FOUND) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
       Security.setProperty(FOUND, SECONDS);

@@ -17,16 +17,16 @@ import org.springframework.util.unit.DataSize;
  */
 public record MemoryBudget(
     long heapBytes, long blockCacheBytes, long writeBufferBytes, long slackBytes, long limitBytes) {
-  /** RocksDB's memtables of metadata that the engine may hold at a time; the others are small. */
+  /** How many RocksDB memtables of metadata may exist at a time. Other memtables are small. */
   static final int META_MEMTABLES = 2;
 
   /** The slack as a share of everything else, typical of a JVM and its allocator. */
   private static final double SLACK = 0.15;
 
-  /** What a JVM with this service takes outside its heap. */
+  /** The memory that a JVM with this service usually needs outside of its heap. */
   private static final long USUAL_SLACK_BYTES = 200L << 20;
 
-  /** The same with the serial collector, without the optimizing compiler, and with few requests. */
+  /** The memory outside the heap with the serial collector, no C2 compiler and few requests. */
   private static final long LEAST_SLACK_BYTES = 160L << 20;
 
   /**
@@ -67,7 +67,7 @@ public record MemoryBudget(
     return heapBytes + blockCacheBytes + writeBufferBytes + slackBytes;
   }
 
-  /** Throws if the budget exceeds the limit, since the process could be killed for that. */
+  /** Throws if the budget exceeds the limit, because the process could then be killed. */
   public MemoryBudget check() {
     if (sum() > limitBytes) {
       throw new InvalidConfigurationPropertyValueException(

@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  *
  * @param limitBytes the variable {@code VARVE_MEMORY}, or the memory of the container or the
  *     machine if that is less
- * @param heapBytes the largest heap, or less if Java has chosen one without knowing the limit
+ * @param heapBytes the maximum heap, or less if Java chose the maximum without knowing the limit
  */
 public record MemoryLimit(long limitBytes, long heapBytes) {
   /** The variable of the environment that sets the limit. */
@@ -21,9 +21,7 @@ public record MemoryLimit(long limitBytes, long heapBytes) {
 
   private static final Pattern SIZE = Pattern.compile("(?i)([1-9][0-9]{0,6})([MG])i?B?");
 
-  /**
-   * Below this limit the heap gets a third, and otherwise two fifths, as in packaging/memory.sh.
-   */
+  /** The heap gets a third of a limit below this size, otherwise two fifths. See memory.sh. */
   private static final long SMALL_BYTES = 512L << 20;
 
   /**

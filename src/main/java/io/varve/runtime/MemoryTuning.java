@@ -6,16 +6,17 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
- * Makes the JVM give back memory that it does not need. These are the options that a running JVM
- * accepts, so they also hold for {@code java -jar}. The others are in {@code packaging/memory.sh}.
+ * Makes the JVM give back memory that it does not need. This class sets the options that a running
+ * JVM accepts, so they also apply to {@code java -jar}. The remaining options are in {@code
+ * packaging/memory.sh}.
  */
 public final class MemoryTuning {
-  /** Each thread would keep a native copy of the largest buffer that it has read or written. */
+  /** Limits the native copy that each thread keeps of the largest buffer it has transferred. */
   private static final String CACHED_BUFFER = "jdk.nio.maxCachedBufferSize";
 
   private static final int CACHED_BUFFER_BYTES = 256 << 10;
 
-  /** G1 shrinks the heap only after it has marked it, which an idle server would never do. */
+  /** How often an idle server collects garbage. G1 shrinks the heap only after marking it. */
   private static final Duration IDLE_COLLECTION_INTERVAL = Duration.ofMinutes(5);
 
   /** After a marking, at most this percentage of the heap stays free. Java's default is 70. */

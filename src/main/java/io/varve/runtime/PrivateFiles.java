@@ -36,7 +36,7 @@ public final class PrivateFiles {
     }
   }
 
-  /** The launcher sets the umask, which spares a start the linking of a native call. */
+  /** Whether the launcher has set the umask, which saves linking a native call at the start. */
   private static boolean isKnownToBeRestricted() {
     try {
       return Files.readAllLines(Path.of("/proc/self/status")).stream()

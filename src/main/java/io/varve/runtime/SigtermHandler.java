@@ -13,7 +13,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Makes the process exit with status 0 after a clean stop. By default the JVM exits with 143 after
- * SIGTERM, whatever the shutdown hooks did, so a clean stop would look like any other.
+ * SIGTERM, whatever the shutdown hooks did, so a clean stop would look like a failed stop.
  */
 public final class SigtermHandler {
   private static final Logger log = LoggerFactory.getLogger(SigtermHandler.class);
@@ -21,8 +21,8 @@ public final class SigtermHandler {
   private SigtermHandler() {}
 
   /**
-   * Handles SIGTERM from the time when all parts of the server exist. That is before it responds to
-   * the first request, so a client that gets a response can stop it cleanly.
+   * Handles SIGTERM as soon as all parts of the server exist. This happens before the first
+   * response, so a client that gets a response can stop the server cleanly.
    *
    * @param exit ends the process with a status
    */
@@ -30,7 +30,7 @@ public final class SigtermHandler {
     context.getBeanFactory().registerSingleton("termination", new Lifecycle(context, exit));
   }
 
-  /** Stops the server as SIGTERM does, and returns at once. Does nothing in another's process. */
+  /** Begins to stop the server as SIGTERM does. Does nothing if embedded in another program. */
   public static void requestShutdown(ConfigurableApplicationContext context) {
     context
         .getBeanProvider(Lifecycle.class)
@@ -86,7 +86,7 @@ public final class SigtermHandler {
    * Runs {@code stop} on SIGTERM, in place of the JVM's handler.
    *
    * <p>Uses reflection, since javac's warning about sun.misc.Signal cannot be suppressed. The
-   * module jdk.unsupported exports it until there is a replacement.
+   * module jdk.unsupported exports that class until there is a replacement.
    */
   private static void onSigterm(Runnable stop) {
     try {

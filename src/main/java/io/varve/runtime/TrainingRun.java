@@ -30,8 +30,8 @@ import org.springframework.util.FileSystemUtils;
  * its AOT cache: the loaded classes (JEP 483) and the profiles of hot methods (JEP 515). {@code
  * packaging/varve} and {@code docker/bin/train-cache} run this class.
  *
- * <p>The server is another process, so that no client is in its profiles. It listens on loopback,
- * and has a temporary store and working directory. The caller clears the environment.
+ * <p>The server is another process, so that its profiles contain no client code. It listens on
+ * loopback, and has a temporary store and working directory. The caller clears the environment.
  */
 final class TrainingRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -92,7 +92,7 @@ final class TrainingRun {
     }
   }
 
-  /** Reads the port from the log. One that is chosen here could go to another server first. */
+  /** Reads the port from the log. A port chosen in advance could be taken by another server. */
   private static int awaitPort(Process server, Path log) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!server.waitFor(POLL_INTERVAL) && System.nanoTime() - deadline < 0) {
@@ -151,7 +151,7 @@ final class TrainingRun {
     send(method, path, body, Map.of());
   }
 
-  /** This client takes less processor time than the newer one of the JDK. */
+  /** Sends a request with the JDK's older HTTP client, which uses less processor time. */
   private void send(String method, String path, String body, Map<String, String> headers)
       throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + port + path);

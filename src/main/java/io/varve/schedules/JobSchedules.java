@@ -6,7 +6,7 @@ import io.varve.jobs.PruneThenCompactTask;
 import io.varve.mvcc.flush.FlushResult;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Runs the jobs at their intervals. Each has its own scheduler, so that none waits for another. */
+/** Runs the jobs at their intervals. Each job has its own scheduler, so no job delays another. */
 public final class JobSchedules {
   public static final String FLUSH_SCHEDULER = "flushScheduler";
   public static final String PRUNE_SCHEDULER = "pruneScheduler";

@@ -11,7 +11,7 @@ import org.springframework.security.authentication.AuthenticationManager;
 
 /**
  * The rules for who may use the service. {@link #check} verifies that they are safe for the
- * addresses on which it listens; nothing opens before that.
+ * addresses on which it listens; no port and no store is opened before that check.
  *
  * @param security the settings as the operator wrote them
  * @param tokens the tokens of these settings
@@ -93,7 +93,8 @@ public record AccessRules(
   }
 
   /**
-   * Throws {@link SecuritySettingsException} if callers that have a certificate could not use it.
+   * Throws {@link SecuritySettingsException} if callers that have a certificate could not use their
+   * certificate.
    *
    * @param isRequested whether a server asks its clients for certificates
    * @param isInCluster whether other nodes forward requests to this one

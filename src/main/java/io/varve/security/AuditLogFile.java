@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The output of the audit log: a separate appender that takes no other lines. It writes each line
- * through to the operating system before the request continues.
+ * The output of the audit log: a separate appender that receives no other lines. Each line is
+ * handed to the operating system before the request continues.
  */
 public final class AuditLogFile implements AutoCloseable {
   private static final String LOGGER = "varve.audit";

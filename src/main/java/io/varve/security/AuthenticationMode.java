@@ -14,7 +14,7 @@ import org.springframework.security.oauth2.server.resource.authentication.Bearer
  *
  * @param manager turns the bearer token of a request into a {@link CallerAuthentication}; null
  *     where authentication is off
- * @param certificates identifies callers that send no token; null where certificates identify none
+ * @param certificates identifies callers that send no token; null if certificates are not used
  */
 public record AuthenticationMode(
     @Nullable AuthenticationManager manager, @Nullable CertificateAuthenticator certificates) {
@@ -27,8 +27,8 @@ public record AuthenticationMode(
   }
 
   /**
-   * Returns the caller that has these credentials, or null. A token counts before a certificate.
-   * Throws {@code STORE_UNAVAILABLE} if the issuer of the token cannot be asked.
+   * Returns the caller that has these credentials, or null. A token takes precedence over a
+   * certificate. Throws {@code STORE_UNAVAILABLE} if the token's issuer is unreachable.
    */
   public @Nullable Identity identify(
       @Nullable String token, @Nullable ClientCertificate certificate) {

@@ -33,7 +33,7 @@ public final class CallerAuthentication extends AbstractAuthenticationToken {
     return caller;
   }
 
-  /** Compares by identity: a caller is authenticated anew for each request. */
+  /** Compares by identity, because a caller is authenticated again for each request. */
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other;

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies callers, and the nodes that forward for them, by their certificates. Thread-safe. */
+/** Identifies callers and forwarding nodes by their client certificates. Thread-safe. */
 public final class CertificateAuthenticator {
   private final TokenAuthenticator known;
   private final Set<String> forwarders = new HashSet<>();

@@ -41,7 +41,7 @@ public final class CertificateMonitor {
   private final Map<String, Long> expirySeconds = new ConcurrentHashMap<>();
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
-  /** Monitors the bundles {@code inUse}, and the files of those that {@code settings} reload. */
+  /** Monitors the bundles {@code inUse}, and the files of the bundles that are reloaded. */
   public CertificateMonitor(SslBundles inUse, SslProperties.Bundles settings) {
     this.inUse = inUse;
     for (var pem : settings.getPem().entrySet()) {
@@ -66,7 +66,7 @@ public final class CertificateMonitor {
     return !failures.isEmpty();
   }
 
-  /** Reads the expiry of each bundle, and checks the files of those that are reloaded. */
+  /** Reads the expiry of each bundle, and checks the files of the bundles that are reloaded. */
   public void read() {
     inUse.getBundleNames().forEach(this::readExpiry);
     files.forEach(this::readFiles);

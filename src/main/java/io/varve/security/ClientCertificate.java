@@ -17,8 +17,8 @@ public record ClientCertificate(String subject, Instant expiresAt) {
   }
 
   /**
-   * Returns the subject that a setting names. Throws {@link SecuritySettingsException} without the
-   * text.
+   * Returns the subject that a setting names. Throws a {@link SecuritySettingsException} that does
+   * not quote the text.
    */
   static String parseSubject(String setting, String text) {
     String subject;

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An authenticated caller, with the credentials that have proved it. A call that lasts asks this
- * object whether they still hold, which checks them again at most once a second. Thread-safe.
+ * An authenticated caller and its credentials. A long-running call asks this object whether the
+ * credentials are still valid. The object rechecks them at most once a second. Thread-safe.
  */
 public final class Identity {
   /** The caller of all requests where authentication is off. */
@@ -26,7 +26,7 @@ public final class Identity {
 
   private volatile long checkedNanos = System.nanoTime();
 
-  /** {@code owner} authenticates the same credentials again. */
+  /** Creates an identity. {@code owner} authenticates the same credentials again. */
   Identity(
       Principal principal,
       @Nullable ClientCertificate certificate,

@@ -67,7 +67,7 @@ final class JwksCache implements JWKSource<SecurityContext> {
 
   /** Where the keys come from. */
   interface Source {
-    /** Returns the current keys. Bounded in time and size. */
+    /** Returns the current keys. The fetch is limited in duration and in size. */
     JWKSet fetch() throws IOException;
   }
 
@@ -82,7 +82,7 @@ final class JwksCache implements JWKSource<SecurityContext> {
     return failing;
   }
 
-  /** Returns the keys that may have made a signature; none if the issuer has no such key. */
+  /** Returns the keys that may have made a signature, or an empty list if there is no such key. */
   @Override
   public List<JWK> get(JWKSelector selector, @Nullable SecurityContext context)
       throws RemoteKeySourceException {

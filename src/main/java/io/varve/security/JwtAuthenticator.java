@@ -66,7 +66,7 @@ final class JwtAuthenticator implements AuthenticationProvider {
   }
 
   /**
-   * Decodes and verifies a token. Every failure is the token's fault, except an issuer that does
+   * Decodes and verifies a token. Any failure counts as an invalid token, unless the issuer does
    * not respond.
    */
   private Jwt decode(String token) {

@@ -15,8 +15,8 @@ import org.springframework.security.oauth2.jwt.Jwt;
 /**
  * Validates the claims of a signed token: its issuer, its audience, and its period of validity.
  *
- * @param issuer the exact "iss" of valid tokens; null to accept any, where the key identifies the
- *     issuer
+ * @param issuer the exact "iss" of valid tokens; null to accept any issuer, if the key already
+ *     identifies the issuer
  * @param audiences the accepted audiences, one of which must be in a token's "aud"
  * @param skew the tolerated difference between the clocks
  * @param clock the source of the current time

@@ -17,10 +17,11 @@ import org.springframework.security.oauth2.server.resource.InvalidBearerTokenExc
 
 /**
  * Derives a {@link Principal} from the claims of a verified token. A malformed claim makes the
- * whole token invalid: a part of it could grant more than its issuer meant.
+ * whole token invalid, because using only a part of the claim could grant more than the issuer
+ * intended.
  *
  * @param settings the names of the claims
- * @param idPrefix begins the ids of the callers of this issuer, and no others
+ * @param idPrefix the prefix of the ids of this issuer's callers, which no other issuer has
  */
 record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
   private static final int MAX_NAME_LENGTH = 256;
@@ -70,7 +71,7 @@ record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
     };
   }
 
-  /** Returns the roles that this service knows; others may be meant for other services. */
+  /** Returns the roles that Varve knows. Other roles may be meant for other services. */
   private Set<Role> roles(Jwt token) {
     String name = settings.rolesClaim();
     Object claim = find(token.getClaims(), name);
@@ -105,9 +106,7 @@ record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
     return prefixes;
   }
 
-  /**
-   * Returns the write prefixes that lie within {@code prefixes}: write access includes read access.
-   */
+  /** Returns the write prefixes within {@code prefixes}, because writers must be able to read. */
   private static @Nullable List<Key> within(
       @Nullable List<Key> prefixes, @Nullable List<Key> writePrefixes) {
     if (prefixes == null || writePrefixes == null) {

@@ -189,8 +189,9 @@ public record JwtSettings(
   }
 
   /**
-   * Selects {@code key} for all tokens, whatever key they name. It is used only with algorithms of
-   * its own kind, so the bytes of a public key cannot be passed off as a shared secret.
+   * Selects {@code key} for all tokens, whatever key they name. The key is used only with
+   * algorithms of its own type, so the bytes of a public key cannot be passed off as a shared
+   * secret.
    */
   private static JWSKeySelector<SecurityContext> onlyKey(
       PublicKey key, Set<JWSAlgorithm> accepted) {

@@ -22,15 +22,15 @@ final class PublicKeyFile {
           "\\s*-----BEGIN PUBLIC KEY-----([A-Za-z0-9+/=\\s]+)-----END PUBLIC KEY-----\\s*");
   private static final int MIN_RSA_BITS = 2048;
 
-  /** Takes a path for that of a file, with or without the prefix "file:". */
+  /** Treats a location as a file path, with or without the prefix "file:". */
   private static final ResourceLoader FILES =
       ApplicationResourceLoader.get((ResourceLoader) new ApplicationResourceLoader(), true);
 
   private PublicKeyFile() {}
 
   /**
-   * Returns the key; throws {@link SecuritySettingsException} if the file has none that is
-   * accepted. The message names the setting below {@code prefix}.
+   * Returns the key; throws {@link SecuritySettingsException} if the file has no acceptable key.
+   * The message names the setting below {@code prefix}.
    */
   static PublicKey read(String location, String prefix) {
     Matcher pem = PEM.matcher(text(location, prefix));
@@ -58,7 +58,7 @@ final class PublicKeyFile {
         byte[] bytes = Base64.getMimeDecoder().decode(base64);
         return KeyFactory.getInstance(algorithm).generatePublic(new X509EncodedKeySpec(bytes));
       } catch (GeneralSecurityException | IllegalArgumentException _) {
-        // Perhaps it is one of the other kind.
+        // The key may be of the other type.
       }
     }
     return null;

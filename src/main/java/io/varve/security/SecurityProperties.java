@@ -65,9 +65,9 @@ public record SecurityProperties(
     }
   }
 
-  /** What a request must present. */
+  /** The credentials that a request must present. */
   public enum Mode {
-    /** Nothing. */
+    /** No credentials. */
     NONE,
     /** A token. */
     TOKEN,

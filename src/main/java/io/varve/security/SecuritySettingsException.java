@@ -1,6 +1,6 @@
 package io.varve.security;
 
-/** Thrown for invalid access settings, such as those that would admit the wrong callers or none. */
+/** Thrown for invalid access settings, such as settings that would admit the wrong callers. */
 public final class SecuritySettingsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class SecuritySettingsException extends RuntimeException {
     this.action = action;
   }
 
-  /** What to do about it. */
+  /** Returns the remedy for the operator. */
   String action() {
     return action;
   }

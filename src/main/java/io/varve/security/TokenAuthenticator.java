@@ -17,11 +17,11 @@ import org.springframework.security.oauth2.server.resource.authentication.Bearer
  * The tokens that the service accepts, which can be replaced while it runs. Only their SHA-256 is
  * known here, so neither the settings nor a heap dump reveals a token. Thread-safe.
  *
- * <p>A plain hash is enough for tokens that are long and random; one that a person made up could be
- * guessed from it.
+ * <p>A plain hash is enough for tokens that are long and random; a token that a person made up
+ * could be guessed from its hash.
  */
 public final class TokenAuthenticator implements AuthenticationProvider {
-  /** Only cloned, never used itself: looking it up costs more than hashing a token. */
+  /** A prototype that is only cloned, because a lookup costs more than hashing a token. */
   private static final MessageDigest SHA256 = newSha256();
 
   private final InstantSource clock;
@@ -53,9 +53,7 @@ public final class TokenAuthenticator implements AuthenticationProvider {
     return new CallerAuthentication(owner);
   }
 
-  /**
-   * Returns the owner of a hash, or null. The time it takes reveals nothing about the known tokens.
-   */
+  /** Returns the owner of a hash, or null. Its timing reveals nothing about the known tokens. */
   @Nullable Principal owner(byte[] presented) {
     HashedToken found = null;
     for (HashedToken known : tokens) {
@@ -68,7 +66,8 @@ public final class TokenAuthenticator implements AuthenticationProvider {
 
   /**
    * Returns the hash under which the subject of a certificate is known. A subject is public, so no
-   * token may have that hash: the hashed bytes begin with one that UTF-8 never has.
+   * token may have the same hash. The hashed bytes therefore begin with a byte that never occurs in
+   * UTF-8.
    */
   static byte[] hashOfSubject(String subject) {
     byte[] text = subject.getBytes(StandardCharsets.UTF_8);

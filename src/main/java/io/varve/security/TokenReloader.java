@@ -47,11 +47,11 @@ public final class TokenReloader implements SmartLifecycle {
   /**
    * Creates a reloader, which reads nothing until it is started.
    *
-   * @param files reads the tokens that the settings have now
+   * @param files reads the current tokens from the configuration files
    * @param known receives the new tokens
    * @param rules the rules with which the service has started
    * @param maxPrefixBytes the longest key prefix
-   * @param pause before each reload; null for no reloads
+   * @param pause waits before each reload; null for no reloads
    */
   public TokenReloader(
       Supplier<Map<String, TokenSettings>> files,

@@ -18,20 +18,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token of mode "token", as the operator wrote it. All of it is text without constraints. A
- * message of a {@code ValueCheck} or of a conversion would print the value, which may be the token
- * itself, written in the wrong place.
+ * A token of mode "token", as the operator wrote it. All components are plain text without
+ * constraints, because a message of a {@code ValueCheck} or of a conversion would print the value,
+ * which may be the token itself, written in the wrong place.
  *
- * @param sha256 the SHA-256 of the token, as 64 hex digits; several while it is rotated, each valid
- *     for the same owner
+ * @param sha256 the SHA-256 of the token, as 64 hex digits; during a rotation, several hashes that
+ *     are all valid for the same owner
  * @param roles what its owner may do: reader, writer, operator, admin, metrics
  * @param prefixes the key prefixes that a reader or writer is limited to, as text or as base64url
  *     after "b64:"; all keys if it is left out
- * @param writePrefixes the key prefixes that a writer may write, where these are fewer than those
- *     they may read
+ * @param writePrefixes the key prefixes that a writer may write, if the writer may write fewer keys
+ *     than it may read
  * @param expiresAt instant at which the token expires, such as 2027-01-31T00:00:00Z
- * @param certificateSubject the subject of a client certificate that identifies the same owner,
- *     beside the token or in place of it
+ * @param certificateSubject the subject of a client certificate that identifies the same owner, in
+ *     addition to the token or instead of it
  */
 public record TokenSettings(
     @Nullable List<String> sha256,
@@ -42,7 +42,7 @@ public record TokenSettings(
     @Nullable String certificateSubject) {
   private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
 
-  /** The hash of no bytes, which is the result of a pipe whose first command has failed. */
+  /** The hash of empty input, which a shell pipe prints if its first command has failed. */
   private static final String SHA256_OF_EMPTY =
       "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 

@@ -38,9 +38,7 @@ public final class TokenSettingsReader {
     return Binder.get(read).bind(SecurityProperties.PREFIX + ".tokens", TOKENS).orElseGet(Map::of);
   }
 
-  /**
-   * Reads the files again. Other sources, such as arguments and variables, stay as at the start.
-   */
+  /** Rereads the files. Arguments, variables and other sources keep their initial values. */
   private ConfigurableEnvironment readAgain() {
     ConfigurableEnvironment read = new StandardEnvironment();
     MutablePropertySources sources = read.getPropertySources();
@@ -56,7 +54,7 @@ public final class TokenSettingsReader {
     return read;
   }
 
-  /** Only the configuration files of Spring Boot become sources of these two types. */
+  /** Whether a source is a configuration file. Only such files have these two source types. */
   private static boolean isFromFile(PropertySource<?> source) {
     return source instanceof OriginTrackedMapPropertySource
         || source instanceof ConfigTreePropertySource;

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tokens of the settings, all of them valid. Immutable.
  *
- * @param tokens by name, each with one hash or, while it is rotated, with several
- * @param descriptions what the owner of each may do, for the log; by name
+ * @param tokens the tokens by name, each with one hash, or with several hashes during a rotation
+ * @param descriptions a description of each token's permissions for the log, by name
  */
 public record TokenTable(Map<String, List<HashedToken>> tokens, Map<String, String> descriptions) {
-  /** Limited to these characters, since names go into log lines. */
+  /** The pattern of a token's name, which is restricted because names appear in log lines. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   /**

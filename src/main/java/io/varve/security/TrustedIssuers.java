@@ -34,8 +34,8 @@ final class TrustedIssuers {
   }
 
   /**
-   * Throws {@link SecuritySettingsException} if there is no issuer, or the settings of one are
-   * invalid.
+   * Throws {@link SecuritySettingsException} if there is no issuer, or if the settings of an issuer
+   * are invalid.
    */
   TrustedIssuers(SecurityProperties security) {
     if (security.jwt() != null) {

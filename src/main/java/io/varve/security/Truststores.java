@@ -7,8 +7,8 @@ public final class Truststores {
   private Truststores() {}
 
   /**
-   * Throws {@link SecuritySettingsException} unless {@code bundle} has a truststore. Without one,
-   * Java trusts the public authorities, which give certificates to any applicant.
+   * Throws {@link SecuritySettingsException} unless {@code bundle} has a truststore. Without a
+   * truststore, Java trusts the public authorities, which give certificates to any applicant.
    *
    * @param setting the setting that makes the port ask for certificates
    */

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.HandlerMapping;
 
-/** Creates the span of a request. It never holds the path, which contains the key, nor a header. */
+/** Creates the span of a request. The span omits headers, and the path with its key. */
 public final class RequestSpanHandler
     extends PropagatingReceiverTracingObservationHandler<RequestObservationContext> {
   private static final int FIRST_SERVER_ERROR = 500;

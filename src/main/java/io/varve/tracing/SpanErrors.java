@@ -8,9 +8,7 @@ import io.opentelemetry.api.trace.StatusCode;
 final class SpanErrors {
   private SpanErrors() {}
 
-  /**
-   * Marks a span without the exception, whose text may name keys: these must not reach a collector.
-   */
+  /** Marks a span as failed, but omits the exception, whose text could leak keys. */
   static void mark(Span span, String type) {
     span.tag("error.type", type);
     OtelSpan.toOtel(span).setStatus(StatusCode.ERROR);

@@ -14,13 +14,13 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
 /**
- * Gives each request a span, and names it in the response. Its parent is the span of the caller, if
- * {@code traceparent} names one.
+ * Creates a span for each request, and names the span in the response. If the request has a {@code
+ * traceparent} header, the caller's span becomes the parent.
  */
 public final class TracingFilter implements Filter {
   /**
-   * The response header that names the trace. It is a proposal of the W3C with the fields of {@code
-   * traceparent}, which is for requests only.
+   * The response header that names the trace. This header is a W3C proposal, and has the same
+   * fields as the request header {@code traceparent}.
    */
   public static final String TRACE_RESPONSE = "traceresponse";
 

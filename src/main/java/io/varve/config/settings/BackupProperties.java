@@ -66,7 +66,7 @@ public record BackupProperties(
     return new BackupSettings(location, interval, keepAge, uploadDirectory);
   }
 
-  /** Parses the URL in a setting. The error does not quote it, since it may contain a secret. */
+  /** Parses the URL in a setting. Errors do not quote the URL, which may contain a secret. */
   public BackupLocation location(String setting, String value) {
     try {
       return BackupLocation.of(value, endpoint, region);

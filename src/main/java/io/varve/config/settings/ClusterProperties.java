@@ -134,7 +134,7 @@ public record ClusterProperties(
     }
   }
 
-  /** Returns null without an SSL bundle. */
+  /** Returns the certificates of this node, or null if no SSL bundle is set. */
   public @Nullable NodeCertificates certificates(SslBundles bundles) {
     if (sslBundle == null) {
       return null;
@@ -143,7 +143,7 @@ public record ClusterProperties(
     return certificates(bundles, sslBundle);
   }
 
-  /** Reads a bundle, and again whenever it is updated. */
+  /** Reads the certificates of a bundle, and rereads them whenever the bundle is updated. */
   public static NodeCertificates certificates(SslBundles bundles, String name) {
     NodeCertificates certificates = certificates(bundles.getBundle(name));
     bundles.addBundleUpdateHandler(
@@ -162,7 +162,7 @@ public record ClusterProperties(
         bundle.getProtocol(), managers.getKeyManagers()[0], managers.getTrustManagers()[0]);
   }
 
-  /** Commas or line breaks separate the members in the file. */
+  /** Reads the members file, in which commas or line breaks separate the members. */
   public DesiredMembersFile readMembersFile(int httpPort) {
     try {
       return new DesiredMembersFile(
@@ -200,7 +200,7 @@ public record ClusterProperties(
     return directory(store, dir == null ? "" : dir.toString());
   }
 
-  /** The directory of the cluster's log; {@code dir} is empty if it is not set. */
+  /** Returns the directory of the Raft log. {@code dir} is empty if it is not set. */
   public static Path directory(StoreProperties store, String dir) {
     return dir.isEmpty() ? store.dataDir().resolve("raft") : Path.of(dir);
   }
@@ -214,8 +214,9 @@ public record ClusterProperties(
   }
 
   /**
-   * Returns the address of this node, or null for all addresses. A name may resolve differently for
-   * the other nodes or at a later time, and an address that the machine lacks is that of a proxy.
+   * Returns the address on which this node listens, or null for all addresses. All addresses are
+   * used for a host name, which may resolve differently elsewhere or later, and for an address that
+   * this machine lacks, which must belong to a proxy.
    */
   private @Nullable InetAddress bindAddress(Member self) {
     String host = self.address().getHostString();

@@ -5,8 +5,9 @@ import io.varve.web.limits.ConcurrencySettings;
 import java.time.Duration;
 
 /**
- * The limits that follow from the heap and the disk, and are not settings. Each is a constant on a
- * large machine, and a share of a small one. {@link SmallMemoryDefaults} fits the settings.
+ * The limits that are derived from the heap and the disk, and are not settings. Each limit is a
+ * constant on a large machine, and a share of the resources on a small machine. {@link
+ * SmallMemoryDefaults} adapts the settings in the same way.
  *
  * @param heapBytes the heap for which caches and limits are sized
  * @param diskBytes the size of the disk of the data directory
@@ -17,10 +18,10 @@ public record DerivedLimits(long heapBytes, long diskBytes) {
   /** Heap that the service itself and its smallest caches take. */
   static final long SERVICE_HEAP_BYTES = 64 * MIB;
 
-  /** Heap that a request in progress takes, nearly all of it buffers and a stack; measured. */
+  /** The measured heap of a request in progress, nearly all of it buffers and a stack. */
   static final long REQUEST_BYTES = 140 << 10;
 
-  /** With this much heap for each unit of gas, one execution and its trace fit their budget. */
+  /** The heap per unit of gas that lets one execution and its trace fit their budget. */
   static final long HEAP_BYTES_PER_GAS = 12;
 
   private static final int MAX_READS = 256;
@@ -28,7 +29,7 @@ public record DerivedLimits(long heapBytes, long diskBytes) {
   private static final int MAX_BULK_LOADS = 4;
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
-  /** Returns the largest value that fits. Clients plan with it, so it changes in few steps. */
+  /** Returns the maximum value size, as a power of two so that it rarely changes for clients. */
   long valueBytes() {
     return Long.highestOneBit(Math.max(0, heapBytes - SERVICE_HEAP_BYTES) / 14);
   }
@@ -63,7 +64,7 @@ public record DerivedLimits(long heapBytes, long diskBytes) {
         MAX_READS, requests, MAX_SCANS, streams, MAX_BULK_LOADS, requests, MAX_WAIT);
   }
 
-  /** Returns the bounds within which the chunks of a bulk load follow the throughput. */
+  /** Returns the limits within which the chunks of a bulk load adapt to the throughput. */
   AdaptiveBatchSettings batch() {
     AdaptiveBatchSettings large = AdaptiveBatchSettings.DEFAULTS;
     int maxChunk = count(8 << 10, large.maxChunk());
@@ -88,12 +89,12 @@ public record DerivedLimits(long heapBytes, long diskBytes) {
     return Math.clamp(heapBytes / 16, 2 * MIB, 32 * MIB);
   }
 
-  /** Returns the most bytes of the logs in one result, whose JSON must fit into a response. */
+  /** Returns the maximum size of the logs in one result, whose JSON must fit in a response. */
   long evmLogBytes() {
     return Math.clamp(heapBytes / 128, MIB / 2, 8 * MIB);
   }
 
-  /** Returns the most gas of one call, estimate or trace. */
+  /** Returns the maximum gas of one call, estimate or trace. */
   long callGas() {
     return count(HEAP_BYTES_PER_GAS, 50_000_000);
   }

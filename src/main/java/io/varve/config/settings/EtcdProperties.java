@@ -32,10 +32,10 @@ public record EtcdProperties(
     @Nullable URI advertiseUrl,
     @DefaultValue("1536KB") DataSize maxRequestBytes,
     @DefaultValue("30s") Duration progressNotifyInterval) {
-  /** Maximum compares of a transaction, and operations of each branch: the default of etcd. */
+  /** The maximum compares of a transaction, and operations of a branch, as in etcd's default. */
   public static final int MAX_TXN_OPS = 128;
 
-  /** A request must fit a record of the Raft log, with room for its rows. */
+  /** The highest request limit. A request and its rows must fit in a record of the Raft log. */
   private static final DataSize MAX_REQUEST_BYTES = DataSize.ofMegabytes(16);
 
   public EtcdProperties {

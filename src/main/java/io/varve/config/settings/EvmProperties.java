@@ -58,7 +58,7 @@ public record EvmProperties(
 
   private static final long TRANSFER_GAS = 21_000;
 
-  /** With balances of so many bits, no sum of them overflows a word. */
+  /** The maximum bits of a balance, chosen so that no sum of balances overflows a word. */
   private static final int BALANCE_BITS = 224;
 
   private static final String ADDRESS = "0x[0-9a-fA-F]{40}";
@@ -104,7 +104,7 @@ public record EvmProperties(
     }
   }
 
-  /** Returns the settings of the chain, on a machine with so many processors. */
+  /** Returns the settings of the chain for a machine with this number of processors. */
   public ChainSettings toSettings(DerivedLimits derived, int processors) {
     ChainSettings.Pool pool = ChainSettings.Pool.DEFAULTS;
     ChainSettings.Calls calls = ChainSettings.Calls.DEFAULTS;
@@ -139,7 +139,8 @@ public record EvmProperties(
   }
 
   /**
-   * Returns how web3_clientVersion begins. Hardhat's test helpers need "anvil" or "hardhat" there.
+   * Returns the prefix of web3_clientVersion. Hardhat's test helpers require it to contain "anvil"
+   * or "hardhat".
    */
   public String clientName() {
     return dev ? "anvil-compatible-Varve" : "Varve";

@@ -24,8 +24,9 @@ import org.springframework.util.unit.DataSize;
 /**
  * Keeps the API the same under Spring Boot settings that operators set for all of their services.
  *
- * <p>A setting that only changes how requests are served is overridden, with a line in the log. One
- * that would move or remove a path is refused, since the operator expects it to take effect.
+ * <p>A setting that only changes how requests are served is overridden, with a line in the log. A
+ * setting that would move or remove a path is refused, because the operator expects it to take
+ * effect.
  */
 final class FixedSpringSettings implements EnvironmentPostProcessor {
   /** The values that the API depends on. */
@@ -91,7 +92,7 @@ final class FixedSpringSettings implements EnvironmentPostProcessor {
     environment.getPropertySources().addFirst(new MapPropertySource("varve-api", values));
   }
 
-  /** Spring Boot would bind a management port to all addresses, even beside an API on loopback. */
+  /** Gives the management port the API's address. Spring Boot would bind it to all addresses. */
   private static void inheritAddress(Binder settings, ConfigurableEnvironment environment) {
     String address = text(settings, "server.address");
     if (!address.isEmpty() && ManagementPortType.get(environment) == ManagementPortType.DIFFERENT) {
@@ -112,7 +113,7 @@ final class FixedSpringSettings implements EnvironmentPostProcessor {
     }
   }
 
-  /** Keeps the health endpoint if a list or a default for all endpoints leaves it out. */
+  /** Keeps the health endpoint on, even if a list or default for all endpoints excludes it. */
   private static void keepHealth(Binder settings, Map<String, Object> values) {
     Set<String> exposed = new LinkedHashSet<>(list(settings, EXPOSED));
     if (!exposed.contains("*") && exposed.add("health")) {

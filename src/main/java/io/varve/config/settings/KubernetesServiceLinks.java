@@ -17,8 +17,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * Keeps the variables that Kubernetes sets for each Service from being read as settings.
  *
  * <p>A Service named {@code varve-cluster} yields {@code VARVE_CLUSTER_PORT=tcp://10.0.0.1:8080},
- * and one named {@code varve-mirrors} would define a mirror. Such variables move to a source
- * without relaxed binding, where placeholders still find them.
+ * and a Service named {@code varve-mirrors} would define a mirror. Such variables are moved to a
+ * source without relaxed binding, where placeholders still find them.
  */
 public final class KubernetesServiceLinks implements EnvironmentPostProcessor, Ordered {
   private static final String VARIABLES =

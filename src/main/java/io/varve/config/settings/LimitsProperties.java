@@ -37,7 +37,7 @@ public record LimitsProperties(
    *     compression. By default, there is no limit
    */
   public record PerCaller(@Nullable Long requestsPerSecond, @Nullable DataSize bytesPerSecond) {
-    /** How much time of unused rate a caller may spend at once. */
+    /** For how long a caller may save up unused rate, to spend it in a burst. */
     private static final Duration BURST = Duration.ofSeconds(2);
 
     public PerCaller {
@@ -83,8 +83,9 @@ public record LimitsProperties(
   }
 
   /**
-   * Returns the limits that the API enforces and reports. Requests and results grow with values and
-   * transactions that are set above their defaults, so that an export can be imported.
+   * Returns the limits that the API enforces and reports. The limits on requests and results are
+   * raised if the limits on values or transactions are set above their defaults, so that an export
+   * can be imported.
    */
   public WebLimits toLimits(
       StoreProperties store, TransactionSettings transactions, DerivedLimits derived) {

@@ -58,7 +58,7 @@ public record LogProperties(
     return dir == null ? dataDir.resolve("log") : dir;
   }
 
-  /** Returns where the store keeps its log. The sizes are those of {@link #toSettings}. */
+  /** Returns the options of the commit log. The parameters are as in {@link #toSettings}. */
   public CommitLogOptions toLogs(Path dataDir, long diskBytes, long maxStoreBytes) {
     return new CommitLogOptions(
         new DiskLogDirectory(directory(dataDir)),

@@ -57,7 +57,7 @@ public record MirrorProperties(@DefaultValue Map<String, Mirror> mirrors) {
       return url.stream().map(URI::create).toList();
     }
 
-    /** Not in the constructor, because a mirror does not know its name. */
+    /** Checks the values. The constructor cannot, because it does not know the mirror's name. */
     private void check(String setting) {
       var check = new ValueCheck(setting);
       check.required("url", url, "the URL of the source");

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that the previous release accepted and this one does not have. A name that ends with
- * {@code .*} stands for a whole section.
+ * The settings that the previous release accepted and that this release has removed. A name that
+ * ends with {@code .*} stands for a whole section.
  */
 final class RemovedSettings {
   /** The settings that are ignored with a warning, each with the rule that applies instead. */
@@ -96,7 +96,7 @@ final class RemovedSettings {
 
   private RemovedSettings() {}
 
-  /** Returns the warning for {@code written}, or null unless it is removed and may be ignored. */
+  /** Returns the warning if {@code written} is removed and may be ignored, otherwise null. */
   static @Nullable String warning(RawSetting written) {
     String instead = find(IGNORED, written);
     return instead == null
@@ -104,7 +104,7 @@ final class RemovedSettings {
         : "The setting %s no longer exists and is ignored. %s".formatted(written.name(), instead);
   }
 
-  /** Returns the new name of {@code written}, or null unless it is an old name that is refused. */
+  /** Returns the new name if {@code written} is an old name that is refused, otherwise null. */
   static @Nullable String requiredName(RawSetting written) {
     return find(REFUSED, written);
   }

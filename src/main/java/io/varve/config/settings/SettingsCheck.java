@@ -16,7 +16,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Stops the start for a setting below {@code varve} that is unknown, or that lacks a unit. Warns of
+ * Refuses to start if a setting below {@code varve} is unknown or lacks a unit. Also warns about
  * {@link RemovedSettings}.
  */
 public final class SettingsCheck {
@@ -38,7 +38,7 @@ public final class SettingsCheck {
           "VARVE_TOKEN",
           "VARVE_URL");
 
-  /** The settings of the Spring Boot starter, which may share a file with those of a server. */
+  /** The prefix of the Spring Boot starter's settings, which may share a file with a server's. */
   private static final String CLIENT_PREFIX = "varve.client";
 
   private static final Logger log = LoggerFactory.getLogger(SettingsCheck.class);
@@ -66,7 +66,8 @@ public final class SettingsCheck {
    * Throws {@link FailureAnalyzedException} for the first setting that is wrong. Logs one line for
    * each removed setting.
    *
-   * @param ownsProcess false in the JVM of another program, whose system properties are left alone
+   * @param ownsProcess false if the server runs in another program's JVM, whose system properties
+   *     are not checked
    */
   public void check(ConfigurableEnvironment environment, boolean ownsProcess) {
     List<RawSetting> all = RawSetting.in(environment.getPropertySources());
@@ -118,7 +119,7 @@ public final class SettingsCheck {
         && (ownsProcess || !isSystemProperty);
   }
 
-  /** Returns whether another setting refers to this one, such as {@code ${VARVE_ADMIN_HASH}}. */
+  /** Whether another setting uses this setting as a placeholder: {@code ${VARVE_ADMIN_HASH}}. */
   private static boolean isPlaceholder(RawSetting written, List<RawSetting> all) {
     String placeholder = "${" + written.name();
     return all.stream()
@@ -144,7 +145,7 @@ public final class SettingsCheck {
     try {
       return DurationStyle.detectAndParse(duration).compareTo(maxDuration) > 0;
     } catch (IllegalArgumentException _) {
-      return false; // binding reports what is no duration
+      return false; // binding reports an invalid duration
     }
   }
 }

@@ -10,7 +10,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Runs the {@link SettingsCheck} with all properties records, before any bean is created. */
 final class SettingsCheckPostProcessor implements EnvironmentPostProcessor {
-  /** The properties records, also those of features that are off, except that of the EVM. */
+  /** The properties records of all features, enabled or not, except the record of the EVM. */
   private static final List<Class<? extends Record>> RECORDS =
       List.of(
           AuditProperties.class,
@@ -27,9 +27,7 @@ final class SettingsCheckPostProcessor implements EnvironmentPostProcessor {
           TransactionProperties.class,
           WatchProperties.class);
 
-  /**
-   * Returns all properties records. Loads the classes of the EVM, which a start without it avoids.
-   */
+  /** Returns all properties records. This loads the EVM's classes, which most starts avoid. */
   static List<Class<? extends Record>> allRecords() {
     List<Class<? extends Record>> all = new ArrayList<>(RECORDS);
     all.add(EvmProperties.class);

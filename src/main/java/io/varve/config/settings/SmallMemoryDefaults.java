@@ -22,17 +22,17 @@ import org.springframework.core.env.MapPropertySource;
  * Lowers defaults for a process with little memory, so that a container only needs a limit, and for
  * a small disk.
  *
- * <p>Data in the heap gets a share of it. The engine's cache gets at most three quarters of what
- * the heap and {@link MemoryBudget#slackBytes slack} leave of the limit. On disk, two flushes, the
- * data that waits for one, and a compaction must fit into the reserve, which is an eighth of a
- * small disk. A default that fits stays as it is. So does every explicit setting, since these
- * values are the last property source.
+ * <p>Each kind of data in the heap gets a share of the heap. RocksDB's block cache gets at most
+ * three quarters of the memory that remains after the heap and the {@link MemoryBudget#slackBytes
+ * slack}. On disk, two flushes, the data that waits for a flush, and a compaction must fit into the
+ * reserve, which is an eighth of a small disk. A default that fits is not changed. Explicit
+ * settings always win, because the lowered defaults are the last property source.
  */
 final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   private static final String SOURCE = "varve-small-memory";
   private static final long FIXED_HEAP_BYTES = 176 * MIB;
 
-  /** Native memory that the block cache leaves for the write buffers, also that of a Raft log. */
+  /** Native memory kept free of the block cache for write buffers, including the Raft log's. */
   private static final long BUFFER_BYTES = 48 * MIB;
 
   /**
@@ -67,7 +67,7 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
    * A number that may be lowered.
    *
    * @param defaultCount the default, which is never exceeded
-   * @param heapBytesEach the heap that there must be for each one, of which it takes a share
+   * @param heapBytesEach the heap required for each counted item, which uses a part of that heap
    */
   record Count(String name, long defaultCount, long heapBytesEach) {
     void put(Map<String, Object> values, long heapBytes) {
@@ -90,7 +90,7 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
           new Count("server.tomcat.processor-cache", 200, 32 * REQUEST_BYTES),
           new Count("server.tomcat.max-connections", 8192, 64 << 10));
 
-  /** Where callers do not trust each other, a caller may stall a request on every connection. */
+  /** The connection limit for untrusted callers, who may stall a request on every connection. */
   private static final Count UNTRUSTED_CONNECTIONS =
       new Count("server.tomcat.max-connections", 8192, 2 * REQUEST_BYTES);
 
@@ -112,7 +112,7 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     environment.getPropertySources().addLast(new MapPropertySource(SOURCE, values));
   }
 
-  /** Returns a smaller value, by name, for each setting whose default is too large. */
+  /** Returns a smaller value for each setting whose default is too large, by setting name. */
   static Map<String, Object> fitting(MemoryLimit memory, long diskBytes) {
     long heapBytes = memory.heapBytes();
     Map<String, Object> values = new LinkedHashMap<>();

@@ -234,7 +234,7 @@ public record StoreProperties(
       @Nullable String prefix, @Nullable Integer keepVersions, @Nullable Duration keepAge) {
     private static final int MAX_PREFIX_BYTES = 1024;
 
-    /** Not in the constructor, because a rule does not know its index in the list. */
+    /** Checks the values. The constructor cannot, because it does not know the rule's index. */
     private void check(String setting) {
       var check = new ValueCheck(setting);
       check.atLeast("keep-versions", keepVersions, 1);

@@ -35,7 +35,7 @@ public record TransactionProperties(
   /** The longest timeout that a client may request, unless {@code timeout} is longer. */
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(5);
 
-  /** Ended transactions that are remembered, not counting committed ones; 200 bytes each. */
+  /** How many uncommitted transactions are remembered after they end. Each takes 200 bytes. */
   private static final int MAX_ENDED = HeapShare.of(32 * 200, 100_000);
 
   public TransactionProperties {

@@ -11,7 +11,7 @@ public enum Action {
   WRITE("write"),
   /** Run the maintenance: flush, compact, create checkpoints. Applies to the service as a whole. */
   OPERATE("operate"),
-  /** Do what may lose or disclose data: restore, add a node. Applies to the service as a whole. */
+  /** Run operations that may lose or disclose data, such as a restore or adding a node. */
   ADMINISTER("administer"),
   /** Read status and metrics. Applies to the service as a whole. */
   OBSERVE("observe");

@@ -31,8 +31,8 @@ public record Grant(Role role, List<KeyRange> ranges) {
    * Returns the grants of a caller with several roles.
    *
    * @param prefixes prefixes of the keys that the roles apply to; null for every key
-   * @param writePrefixes prefixes of the keys that a writer may write, where these are fewer: the
-   *     others are read-only. Null if they are the same
+   * @param writePrefixes prefixes of the keys that a writer may write, while the remaining keys are
+   *     read-only; null if the writer may write all keys under {@code prefixes}
    */
   public static List<Grant> of(
       Collection<Role> roles, @Nullable List<Key> prefixes, @Nullable List<Key> writePrefixes) {

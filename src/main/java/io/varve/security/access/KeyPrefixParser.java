@@ -14,7 +14,7 @@ public final class KeyPrefixParser {
   /**
    * Returns the bytes that {@code text} stands for: its UTF-8, or what follows "b64:" decoded as
    * base64url. Throws {@link IllegalArgumentException} if the text is invalid, with a message that
-   * quotes none of it.
+   * does not quote the text.
    */
   public static Key parse(String text) {
     if (text.isBlank()) {

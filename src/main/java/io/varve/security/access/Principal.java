@@ -18,7 +18,7 @@ public final class Principal {
    * code decides, and no decision depends on a path or on stored data.
    */
 
-  /** The caller of all requests where authentication is off. May do everything. */
+  /** The caller of all requests if authentication is off. This caller has all permissions. */
   public static final Principal ANONYMOUS =
       new Principal("", "anonymous", Arrays.stream(Role.values()).map(Grant::everywhere).toList());
 
@@ -79,12 +79,12 @@ public final class Principal {
     return allowed.getOrDefault(action, KeyRanges.NONE);
   }
 
-  /** Whether {@code other} may do exactly what this caller may. */
+  /** Whether {@code other} has exactly the same permissions as this caller. */
   public boolean hasRightsOf(Principal other) {
     return allowed.equals(other.allowed);
   }
 
-  /** Whether this caller may do everything that {@code other} may. */
+  /** Whether this caller has every permission that {@code other} has. */
   public boolean includesRightsOf(Principal other) {
     return hasRightsOf(other)
         || Arrays.stream(Action.values())

@@ -3,9 +3,7 @@ package io.varve.security.access;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A named set of actions. Roles about keys and roles about the service do not include each other.
- */
+/** A named set of actions. A role applies either to keys or to the service, never to both. */
 public enum Role {
   /** Reads keys. */
   READER,
@@ -13,7 +11,7 @@ public enum Role {
   WRITER,
   /** Runs the maintenance, and reads status and metrics. */
   OPERATOR,
-  /** Runs the service, including its maintenance. Reads no keys through the API. */
+  /** Administers the service and runs its maintenance, but cannot read keys through the API. */
   ADMIN,
   /** Reads status and metrics. */
   METRICS;
@@ -33,7 +31,7 @@ public enum Role {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether the role is about keys, so that a grant can limit it to some of them. */
+  /** Whether the role applies to keys, so that a grant can limit the role to some keys. */
   public boolean appliesToKeys() {
     return this == READER || this == WRITER;
   }

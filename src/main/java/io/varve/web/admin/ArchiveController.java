@@ -45,7 +45,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sends the store as an archive, and replaces it with one. */
+/** Sends the store as a backup archive, and restores the store from an uploaded archive. */
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
@@ -53,7 +53,7 @@ final class ArchiveController {
   private static final Logger log = LoggerFactory.getLogger(ArchiveController.class);
   private static final String TAR = "application/x-tar";
 
-  /** Each download reads the whole store, and keeps its files on the disk. */
+  /** Limits concurrent downloads, each of which reads the whole store and pins its files. */
   private static final int MAX_DOWNLOADS = 2;
 
   private static final long RETRY_AFTER_MS = 10_000;

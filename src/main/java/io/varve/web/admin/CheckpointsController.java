@@ -31,9 +31,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Creates, lists, verifies and restores checkpoints. Creates them with the same job as the timer.
- */
+/** Creates, lists, verifies and restores checkpoints. Uses the same job as the schedule. */
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")

@@ -45,7 +45,7 @@ final class ClusterController {
   private static final String DIGEST =
       "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
-  /** Null where the store is in no cluster. */
+  /** This node, or null if the store is not in a cluster. */
   private final @Nullable ClusterNode member;
 
   private final WorkPools pools;

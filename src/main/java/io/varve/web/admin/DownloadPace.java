@@ -8,9 +8,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Ends a download that crawls while disk space is short: its checkpoint keeps files that the store
- * has replaced. A fast download continues, since a backup is most wanted then. The server itself
- * disconnects a client that reads nothing. For one thread.
+ * Ends a slow download while disk space is short, because the download's checkpoint keeps files
+ * that the store has already replaced. A fast download continues, because a backup is most needed
+ * when the disk is nearly full. The server itself disconnects a client that reads nothing. Used by
+ * one thread.
  */
 final class DownloadPace implements LongConsumer {
   static final Duration WINDOW = Duration.ofSeconds(10);

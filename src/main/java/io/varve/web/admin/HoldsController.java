@@ -39,9 +39,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Manages holds: revisions that prune leaves alone, for work that reads the same state for hours.
- */
+/** Manages holds, which protect a revision from prune for long-running readers. */
 @RestController
 @Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin")

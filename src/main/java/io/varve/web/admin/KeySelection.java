@@ -8,11 +8,11 @@ import io.varve.web.json.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that an administrative call names: one key, or those with a prefix. */
+/** The keys that an administrative call names: one key, or all keys with a prefix. */
 record KeySelection(Key key, boolean isPrefix) {
   /**
-   * Returns what a body names, or null if it names nothing. Throws {@code MALFORMED_REQUEST} for
-   * both.
+   * Returns the selection in a body, or null if it has none. Throws {@code MALFORMED_REQUEST} if
+   * the body has both a key and a prefix.
    */
   static @Nullable KeySelection of(@Nullable Bytes key, @Nullable Bytes prefix) {
     if (key != null && prefix != null) {
@@ -28,8 +28,8 @@ record KeySelection(Key key, boolean isPrefix) {
   }
 
   /**
-   * Throws {@code MALFORMED_REQUEST} if it is too long, or covers a part of a range whose history
-   * is one whole.
+   * Throws {@code MALFORMED_REQUEST} if the key or prefix is too long, or if it covers only a part
+   * of a range whose keys must share one history.
    */
   void requireUsable(int maxKeyBytes, List<OwnedRange> owned) {
     String field = isPrefix ? "prefix" : "key";

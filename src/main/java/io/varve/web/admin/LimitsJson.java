@@ -123,7 +123,7 @@ record LimitsJson(
     @Schema(description = "The limits on concurrent calls.") ConcurrencyJson concurrency,
     @Schema(description = "The sizes of the thread pools for long-running work.")
         PoolSettings threads) {
-  /** A copy of the settings, whose validation must not appear in the OpenAPI document. */
+  /** A copy of the settings, so that their validation does not appear in the OpenAPI document. */
   @Schema(
       name = "Concurrency",
       description = "The maximum number of concurrent calls of each kind.")

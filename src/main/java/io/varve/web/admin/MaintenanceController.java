@@ -119,8 +119,8 @@ final class MaintenanceController {
   }
 
   /**
-   * Starts to rewrite all SST files, which may take long. The thread is a daemon: closing the store
-   * ends a compaction early.
+   * Starts to rewrite all SST files, which may take long. The compaction runs on a daemon thread,
+   * and closing the store ends it early.
    */
   @Operation(
       summary = "Compact the SST files",

@@ -21,12 +21,12 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /**
- * What every restore over HTTP has in common: of a checkpoint, an archive or a continuous backup.
- * Unless it is forced, a restore destroys no commit that exists nowhere else.
+ * The checks that every restore over HTTP shares, whether of a checkpoint, an archive or a
+ * continuous backup. Unless it is forced, a restore never destroys the only copy of a commit.
  */
 @Component
 final class RestoreGuard {
-  /** With less free space the store gives up history, even if the restore is then refused. */
+  /** Below this many disk reserves, the store prunes history, even if the restore is refused. */
   private static final int RESERVES_KEPT_FREE = 2;
 
   private static final String REPLACING =
@@ -65,7 +65,7 @@ final class RestoreGuard {
     }
   }
 
-  /** The disk space that a copy must leave to the running store. */
+  /** Returns the disk space that a restore must leave free for the running store. */
   long keepFreeBytes() {
     return RESERVES_KEPT_FREE * monitor.stats().reserveBytes();
   }
@@ -73,7 +73,7 @@ final class RestoreGuard {
   /**
    * Runs a restore on a pool.
    *
-   * @param restore receives what it must run before it begins, and what swaps the stores
+   * @param restore receives a task to run before it begins, and a function that swaps the stores
    */
   CheckpointJson.Restored run(
       ApiRequest request,

@@ -43,9 +43,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Logs every administrative call and every refused call as a line of JSON to the logger {@value
- * #LOGGER}. It wraps all filters that may refuse a request, so their refusals are logged too. A
- * line has no header, and the parameters only of an administrative call, so it has no value and no
- * token.
+ * #LOGGER}. This filter wraps all filters that may refuse a request, so their refusals are logged
+ * too. A line contains no headers, and contains parameters only for an administrative call, so it
+ * never contains a value or a token.
  */
 @Component
 public final class AuditLog implements ApiFilter {
@@ -54,7 +54,7 @@ public final class AuditLog implements ApiFilter {
 
   private static final Logger log = LoggerFactory.getLogger(LOGGER);
 
-  /** Limit for a path or a method. The path of the longest key, all percent-encoded, is cut. */
+  /** The maximum logged length of a path or a method. The longest key paths are truncated. */
   private static final int MAX_CHARACTERS = 1024;
 
   /** W3C Trace Context, section 3.2: version, trace id, parent id, flags. */
@@ -138,7 +138,7 @@ public final class AuditLog implements ApiFilter {
    *
    * @param caller null if it is not authenticated
    * @param status the HTTP status that stands for its outcome
-   * @param parameters those of an administrative call
+   * @param parameters the parameters of an administrative call
    */
   public void logCall(
       @Nullable Caller caller,
@@ -166,7 +166,7 @@ public final class AuditLog implements ApiFilter {
             null));
   }
 
-  /** Returns only what the call has declared and accepted, so a misplaced token is left out. */
+  /** Returns only the declared and accepted parameters, so a misplaced token is not logged. */
   private @Nullable Map<String, String> parameters(ApiRequest request) {
     QueryParameters query = request.queryOrNull();
     Map<String, String> all = new TreeMap<>(query == null ? Map.of() : query.asMap());
@@ -213,7 +213,10 @@ public final class AuditLog implements ApiFilter {
     }
   }
 
-  /** So no client can push the lines of another out of the list. Strangers count as one. */
+  /**
+   * Drops a line of the caller with the most lines, so that no client can push out the lines of
+   * other callers. All unauthenticated clients count as one caller.
+   */
   private void dropOldestOfBusiestCaller() {
     Function<AuditLine, String> callerOf = line -> Objects.requireNonNullElse(line.who(), "");
     Map<String, Long> counts =

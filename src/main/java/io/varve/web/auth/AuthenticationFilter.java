@@ -31,7 +31,7 @@ public final class AuthenticationFilter implements ApiFilter {
   private final AuthenticationMode authentication;
   private final BiConsumer<ApiRequest, @Nullable String> onCaller;
 
-  /** {@code onCaller} gets the id of each request's caller, or null if it has none. */
+  /** Creates the filter. {@code onCaller} receives the caller id of each request, or null. */
   public AuthenticationFilter(
       AuthenticationMode authentication, BiConsumer<ApiRequest, @Nullable String> onCaller) {
     this.onCaller = onCaller;
@@ -82,7 +82,7 @@ public final class AuthenticationFilter implements ApiFilter {
         || request.getHeader(HttpHeaders.TRANSFER_ENCODING) != null;
   }
 
-  /** Throws {@code UNAUTHENTICATED}. */
+  /** Authenticates the caller of a request. Throws {@code UNAUTHENTICATED}. */
   private Caller authenticate(ApiRequest request) {
     Identity identity = authentication.isNeeded() ? identify(request) : Identity.ANONYMOUS;
     onCaller.accept(request, identity == null ? null : identity.principal().id());
@@ -104,7 +104,7 @@ public final class AuthenticationFilter implements ApiFilter {
         token != null || callers == null ? null : ClientCertificateResolver.of(request, callers));
   }
 
-  /** No byte that arrives after a revocation reaches a handler. */
+  /** Wraps a body, so that no byte that arrives after a revocation reaches a handler. */
   private static InputStream whileRightsLast(InputStream body, Caller caller) {
     return new ArrayInputStream() {
       @Override

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 
 /**
- * A response of the API whose body cannot be written before authorization was checked. So a method
- * that forgets the check discloses nothing, however it writes and whichever servlet calls it. An
- * error needs no check. Used by the thread of the request.
+ * A response of the API whose body cannot be written before authorization was checked. A method
+ * that forgets the check therefore discloses nothing, regardless of how it writes and which servlet
+ * calls it. An error response needs no check. Used by the thread of the request.
  */
 final class AuthorizedResponse extends HttpServletResponseWrapper {
   private static final int FIRST_ERROR_STATUS = 400;

@@ -15,8 +15,8 @@ final class BearerTokenParser {
   private BearerTokenParser() {}
 
   /**
-   * Returns the token, or null where there is none or more than one header: it is ambiguous which
-   * one counts.
+   * Returns the token, or null if the request has no token or has several {@code Authorization}
+   * headers, which would be ambiguous.
    */
   static @Nullable String parse(HttpServletRequest request) {
     Enumeration<String> all = request.getHeaders(HttpHeaders.AUTHORIZATION);
@@ -29,8 +29,8 @@ final class BearerTokenParser {
 
   /**
    * Returns the token of a header, or null where the header is malformed. The scheme is
-   * case-insensitive (RFC 9110, section 11.1). Parsed by hand, since a regular expression takes
-   * longer than all the rest.
+   * case-insensitive (RFC 9110, section 11.1). The header is parsed by hand, because a regular
+   * expression would take longer than the rest of the authentication.
    */
   static @Nullable String tokenOf(String header) {
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {

@@ -17,7 +17,7 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Tells callers who they are and what they may do, and administrators what callers did. */
+/** Shows callers their name and permissions, and shows administrators the audit log. */
 @RestController
 @Tag(name = "Admin")
 final class CallerController {

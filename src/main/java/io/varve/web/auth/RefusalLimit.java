@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bounds the audit lines of refusals in an interval, so that no client can fill the log, or make it
- * drop its older files. Thread-safe.
+ * Limits the audit lines for refusals in an interval, so that no client can fill the log or make
+ * the log drop its older files. Thread-safe.
  */
 final class RefusalLimit {
   private static final int LINES_PER_SOURCE = 100;
 
-  /** Further sources count as one. */
+  /** The maximum number of sources that are counted separately. Further sources share a count. */
   private static final int MAX_SOURCES = 20;
 
   @GuardedBy("this")
@@ -32,7 +32,7 @@ final class RefusalLimit {
     return all.count <= LINES_PER_SOURCE;
   }
 
-  /** Ends the interval. Returns the last omitted line of each source, with the number of them. */
+  /** Ends the interval. Returns each source's last omitted line, with the omitted count. */
   synchronized List<AuditLine> endInterval() {
     List<AuditLine> summaries =
         bySource.values().stream()

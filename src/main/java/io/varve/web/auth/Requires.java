@@ -17,7 +17,7 @@ public @interface Requires {
 
   /** What a call may require. */
   enum Permission {
-    /** The method authorizes each operation on keys, or uses only what belongs to the caller. */
+    /** The method authorizes each operation on keys, or uses only the caller's own resources. */
     PER_OPERATION,
     /** The right to run the maintenance of the service. */
     OPERATE,

@@ -26,14 +26,11 @@ final class CallDecoder {
   private static final int MAX_HEADERS = 100;
   private static final Set<String> METHODS = Set.of("GET", "PUT", "POST", "DELETE");
 
-  /**
-   * The calls on keys and transactions. They use nothing of a request that {@link CallRequest}
-   * lacks.
-   */
+  /** The paths that can be shared. Their handlers use only what {@link CallRequest} offers. */
   private static final List<String> PATHS =
       List.of("/v1/kv", "/v1/txn", "/v1/transactions", "/v1/batch", "/v1/pop");
 
-  /** Headers that only the shared request can have. A call would ignore them. */
+  /** Headers that only the shared request may have, because a call would ignore them. */
   private static final List<String> OF_THE_REQUEST =
       List.of("Authorization", "Content-Encoding", "Content-Length", "Transfer-Encoding");
 

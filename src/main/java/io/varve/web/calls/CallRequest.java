@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * A call of a shared request, as a request of its own. It takes from the shared request only what
- * describes the connection and does not change. For one thread at a time.
+ * A call of a shared request, as a request of its own. It takes only the immutable properties of
+ * the connection from the shared request. For one thread at a time.
  */
 final class CallRequest extends HttpServletRequestWrapper {
   private final Caller caller;

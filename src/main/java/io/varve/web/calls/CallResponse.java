@@ -16,7 +16,7 @@ import org.springframework.http.HttpHeaders;
 /**
  * The response to a call of a shared request. Like a servlet's response, it is buffered, and is
  * committed when the buffer is full or closed. Its bytes, which {@link FrameWriter} sends in
- * pieces, use the texts of {@link CallDecoder}:
+ * pieces, encode texts as {@link CallDecoder} does:
  *
  * <pre>
  * | status, 2 | number of headers, 2 | name and value of each, texts | body |
@@ -25,7 +25,7 @@ import org.springframework.http.HttpHeaders;
  * <p>For one thread at a time.
  */
 final class CallResponse extends HttpServletResponseWrapper {
-  /** The most bytes of a body in one frame, and so the most that another response waits behind. */
+  /** The maximum body bytes in a frame, which limits how long other responses must wait. */
   private static final int FRAME_BYTES = 16 << 10;
 
   /** Headers for browsers and caches, which never see the response to a call. */

@@ -10,7 +10,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Writes the responses of a shared request as they finish, and large ones in turns. Thread-safe.
+ * Writes the responses of a shared request as they finish, interleaving large responses.
+ * Thread-safe.
  *
  * <pre>
  * | index of the call, 2 | 1 if it is the call's last frame, else 0; 1 | length, 4 | bytes |
@@ -19,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class FrameWriter {
   private static final int HEADER_BYTES = Short.BYTES + 1 + Integer.BYTES;
 
-  /** How long a finished response waits for the others, so that one packet carries them all. */
+  /** How long a finished response waits for other responses, so that they can share a packet. */
   private static final Duration LINGER = Duration.ofMillis(1);
 
   /** Fair, so that a small response waits for one frame of a large response at most. */
@@ -77,8 +78,8 @@ final class FrameWriter {
   }
 
   /**
-   * Sends the frames that have lingered, until all calls have ended. An interrupt does not end the
-   * wait, because the calls use the request and its response.
+   * Flushes buffered frames after each linger time, until all calls have ended. An interrupt does
+   * not end the wait, because the calls use the request and its response.
    */
   void flushUntilEnded() {
     boolean isInterrupted = false;

@@ -33,7 +33,7 @@ public final class SharedRequestFilter implements ApiFilter {
   private static final String PATH = "/v1/calls";
   private static final String MEDIA_TYPE = "application/vnd.varve.calls";
 
-  /** A follower buffers a body of this size, and so can send it to the next leader. */
+  /** The maximum body, which a follower can buffer and therefore resend to a new leader. */
   private static final BodySizeLimit BODY =
       new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", 64 << 10);
 
@@ -90,7 +90,7 @@ public final class SharedRequestFilter implements ApiFilter {
     }
   }
 
-  /** Serves one call. A response that breaks off lacks its last frame, which tells the client. */
+  /** Serves one call. If its response is aborted, the missing last frame tells the client. */
   private void serve(CallRequest call, CallResponse response, FrameWriter frames) {
     try {
       callFilters.doFilter(call, response, SharedRequestFilter::refuse);

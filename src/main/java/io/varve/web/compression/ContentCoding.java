@@ -26,7 +26,8 @@ enum ContentCoding {
 
   /**
    * The codings that {@code Content-Encoding} headers name, in the order in which they were
-   * applied. Throws UNSUPPORTED_MEDIA_TYPE if there is one that is not known, or too many.
+   * applied. Throws UNSUPPORTED_MEDIA_TYPE if a coding is unknown, or if there are too many
+   * codings.
    */
   static List<ContentCoding> parse(Enumeration<String> headers) {
     List<ContentCoding> codings = new ArrayList<>();

@@ -97,7 +97,7 @@ final class DecompressedRequest extends HttpServletRequestWrapper implements Aut
     return Collections.enumeration(names.stream().filter(name -> !isHidden(name)).toList());
   }
 
-  /** Whether a header describes only the body as it was sent. */
+  /** Whether a header must be hidden because it describes only the compressed body. */
   private static boolean isHidden(String name) {
     return name.equalsIgnoreCase(HttpHeaders.CONTENT_ENCODING)
         || name.equalsIgnoreCase(HttpHeaders.CONTENT_LENGTH);

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Decompresses a gzip or deflate body while it is read, so what the client has flushed is available
- * at once. Throws MALFORMED_REQUEST for a body that is truncated or corrupt, or goes on after the
- * end of the compressed data. Used by one thread.
+ * Decompresses a gzip or deflate body while it is read, so data that the client has flushed is
+ * available at once. Throws MALFORMED_REQUEST for a body that is truncated or corrupt, or goes on
+ * after the end of the compressed data. Used by one thread.
  */
 public final class DecompressingInputStream extends ArrayInputStream {
   /*
@@ -34,7 +34,7 @@ public final class DecompressingInputStream extends ArrayInputStream {
   private final Source source;
   private final ContentCoding coding;
 
-  /** Created by the first read, since it reads the header. */
+  /** The decoder, which the first read creates because its constructor reads the header. */
   private @Nullable InflaterInputStream decoder;
 
   /** The inflater of a deflate body; a gzip stream has its own. */
@@ -69,7 +69,7 @@ public final class DecompressingInputStream extends ArrayInputStream {
     return count;
   }
 
-  /** Whether the body goes on after the point at which the decoder has ended. */
+  /** Whether the body has more bytes after the end of the compressed data. */
   private boolean hasInputLeft() throws IOException {
     boolean hasReadAhead =
         decoder instanceof GzipDecoder gzip
@@ -122,8 +122,9 @@ public final class DecompressingInputStream extends ArrayInputStream {
   }
 
   /**
-   * Knows where its last member ended. Its superclass ends without an error at a later member whose
-   * header is truncated or corrupt, so a part of a body would pass for the whole.
+   * A gzip decoder that records where its last member ended. The superclass reports no error for a
+   * later member with a truncated or corrupt header, so a partial body would be accepted as
+   * complete.
    */
   private final class GzipDecoder extends GZIPInputStream {
     private static final int TRAILER_BYTES = 8;
@@ -147,7 +148,7 @@ public final class DecompressingInputStream extends ArrayInputStream {
     }
   }
 
-  /** The compressed bytes. Enforces their bounds, and remembers a failure of the connection. */
+  /** The compressed input. It enforces the size limits, and remembers a connection failure. */
   private final class Source extends ArrayInputStream {
     private final InputStream body;
     private final long contentLength;

@@ -15,7 +15,7 @@ import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.springframework.web.servlet.resource.LiteWebJarsResourceResolver;
 
-/** Serves the console: its own files, and those of the libraries that it uses. */
+/** Serves the files of the console, and the files of the libraries that the console uses. */
 @Configuration(proxyBeanMethods = false)
 final class ConsoleResourceConfiguration implements WebMvcConfigurer {
   private static final String LIBRARIES =
@@ -54,8 +54,8 @@ final class ConsoleResourceConfiguration implements WebMvcConfigurer {
   }
 
   /**
-   * Computes a tag from the content: files of two versions may have the same time. The tag is weak,
-   * since Tomcat does not compress a response with a strong one.
+   * Computes an ETag from the content, because files of two versions may have the same time. The
+   * tag is weak, because Tomcat does not compress a response with a strong tag.
    */
   private static String tag(Resource file) {
     try {

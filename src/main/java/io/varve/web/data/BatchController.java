@@ -86,7 +86,7 @@ final class BatchController {
     writes.run(request, response, new BatchCommand(labeled, operations, isLarge));
   }
 
-  /** Writes without reading. Its result is the pending keys of its appends. */
+  /** Writes without reading. The result is the generated keys, still without their revision. */
   private record BatchCommand(
       TransactionOptions options, List<Operation> operations, boolean isLarge)
       implements WriteCommand.InNewTransaction<List<Key>> {

@@ -67,7 +67,7 @@ record DeleteRangeJson(
     }
   }
 
-  /** Reads a bound, and refuses null for the same reason as an empty one. */
+  /** Reads a bound. Null is refused, because it may be a variable that a client forgot to set. */
   static final class BoundReader extends ValueDeserializer<Bytes> {
     private final Bytes.Reader bytes = new Bytes.Reader();
 

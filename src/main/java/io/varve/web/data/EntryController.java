@@ -26,13 +26,14 @@ import org.springframework.web.bind.annotation.RestController;
 
 /**
  * Returns single entries as JSON objects, whatever the request accepts. {@link KvController}
- * returns the stored bytes; each has operations of its own, so that a generated client has a method
- * for each, with one type of result.
+ * returns the stored bytes. The two forms are separate operations, so that each method of a
+ * generated client has one result type.
  */
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
-// A key has a first part: else "/v1/entries", the list, would be matched here too, with an Accept
+// A key needs a first segment. Otherwise "/v1/entries", the list, would be matched here too, with
+// an Accept
 // that the list does not take.
 @RequestMapping(path = {"/v1/entries/{part}/**", "/v1/entries-b64/**", "/v1/entries-b64"})
 final class EntryController {

@@ -40,7 +40,7 @@ public record EntryJson(
     return of(entry, entry.revision().value(), false);
   }
 
-  /** An entry; one that its own transaction wrote gets the revision of the commit. */
+  /** Converts an entry. An entry written by its own transaction gets the commit's revision. */
   public static EntryJson of(Entry entry, long commit, boolean keysOnly) {
     long written = entry.revision().value();
     return new EntryJson(
@@ -52,7 +52,7 @@ public record EntryJson(
         null);
   }
 
-  /** A key that was put or deleted, as it is now. */
+  /** Converts the current state of a key that was put or deleted. */
   public static EntryJson of(Change change, boolean keysOnly) {
     Value value = change.value();
     long revision = change.revision().value();

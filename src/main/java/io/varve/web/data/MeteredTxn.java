@@ -9,7 +9,7 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import java.util.List;
 
-/** A conditional transaction whose reads count in the heap share of its request. */
+/** A conditional transaction whose reads are charged to the heap share of its request. */
 final class MeteredTxn {
   private final ByteBudget.Share share;
   private final long bodyBytes;
@@ -32,7 +32,7 @@ final class MeteredTxn {
             || WorkPools.isLarge(share, failure);
   }
 
-  /** Runs one attempt, after it has given back what an earlier attempt has read. */
+  /** Runs one attempt, after releasing the heap that the reads of an earlier attempt used. */
   ConditionalTxn.Result run(WriteView view) {
     share.resize(bodyBytes);
     return work.run(view);

@@ -24,7 +24,7 @@ public record Preconditions(@Nullable EntityTags ifMatch, @Nullable EntityTags i
         EntityTags.parse("If-None-Match", request.getHeaders("If-None-Match")));
   }
 
-  /** Whether there is any condition; without one the entry need not be read. */
+  /** Whether there is any condition. Without a condition, the entry need not be read. */
   public boolean isAny() {
     return ifMatch != null || ifNoneMatch != null;
   }
@@ -40,7 +40,7 @@ public record Preconditions(@Nullable EntityTags ifMatch, @Nullable EntityTags i
     }
   }
 
-  /** Whether the client of a read has this form already. Throws PRECONDITION_FAILED. */
+  /** Whether the client already has this representation. Throws PRECONDITION_FAILED. */
   boolean isNotModified(StoreId storeId, Entry current, Representation form) {
     if (ifMatch != null && !ifMatch.matchStrongly(storeId, current.revision())) {
       throw failed(ifMatch, current.key(), current.revision());

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
-/** The key of a put: a known one, or one that is made of the revision of the commit. Immutable. */
+/** The key of a put, which is given or is generated from the commit's revision. Immutable. */
 @Schema(
     name = "PutKey",
     description =
@@ -33,12 +33,12 @@ final class PutKeyJson {
     return bytes.toKey(field);
   }
 
-  /** Whether this is a prefix, which the revision follows. */
+  /** Whether this is the prefix of a generated key, to which the revision is appended. */
   boolean isPrefix() {
     return isPrefix;
   }
 
-  /** The form of a key that is made of the revision, for the OpenAPI document. */
+  /** The form of a key that is generated from the revision, for the OpenAPI document. */
   @Schema(
       name = "RevisionKey",
       description =

@@ -43,7 +43,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonSerialize;
 
-/** Brings ranges back to an earlier state. */
+/** Reverts ranges to an earlier state. */
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
@@ -124,9 +124,7 @@ final class RevertController {
             WorkPools.isLarge(share, revert)));
   }
 
-  /**
-   * Reverts, and counts the writes in {@code share}, beside the {@code bodyBytes} of the request.
-   */
+  /** Reverts, and charges the writes to {@code share} in addition to {@code bodyBytes}. */
   private record RevertCommand(
       TransactionOptions options,
       ConditionalTxn work,
@@ -148,8 +146,9 @@ final class RevertController {
   }
 
   /**
-   * Narrows a request to the keys of its commit, so that the caller needs rights on those alone. A
-   * refusal names the range that was asked for, because the caller may not know those keys.
+   * Narrows a request to the keys of its commit, so that the caller needs rights on those keys
+   * only. A refusal names the requested range, because the caller may not be allowed to know the
+   * commit's keys.
    *
    * @param skipsPruned whether to leave out the keys whose history is gone at that commit
    */

@@ -160,9 +160,9 @@ public record TxnRequest(
     }
   }
 
-  /** What to compare with, and how. */
+  /** A comparison operator with the value to compare with. */
   private record Operand<T>(Comparison comparison, T value) {
-    /** Returns the one operand that is given; refuses none and more than one. */
+    /** Returns the operand that is given. Throws unless exactly one operand is given. */
     static <T> Operand<T> only(
         String field,
         @Nullable T eq,
@@ -209,7 +209,7 @@ public record TxnRequest(
           @Nullable PopJson pop,
       @Schema(description = "Delete all keys of a range.") @Nullable DeleteRangeJson deleteRange,
       @Schema(description = "Change the expiry of a key.") @Nullable TouchJson touch) {
-    /** Returns the operations of a list, which errors call {@code name}; none if it is left out. */
+    /** Converts a list of operations, which may be missing. Errors call the list {@code name}. */
     public static List<Operation> toOperations(
         String name,
         @Nullable List<@Nullable OperationJson> list,
@@ -447,7 +447,7 @@ public record TxnRequest(
     }
   }
 
-  /** Converts the objects of a list, which errors call {@code name}; none if it is left out. */
+  /** Converts a list of objects, which may be missing. Errors call the list {@code name}. */
   static <J, T> List<T> convert(
       String name, @Nullable List<@Nullable J> list, BiFunction<J, String, T> converter) {
     List<T> converted = new ArrayList<>();

@@ -92,7 +92,7 @@ public final class EtcdAccess {
       return !authentication.isNeeded() || caller.principal().allows(action, rowsOf(keys));
     }
 
-    /** An empty interval counts as its start, so that no request passes without any grant. */
+    /** Returns the rows to authorize. An empty interval requires a grant on its start key. */
     private KeyRange rowsOf(KeyInterval keys) {
       KeyRange rows = layout.rowsOf(keys);
       return rows.isEmpty() ? KeyRange.single(rows.first()) : rows;

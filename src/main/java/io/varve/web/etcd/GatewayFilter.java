@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Serves the paths of the {@link JsonGateway}. It comes before the authentication of the HTTP API,
- * since etcd's clients send their tokens in another form and expect other errors.
+ * Serves the paths of the {@link JsonGateway}. This filter runs before the authentication of the
+ * HTTP API, since etcd's clients send their tokens in another form and expect other errors.
  */
 public final class GatewayFilter implements ApiFilter {
   private static final String VERIFIED_CHAIN = "jakarta.servlet.request.X509Certificate";
@@ -83,7 +83,7 @@ public final class GatewayFilter implements ApiFilter {
           request.getRemoteAddr());
     }
 
-    /** The certificate of a browser or of a node that forwards is not that of the caller. */
+    /** Returns the caller's certificate, ignoring the certificate of a browser or a forwarder. */
     private Credentials.@Nullable Certificate certificate() {
       return !RequestOrigin.isCrossOrigin(request)
               && header(ForwardingHeaders.FORWARDED_BY) == null

@@ -114,7 +114,7 @@ public final class ServiceBackend implements Backend {
         () -> CallerScope.of(caller.id()).run(() -> limits.bulkheads().write(work::get)));
   }
 
-  /** A share that the thread of the network and that of the call both use. */
+  /** A heap share that both the network thread and the thread of the call use. */
   private static final class SharedAllocation implements Allocation {
     @GuardedBy("this")
     private final ByteBudget.Share share;

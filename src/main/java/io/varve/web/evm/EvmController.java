@@ -84,7 +84,7 @@ final class EvmController {
     send(response, parts);
   }
 
-  /** Throws NOT_FOUND unless {@code name} is that of the chain, and FORBIDDEN. */
+  /** Throws NOT_FOUND for an unknown chain, and FORBIDDEN unless the caller may read it. */
   static void requireReader(Caller caller, ChainSettings chain, String name) {
     if (!name.equals(chain.name())) {
       throw StoreErrors.of(

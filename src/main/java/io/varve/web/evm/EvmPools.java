@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 /**
  * Chooses the limit and the thread for each kind of work of JSON-RPC. Thread-safe.
  *
- * <p>A contract may run for seconds and cannot be split into steps. In a shared pool it would hold
- * up the scans and the large writes of the store. So contracts have two pools of their own, and
- * calls that only read cannot hold up transactions either. See docs/adr/0010.
+ * <p>A contract may run for seconds and cannot be split into steps. In a shared pool, a contract
+ * would hold up the scans and the large writes of the store. Contracts therefore have two pools of
+ * their own, so that read-only calls cannot hold up transactions either. See docs/adr/0010.
  */
 public final class EvmPools implements AutoCloseable {
   private final Bulkheads bulkheads;
@@ -21,7 +21,7 @@ public final class EvmPools implements AutoCloseable {
   private final WorkPool calls;
   private final WorkPool sends;
 
-  /** Creates the pools; that for calls has {@code callThreads} threads. */
+  /** Creates the pools. The pool for read-only calls has {@code callThreads} threads. */
   public EvmPools(int callThreads, WebLimits limits, Bulkheads bulkheads, WorkPools shared) {
     PoolSettings sizes = limits.pools();
     this.bulkheads = bulkheads;

@@ -16,14 +16,14 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
  * Creates a Tomcat with a second port, whose only path {@code /} is the JSON-RPC of a chain.
  *
  * <p>Spring Boot configures both connectors alike: address, TLS with its reloading, and limits. The
- * path is replaced before Tomcat maps it. So authentication, the audit log and the forwarding to a
+ * path is replaced before Tomcat maps it, so authentication, the audit log and the forwarding to a
  * leader see an ordinary request to {@code /v1/evm/{chain}}.
  */
 public final class EvmPortFactory extends TomcatServletWebServerFactory {
   private final @Nullable Integer evmPort;
   private final String chain;
 
-  /** Has no second port. Spring Boot calls this for an Actuator on a port of its own. */
+  /** Creates a factory without a second port. Spring Boot uses it for the management port. */
   public EvmPortFactory() {
     this(null, "");
   }
@@ -63,7 +63,7 @@ public final class EvmPortFactory extends TomcatServletWebServerFactory {
     }
   }
 
-  /** Leads {@code /} to a path, and responds to all other paths with 404. */
+  /** Maps {@code /} to the path of the chain, and responds to all other paths with 404. */
   private static final class RootAdapter extends CoyoteAdapter {
     private final String path;
 

@@ -3,9 +3,9 @@ package io.varve.web.evm;
 /** Tells whether this node may serve the chain. Thread-safe. */
 @FunctionalInterface
 public interface LeaderCheck {
-  /** That of a node without a cluster. */
+  /** The check for a standalone node, which is always the leader. */
   LeaderCheck STANDALONE = () -> true;
 
-  /** Returns whether this node leads, once its store has all that any client has seen. */
+  /** Returns whether this node is the leader, after it has caught up with all visible commits. */
   boolean awaitCurrentAsLeader() throws InterruptedException;
 }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /**
  * Gives one request of JSON-RPC its caller, its threads and its share of the heap.
  *
- * @param keys those of the chain
+ * @param keys the keys of the chain
  */
 record RpcHost(Caller who, KeyRange keys, EvmPools pools, ByteBudget.Share share)
     implements RpcRequestContext {

@@ -41,7 +41,7 @@ import org.springframework.web.socket.handler.AbstractWebSocketHandler;
 
 /**
  * One WebSocket with JSON-RPC. Each message is a request, and runs on a virtual thread of its own;
- * another one sends the results of subscriptions. Thread-safe.
+ * a separate thread sends the results of subscriptions. Thread-safe.
  */
 final class WebSocketConnection extends AbstractWebSocketHandler {
   /*
@@ -54,10 +54,10 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
       Thread.ofVirtual().name("varve-evm-websocket").factory();
   private static final int MAX_RUNNING_REQUESTS = 32;
 
-  /** How often the rights are checked while no commit comes. */
+  /** How often the caller's permissions are checked while no commit arrives. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** The least time between two polls, since the commits of all keys cause them. */
+  /** The minimum time between two polls, which commits to any key would otherwise trigger. */
   private static final Duration POLL_PAUSE = Duration.ofMillis(20);
 
   /** Pings keep proxies from closing a quiet connection, and find clients that are gone. */
@@ -84,7 +84,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
 
   private volatile @Nullable WebSocketSession session;
 
-  /** What all connections have in common; {@code connections} counts the open ones. */
+  /** The objects that all connections share. {@code connections} counts open connections. */
   record Shared(
       Chain chain,
       JsonRpc rpc,
@@ -235,7 +235,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
     }
   }
 
-  /** Sends results of the subscriptions, and returns whether some are left. */
+  /** Sends results of the subscriptions, and returns whether more results are waiting. */
   private boolean publish() {
     ByteBudget.Share share = shared.budget().open(callerId);
     try {
@@ -252,7 +252,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
         caller, KeyRange.prefix(shared.chain().settings().prefix()), shared.pools(), share);
   }
 
-  /** Closes the connection unless the caller has the same rights, and this node still leads. */
+  /** Closes the connection if the caller's rights have changed or this node is not the leader. */
   private boolean mayServe() throws InterruptedException {
     if (!identity.hasSameRights()) {
       close(
@@ -277,7 +277,7 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
     void run() throws InterruptedException;
   }
 
-  /** A task that fails closes the connection, so that its client does not wait in vain. */
+  /** Starts a task. If it fails, the connection is closed, so the client does not wait forever. */
   private void start(Task task, Runnable afterwards) {
     Runnable guarded =
         () -> {

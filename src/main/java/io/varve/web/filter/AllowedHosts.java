@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  *     all
  */
 public record AllowedHosts(BuiltIn builtIn, List<String> names) {
-  /** An IP address, a name without a dot, or one in a domain that the public DNS does not have. */
+  /** Matches an IP address, a name without a dot, or a name in a domain outside public DNS. */
   private static final Pattern PRIVATE_HOST =
       Pattern.compile("\\[[0-9a-f:.]+]|[0-9.]+|[^.]+|.+\\.(?:localhost|local|internal|svc)");
 
@@ -21,9 +21,9 @@ public record AllowedHosts(BuiltIn builtIn, List<String> names) {
 
   /** The names that need no setting. */
   public enum BuiltIn {
-    /** Those of this machine. */
+    /** The names of this machine. */
     LOOPBACK,
-    /** Those of this machine, and those of a private network. */
+    /** The names of this machine, and the names in a private network. */
     PRIVATE,
     /** All names, since requests need credentials. */
     ALL

@@ -16,11 +16,12 @@ import org.springframework.http.MediaType;
 /**
  * Charges a caller for the bytes of a body and its response while they pass.
  *
- * <p>Bodies and responses of bounded size pass at full speed, so they hold no memory for longer,
- * and later requests pay for them. Streams have no bound, so they are slowed down instead.
+ * <p>Bodies and responses of bounded size pass at full speed, so that they release their memory
+ * quickly, and their bytes count against later requests. Streams have no size limit, so they are
+ * slowed down instead.
  */
 final class BandwidthThrottle {
-  /** The most that a stream passes between two pauses. */
+  /** The maximum number of bytes that a stream passes between two pauses. */
   private static final int STEP_BYTES = 8192;
 
   private final CallerTokenBuckets rate;

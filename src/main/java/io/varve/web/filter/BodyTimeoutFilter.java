@@ -18,7 +18,7 @@ import java.util.Set;
  * that sends a byte from time to time could keep its request open without end.
  */
 final class BodyTimeoutFilter implements ApiFilter {
-  /** A bulk load and an upload of a backup have no deadline; they hold little of their bodies. */
+  /** Bulk loads and backup uploads, which have no deadline because they buffer little data. */
   private static final Set<String> STREAMED_PATHS = Set.of("/v1/bulk", "/v1/admin/restore");
 
   private final Duration timeout;
@@ -36,14 +36,12 @@ final class BodyTimeoutFilter implements ApiFilter {
     chain.proceed(response);
   }
 
-  /** Whether there may be a body. The length is -1 both for a chunked body and for none. */
+  /** Whether there may be a body. The length is -1 for a chunked body and for no body. */
   private static boolean hasBody(HttpServletRequest request) {
     return request.getContentLengthLong() != 0;
   }
 
-  /**
-   * Compares the path as it was sent. A call whose path is encoded differently has the deadline.
-   */
+  /** Whether the raw path is exempt from the deadline. A differently encoded path is not. */
   private static boolean isStreamed(HttpServletRequest request) {
     String uri = request.getRequestURI();
     String context = request.getServletContext().getContextPath();
@@ -54,7 +52,7 @@ final class BodyTimeoutFilter implements ApiFilter {
   private final class TimedStream extends ArrayInputStream {
     private final InputStream body;
 
-    /** When the body was first read. A client may wait until then before it sends. */
+    /** When the body was first read. A client may delay sending the body until that moment. */
     private long startedNanos;
 
     private boolean isStarted;

@@ -12,7 +12,7 @@ import java.io.IOException;
 
 /**
  * Runs a call in the {@link CallerScope} of its caller. A read then ends at its next step once the
- * caller has lost a right. A write does not, because its commit may have begun.
+ * caller has lost a right. A write continues, because its commit may have begun.
  */
 final class CallerScopeFilter implements ApiFilter {
   @Override

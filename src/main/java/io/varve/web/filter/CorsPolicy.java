@@ -37,7 +37,7 @@ final class CorsPolicy {
 
   private final @Nullable LocalPagesPath localPages;
 
-  /** Allows these origins, and the pages of the local machine on one path unless that is null. */
+  /** Allows these origins. If {@code localPages} is set, also allows local pages on its path. */
   CorsPolicy(List<String> origins, @Nullable LocalPagesPath localPages) {
     this.origins = List.copyOf(origins);
     this.localPages = localPages;

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
-/** Refuses cross-site requests: those that a page of another site has made a browser send. */
+/** Refuses cross-site requests, which a browser sends on behalf of a page of another site. */
 final class CrossSiteFilter implements ApiFilter {
   /*
    * The browser of a user has the same network access as the user: on their machine, behind their

@@ -21,7 +21,7 @@ final class DrainFilter implements ApiFilter, ApplicationListener<ContextClosedE
   private static final String API_PREFIX = "/v1/";
   private static final String OPEN_TRANSACTION_PREFIX = "/v1/transactions/";
 
-  /** The commit of an open transaction may need a new client id. */
+  /** This path stays open, because the commit of an open transaction may need a new client id. */
   private static final String CLIENTS = "/v1/clients";
 
   private final ProblemWriter problems;

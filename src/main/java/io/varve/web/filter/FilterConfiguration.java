@@ -44,7 +44,7 @@ final class FilterConfiguration {
   /** The name of a bean that exists if the etcd API is on. */
   private static final String ETCD_GATEWAY_FILTER = "etcdGatewayFilter";
 
-  /** The way of a request, from the first filter to the last. Spring MVC comes after them. */
+  /** Lists the filters of a request in their order. Spring MVC runs after the last filter. */
   @Bean
   FilterRegistrationBean<ApiFilterChain> apiFilterChain(
       ApplicationContext beans, FilterSettings settings) {
@@ -81,7 +81,7 @@ final class FilterConfiguration {
     return registration;
   }
 
-  /** The way of each call in a shared request. The request itself ends at the filter returned. */
+  /** Returns the filter that ends a shared request, and runs each call through its own filters. */
   private static ApiFilter sharedRequests(ApplicationContext beans) {
     List<ApiFilter> filters = new ArrayList<>();
     filters.add(SharedRequestFilter::identifyCaller);

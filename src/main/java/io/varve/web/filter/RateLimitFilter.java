@@ -18,16 +18,15 @@ import org.springframework.stereotype.Component;
 
 /**
  * Limits each caller of the API to the {@link CallerRateLimits}. A refusal has no effect on the
- * store. {@link Upkeep} has an allowance of its own beyond those limits.
+ * store. {@link Upkeep} requests, such as lock renewals, have an extra allowance beyond those
+ * limits.
  */
 @Component
 public final class RateLimitFilter implements ApiFilter {
-  /**
-   * Renews about 3,000 locks of a caller with the default lease, and still stops a runaway loop.
-   */
+  /** Enough to renew about 3,000 locks with the default lease, but not for a runaway loop. */
   private static final long UPKEEP_PER_SECOND = 1000;
 
-  /** A transaction up to this size is read although its caller is over a limit. */
+  /** A transaction up to this size is read even over a rate limit, as it may be a renewal. */
   private static final long MAX_UPKEEP_BYTES = 32 << 10;
 
   private final CallerTokenBuckets upkeep;
@@ -67,7 +66,7 @@ public final class RateLimitFilter implements ApiFilter {
     }
   }
 
-  /** Only the body tells whether a transaction is upkeep, so its controller decides. */
+  /** Admits a request. For a transaction, the controller decides whether its body is upkeep. */
   private void admit(String caller, ApiRequest request) {
     Excess excess = take(caller);
     if (excess == null) {
@@ -85,7 +84,7 @@ public final class RateLimitFilter implements ApiFilter {
   /**
    * Counts a request of the caller with this id. Throws {@code TOO_MANY_REQUESTS}.
    *
-   * @param isUpkeep is asked only if the caller is over a limit
+   * @param isUpkeep is evaluated only if the caller is over a limit
    */
   public void admit(String caller, BooleanSupplier isUpkeep) {
     Excess excess = take(caller);
@@ -94,7 +93,7 @@ public final class RateLimitFilter implements ApiFilter {
     }
   }
 
-  /** Counts bytes that have not passed this filter. Beyond the rate, later requests are refused. */
+  /** Counts bytes that bypass this filter. Above the rate, later requests are refused. */
   public void countBytes(String caller, long count) {
     if (bytes != null) {
       var _ = bytes.take(caller, count);
@@ -104,7 +103,7 @@ public final class RateLimitFilter implements ApiFilter {
   /** The limit that a caller is over, and for how long. */
   private record Excess(CallerTokenBuckets rate, String unit, long waitNanos) {}
 
-  /** Counts a request and returns null, unless the caller is over a limit. */
+  /** Counts a request and returns null, or returns the limit that the caller has exceeded. */
   private @Nullable Excess take(String caller) {
     Excess excess = take(bytes, caller, 0, "bytes");
     return excess != null ? excess : take(requests, caller, 1, "requests");

@@ -21,8 +21,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Counts and times requests, under the names of Spring's own observation of them but without its
- * cost: one meter is looked up and nothing else is allocated for a request.
+ * Counts and times requests, with the same meter names as Spring's observation but at less cost.
+ * For each request, it looks up one meter and allocates nothing else.
  */
 @Component
 final class RequestMeters implements ApiFilter {
@@ -64,8 +64,8 @@ final class RequestMeters implements ApiFilter {
   }
 
   /**
-   * Returns the tags of a request. Unknown methods and paths share one value: clients could send
-   * any number of them.
+   * Returns the tags of a request. Unknown methods and paths share one value, because clients could
+   * send any number of them.
    */
   private static MeterKey meterKey(HttpServletRequest request, int status) {
     String method = request.getMethod();

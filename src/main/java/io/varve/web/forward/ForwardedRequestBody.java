@@ -9,12 +9,13 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * The body of a request that a thread of the HTTP client reads, to send it to another node. That
  * thread may still wait for the client when the request ends, and the server then uses the same
- * objects for another request. So closing waits for the thread, and keeps it out from then on.
+ * objects for another request. Closing the body therefore waits for that thread, and blocks its
+ * further reads.
  */
 final class ForwardedRequestBody extends ArrayInputStream {
   private final InputStream body;
 
-  /** Fair, so that a thread that reads on and on does not hold up {@link #close}. */
+  /** A fair lock, so that a thread that keeps reading does not delay {@link #close}. */
   private final ReentrantLock reading = new ReentrantLock(true);
 
   @GuardedBy("reading")
@@ -41,7 +42,7 @@ final class ForwardedRequestBody extends ArrayInputStream {
     }
   }
 
-  /** How long the other node has taken no bytes; 0 while the client is waited for. */
+  /** Returns how long the other node has read no bytes; 0 while waiting for the client. */
   long idleNanos() {
     return reading.isLocked() ? 0 : System.nanoTime() - lastReadNanos;
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * arrives.
  */
 final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, AutoCloseable {
-  /** Marks the end. No list from the connection is empty here. */
+  /** Marks the end of the body. The lists that the connection delivers here are never empty. */
   private static final List<ByteBuffer> END = List.of();
 
   private final BlockingQueue<List<ByteBuffer>> received = new LinkedBlockingQueue<>();
@@ -71,10 +71,10 @@ final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, Auto
   }
 
   /**
-   * Copies the body. Fails if the other node does, or if it is silent: for {@code timeout}, or
-   * while the rest is not wanted.
+   * Copies the body. Fails if the other node fails, if that node is silent for {@code timeout}, or
+   * if it is silent while {@code isWanted} is false.
    *
-   * @param isWanted whether the other node may still lead, and the client still waits
+   * @param isWanted whether the other node may still be the leader, and the client still waits
    */
   void copyTo(OutputStream target, BooleanSupplier isWanted, Duration timeout) throws IOException {
     WritableByteChannel channel = Channels.newChannel(target);
@@ -90,7 +90,7 @@ final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, Auto
     }
   }
 
-  /** Returns the next buffers; none at the end. A node that has lost its power never says so. */
+  /** Returns the next buffers, or none at the end. Times out, as a dead node sends no error. */
   private List<ByteBuffer> take(BooleanSupplier isWanted, Duration timeout) throws IOException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     List<ByteBuffer> next = null;
@@ -115,7 +115,7 @@ final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, Auto
     return next;
   }
 
-  /** Cancels what has not arrived yet. */
+  /** Cancels the part of the response that has not arrived yet. */
   @Override
   public void close() {
     Flow.Subscription source = connection;

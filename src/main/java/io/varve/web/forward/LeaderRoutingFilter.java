@@ -24,39 +24,40 @@ import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes each request to a node that can serve it. Any response may imply that it is current, also
- * a failed comparison or a replayed response. So every request of the API waits until the store
- * here is current, unless it is about this node or asks for less. Followers then serve reads of
- * keys and watches; all else goes to the leader.
+ * Routes each request to a node that can serve it. Any response may imply that it reflects the
+ * current state, even a failed comparison or a replayed response. Every API request therefore waits
+ * until this node's store is current, unless the request concerns only this node or accepts an
+ * older state. Followers then serve reads of keys and watches, and all other requests go to the
+ * leader.
  */
 public final class LeaderRoutingFilter implements ApiFilter {
-  /** Calls about this node, or that work on its own files. Any node runs a comparison. */
+  /** Calls that concern this node or its own files, and comparisons, which any node can run. */
   private static final Pattern LOCAL_PATHS =
       Pattern.compile(
           "/v1/(?:status|limits|caller|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|erasures|flush|(?:backups/)?restore))");
 
-  /** Reads that need nothing but the versions of keys, which all nodes have alike. */
+  /** Reads that need only the versions of keys, which are the same on all nodes. */
   private static final Pattern FOLLOWER_READ_PATHS =
       Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count|diff|timeline)");
 
-  /** The header that tells how old the state may be that was read. */
+  /** The header with the maximum age of the state that was read. */
   static final String LAG = "Varve-Lag";
 
   private static final String WATCH = "/v1/watch";
   private static final String CHAINS = "/v1/evm/";
 
-  /** Each node sends its own files, which spares the leader and the network between the nodes. */
+  /** Each node serves backups from its own files, which spares the leader and the network. */
   private static final String BACKUP = "/v1/admin/backup";
 
   private static final Pattern REVISION = Pattern.compile("[0-9]{1,16}");
 
-  /** How long to wait for a revision; then the leader is asked. */
+  /** How long to wait for a revision before the request is forwarded to the leader. */
   private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(1);
 
-  /** How long to wait for a leader: longer than it takes to elect one. */
+  /** How long to wait for a leader. This is longer than an election takes. */
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
-  /** How long to wait if this node has failed: it is back at once, or not before its disk is. */
+  /** A short wait for a failed node, which recovers either at once or only with its disk. */
   private static final Duration OUT_OF_SERVICE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final long POLL_INTERVAL_MS = 20;
@@ -88,7 +89,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
     }
   }
 
-  /** Returns true if this node is to serve the request, or false once another one has. */
+  /** Returns true if this node must serve the request, or false if another node has served it. */
   private boolean route(ApiRequest request, HttpServletResponse response)
       throws IOException, InterruptedException {
     long startedNanos = System.nanoTime();
@@ -114,7 +115,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
       if (node.isLeaderOlder()) {
         return forwardIfNeeded(request, response, false, startedNanos);
       }
-      awaitCurrent(startedNanos); // a forwarded watch could fall silent without a word
+      awaitCurrent(startedNanos); // a forwarded watch could stop without an error
       return true;
     }
     if (LOCAL_PATHS.matcher(path).matches() || (isRead && allowsLocalRead(request, response))) {
@@ -128,7 +129,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
         request, response, isRead && FOLLOWER_READ_PATHS.matcher(path).matches(), startedNanos);
   }
 
-  /** A WebSocket cannot be forwarded. */
+  /** Requires this node to be the leader, because a WebSocket cannot be forwarded. */
   private void requireLeader(long startedNanos) throws InterruptedException {
     while (!node.awaitCurrentAsLeader()) {
       Member leader = node.leader();
@@ -188,8 +189,8 @@ public final class LeaderRoutingFilter implements ApiFilter {
   }
 
   /**
-   * Sends a request to the leader, unless this node can serve it. Returns true in that case, or
-   * false once the response is sent.
+   * Forwards a request to the leader if necessary. Returns true if this node can serve the request
+   * itself, or false after the leader's response has been sent.
    */
   private boolean forwardIfNeeded(
       ApiRequest request, HttpServletResponse response, boolean isFollowerRead, long startedNanos)
@@ -201,7 +202,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
       }
       if (request.getHeader(ForwardingHeaders.FORWARDED_BY) != null) {
         response.setHeader(
-            ForwardingHeaders.NOT_LEADING, "true"); // the other one knows better by now
+            ForwardingHeaders.NOT_LEADING, "true"); // the other node has newer information
         throw unavailable();
       }
       Member leader = node.leader();
@@ -221,8 +222,8 @@ public final class LeaderRoutingFilter implements ApiFilter {
   }
 
   /**
-   * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if there is no time for one, or
-   * this node forms the cluster, which takes as long as the copies of its store do.
+   * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if no time is left, or if this
+   * node is forming the cluster, which takes as long as copying its store to the other nodes.
    */
   private void pause(long startedNanos) throws InterruptedException {
     Duration timeout = node.state().isOutOfService() ? OUT_OF_SERVICE_TIMEOUT : LEADER_TIMEOUT;

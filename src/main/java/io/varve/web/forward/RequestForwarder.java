@@ -45,10 +45,10 @@ final class RequestForwarder {
   private static final BodySizeLimit REPLAYABLE_BODY =
       new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", 64 << 10);
 
-  /** Hop-by-hop headers, and those that are set anew for the next connection. */
+  /** Hop-by-hop headers, and the headers that are set again for the next connection. */
   private static final Set<String> HOP_BY_HOP_HEADERS =
       Set.of(
-          "origin", // judged here already; the other node has another name
+          "origin", // checked here already; the other node has another name
           "sec-fetch-site", // without its origin, an allowed site would count as foreign
           "varve-forwarded-certificate", // only this node may name it
           "connection",
@@ -67,13 +67,10 @@ final class RequestForwarder {
   /** How long a request may go without progress; a client learns of a failure within 10 s. */
   static final Duration TIMEOUT = Duration.ofSeconds(9);
 
-  /**
-   * The same for calls whose work grows with the store: they scan, load or copy it. And for
-   * watches.
-   */
+  /** The timeout for watches, and for calls that scan, load or copy the whole store. */
   private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
 
-  /** A large body gets more time: the leader has to replicate it. */
+  /** The rate at which a large body extends the timeout, as the leader must replicate it. */
   private static final long BYTES_PER_SECOND = 2 << 20;
 
   private static final Pattern LONG_CALLS =
@@ -135,7 +132,7 @@ final class RequestForwarder {
     private final ApiRequest request;
     private final BodyPublisher body;
 
-    /** The body if it is read while it is sent, or null. */
+    /** The body if it is streamed rather than buffered, otherwise null. */
     private final @Nullable ForwardedRequestBody streamedBody;
 
     /** Whether the body can be sent again. */
@@ -143,7 +140,7 @@ final class RequestForwarder {
 
     private final long timeoutNanos;
 
-    /** When the request arrived, not counting the time that its client took for a short body. */
+    /** When the request arrived, excluding the time that its client took to send a short body. */
     private final long startedNanos;
 
     private ForwardedRequest(ApiRequest request, long arrivedNanos) throws IOException {
@@ -177,7 +174,7 @@ final class RequestForwarder {
       this.startedNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
     }
 
-    /** Whether the deadline has passed. It moves on while a long body is sent. */
+    /** Whether the deadline has passed. The deadline is extended while a long body is sent. */
     private boolean isOverdue() {
       long idleNanos = System.nanoTime() - startedNanos;
       return (streamedBody == null ? idleNanos : Math.min(idleNanos, streamedBody.idleNanos()))
@@ -185,11 +182,12 @@ final class RequestForwarder {
     }
 
     /**
-     * Sends the request, and the response back. False if the other node has changed nothing, since
-     * it cannot be reached, does not lead, or has not responded to a read: the request may be sent
-     * again.
+     * Sends the request to another node, and relays the response. Returns false if the request can
+     * safely be sent again because that node was unreachable, was not the leader, or did not
+     * respond to a read.
      *
-     * @param isLeader whether the node may still lead; if not, its response is no longer waited for
+     * @param isLeader whether that node may still be the leader; if not, the wait for its response
+     *     ends
      */
     boolean sendTo(Member node, HttpServletResponse response, BooleanSupplier isLeader)
         throws IOException {
@@ -258,7 +256,7 @@ final class RequestForwarder {
     return true;
   }
 
-  /** A node that has lost its power never says so. */
+  /** Waits while {@code keepWaiting} holds, because a node that loses power sends no error. */
   private static <T> T await(CompletableFuture<T> response, BooleanSupplier keepWaiting)
       throws IOException, InterruptedException {
     while (true) {
@@ -309,7 +307,7 @@ final class RequestForwarder {
     return copy.build();
   }
 
-  /** The HTTP client sends {@code ?} for other bytes than ASCII, which would be another request. */
+  /** Refuses non-ASCII bytes, which the HTTP client would silently replace with {@code ?}. */
   private static void requireAscii(String header, String value) {
     if (value.chars().anyMatch(c -> c > '~')
         && (EndpointInputSpec.needsDeclaration(header)

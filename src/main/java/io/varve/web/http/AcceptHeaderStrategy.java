@@ -14,8 +14,8 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
  * Reads the Accept header and ignores its charset parameters. JSON has only one charset (RFC 8259,
- * section 8.1). With another one, the framework would refuse to write the response, but only after
- * the work is done.
+ * section 8.1). With another charset, the framework would refuse to write the response, but only
+ * after the work is done.
  */
 @Component
 final class AcceptHeaderStrategy implements WebMvcConfigurer, ContentNegotiationStrategy {

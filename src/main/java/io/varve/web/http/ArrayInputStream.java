@@ -3,7 +3,7 @@ package io.varve.web.http;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A stream that defines only the read of an array, so no read of a single byte passes it by. */
+/** A stream whose single-byte read calls the array read, so no read bypasses a subclass. */
 public abstract class ArrayInputStream extends InputStream {
   @Override
   public abstract int read(byte[] target, int offset, int length) throws IOException;

@@ -26,7 +26,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
    * A tag of the header.
    *
    * @param weak whether it is marked as weak
-   * @param opaque what stands between the quotes
+   * @param opaque the text between the quotes
    */
   record Tag(boolean weak, String opaque) {}
 
@@ -39,7 +39,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
     return of(storeId, revision, Representation.RAW);
   }
 
-  /** The tag of a form of an entry. */
+  /** Returns the tag of one representation of an entry. */
   public static String of(StoreId storeId, Revision revision, Representation form) {
     return '"' + opaque(storeId, revision) + form.tagSuffix() + '"';
   }
@@ -83,19 +83,19 @@ public record EntityTags(boolean any, List<Tag> tags) {
     return tags.stream().anyMatch(tag -> !tag.weak() && withoutCodingSuffix(tag).equals(opaque));
   }
 
-  /** For If-Match: whether one of the tags names a form of this entry, and is not weak. */
+  /** For If-Match: whether a strong tag names any representation of this entry. */
   public boolean matchStrongly(StoreId storeId, @Nullable Revision current) {
     return current != null
         && (any || tags.stream().anyMatch(tag -> !tag.weak() && matches(tag, storeId, current)));
   }
 
-  /** For If-None-Match of a write: whether one of the tags names a form of it, weak or not. */
+  /** For If-None-Match of a write: whether any tag names any representation of this entry. */
   public boolean matchWeakly(StoreId storeId, @Nullable Revision current) {
     return current != null
         && (any || tags.stream().anyMatch(tag -> matches(tag, storeId, current)));
   }
 
-  /** For If-None-Match of a read: whether one of the tags names this form of it, weak or not. */
+  /** For If-None-Match of a read: whether any tag names this representation of this entry. */
   public boolean matchWeakly(StoreId storeId, Revision current, Representation form) {
     return any || tags.stream().anyMatch(tag -> matches(tag, storeId, current, form));
   }

@@ -56,7 +56,7 @@ public final class ExpiryParser {
     return clock.millis() + ttl.toMillis();
   }
 
-  /** Accepts a time in the past: what is loaded from elsewhere may have expired on the way. */
+  /** Parses an expiry. A past time is accepted, because imported keys may expire in transit. */
   private static long at(String field, String text, InstantSource clock) {
     Instant time = FieldValidation.time(field, text);
     Instant latest = clock.instant().plus(FieldValidation.MAX_DURATION);

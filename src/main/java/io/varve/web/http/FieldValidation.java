@@ -16,14 +16,14 @@ public final class FieldValidation {
   /** The prefix of the store's own labels. */
   private static final String RESERVED = "varve.";
 
-  /** The longest duration. Its nanoseconds, and its sum with a clock, are far from overflow. */
+  /** The longest duration, which does not overflow in nanoseconds or when added to a clock. */
   public static final Duration MAX_DURATION = Duration.ofDays(100 * 365);
 
   private static final Instant YEAR_10000 = Instant.parse("+10000-01-01T00:00:00Z");
 
   private FieldValidation() {}
 
-  /** Returns the label, which may be null. Refuses one that is too long or reserved. */
+  /** Returns the label, which may be null. Refuses a label that is too long or reserved. */
   public static @Nullable String label(@Nullable String label) {
     if (label != null && label.length() > MAX_LABEL_LENGTH) {
       throw StoreErrors.malformed(

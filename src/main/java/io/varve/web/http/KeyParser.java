@@ -17,7 +17,7 @@ public final class KeyParser {
    * the same with and without a proxy that decodes it (ADR 11). So the rules are for the decoded key.
    */
 
-  /** Ends the names of the resources whose keys are in base64url. */
+  /** The suffix of the resources whose keys are in base64url. */
   private static final String BASE64_SUFFIX = "-b64";
 
   /** Slashes before the key in "/v1/kv/". */
@@ -38,12 +38,12 @@ public final class KeyParser {
     return fromPath(RawRequestPath.of(request), SLASHES_BEFORE_KEY_IN_TRANSACTION);
   }
 
-  /** The key in {@code /v1/kv/{key}}, {@code /v1/entries/{key}}, or those in base64url. */
+  /** Returns the key in {@code /v1/kv/{key}}, {@code /v1/entries/{key}} or their b64 forms. */
   public static Key fromPath(String path) {
     return fromPath(path, SLASHES_BEFORE_KEY);
   }
 
-  /** The key in {@code /v1/transactions/{id}/kv/{key}} or the same with {@code kv-b64}. */
+  /** Returns the key in {@code /v1/transactions/{id}/kv/{key}} or its {@code kv-b64} form. */
   public static Key fromTransactionPath(String path) {
     return fromPath(path, SLASHES_BEFORE_KEY_IN_TRANSACTION);
   }

@@ -19,8 +19,8 @@ public final class MessageHeader {
   private MessageHeader() {}
 
   /**
-   * Returns the message of a request, or null if it has none or an empty one. Throws {@code
-   * MALFORMED_REQUEST} for one that is malformed or too long.
+   * Returns the message of a request, or null if the message is missing or empty. Throws {@code
+   * MALFORMED_REQUEST} if the message is malformed or too long.
    */
   public static @Nullable String of(HttpServletRequest request) {
     String sent = request.getHeader(NAME);

@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The query of a request, read strictly: a parameter that is unknown, given twice or broken is
- * refused, since a mistyped {@code revision} must not read the present.
+ * refused, because a request with a mistyped {@code revision} must not silently read the newest
+ * state.
  */
 public final class QueryParameters {
-  /** Which state of a cluster a read wants to see: the latest, or that of the node it asks. */
+  /** The parameter that selects the cluster's latest state or the local state of one node. */
   public static final String CONSISTENCY = "consistency";
 
   public static final String LOCAL = "local";
 
-  /** A revision that a read must see at least, on whichever node. */
+  /** The parameter with the minimum revision that a read must see, on any node. */
   public static final String AT_LEAST = "atLeast";
 
   public static final String REVISION = "revision";
@@ -57,7 +58,7 @@ public final class QueryParameters {
     return parameters;
   }
 
-  /** Checks the parameters that a handler reads late, only beside others, or not at all. */
+  /** Validates the parameters that a handler reads late, only in some cases, or not at all. */
   private void checkModifiers() {
     if (!values.getOrDefault(ENCODING, BASE64URL).equals(BASE64URL)) {
       throw StoreErrors.malformed(ENCODING, "The only encoding is base64url.");
@@ -71,7 +72,7 @@ public final class QueryParameters {
     var _ = flag("whole");
   }
 
-  /** Throws {@code REVISION_IN_FUTURE} if a read has seen less than {@code atLeast} demands. */
+  /** Throws {@code REVISION_IN_FUTURE} if the read revision is below {@code atLeast}. */
   public void requireAtLeast(Revision read) {
     if (has(AT_LEAST) && read.value() < revision(AT_LEAST).value()) {
       throw has(REVISION) || has("at") || has("pageToken")
@@ -197,7 +198,7 @@ public final class QueryParameters {
     return new ReadPoint.AtRevision(revision(name, text));
   }
 
-  /** Throws {@code MALFORMED_REQUEST} if both parameters are times, and the first is the later. */
+  /** Throws {@code MALFORMED_REQUEST} if both are times and {@code from} is after {@code to}. */
   public void requireTimesInOrder(String from, String to) {
     if (revisionOrTime(from) instanceof ReadPoint.AtTime(Instant start)
         && revisionOrTime(to) instanceof ReadPoint.AtTime(Instant end)

@@ -48,7 +48,7 @@ public final class RawRequestPath {
     }
   }
 
-  /** Returns the path as it was sent, without that of the application. */
+  /** Returns the path as it was sent, without the context path of the application. */
   public static String of(HttpServletRequest request) {
     return request.getRequestURI().substring(request.getContextPath().length());
   }

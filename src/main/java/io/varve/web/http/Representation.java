@@ -10,7 +10,7 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
-/** The representations of an entry. Each has a strong tag of its own. */
+/** The representations of an entry. Each representation has its own strong ETag. */
 public enum Representation {
   /** The stored bytes with the stored content type. */
   RAW(""),
@@ -31,7 +31,7 @@ public enum Representation {
     this.tagSuffix = tagSuffix;
   }
 
-  /** The end of this form's tags, after store and revision. */
+  /** Returns the suffix of this representation's tags, which follows store id and revision. */
   String tagSuffix() {
     return tagSuffix;
   }
@@ -40,7 +40,7 @@ public enum Representation {
    * The content negotiation of a request: the representation that it names, and what it accepts.
    */
   public record Negotiation(@Nullable Representation named, List<MediaType> accepted) {
-    /** The form for a value of the content type {@code stored}, which is null where unknown. */
+    /** Chooses the representation for a value of content type {@code stored}, which may be null. */
     public Representation choose(@Nullable String stored) {
       if (named != null) {
         return named;
@@ -65,7 +65,7 @@ public enum Representation {
           .isPresent();
     }
 
-    /** The content type of an {@link #ENTRY}: its own only where that is asked for by name. */
+    /** Returns {@link #ENTRY_TYPE} if the client prefers it by name, and otherwise plain JSON. */
     public String entryType() {
       double named = qualityByName(ENTRY_MEDIA_TYPE);
       return named > 0 && named >= qualityByName(MediaType.APPLICATION_JSON)
@@ -73,7 +73,7 @@ public enum Representation {
           : MediaType.APPLICATION_JSON_VALUE;
     }
 
-    /** The quality that the most specific range which includes {@code type} gives it, or 0. */
+    /** Returns the quality of the most specific media range that includes {@code type}, or 0. */
     private double quality(MediaType type) {
       return accepted.stream()
           .filter(range -> includes(range, type))
@@ -134,7 +134,7 @@ public enum Representation {
     return new Negotiation(named, accepted(request));
   }
 
-  /** Asks for this form, whatever Accept says of others. Throws MALFORMED_REQUEST. */
+  /** Selects this representation regardless of Accept. Throws MALFORMED_REQUEST. */
   public Negotiation negotiate(HttpServletRequest request) {
     return new Negotiation(this, accepted(request));
   }

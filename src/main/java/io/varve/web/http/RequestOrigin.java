@@ -21,7 +21,7 @@ public final class RequestOrigin {
     return origin != null && !matchesHost(origin, request.getHeader(HttpHeaders.HOST));
   }
 
-  /** The origin "null", which a sandboxed page has, matches no host. */
+  /** Whether an origin matches the host. The origin "null" of a sandboxed page never matches. */
   private static boolean matchesHost(String origin, @Nullable String host) {
     try {
       String authority = new URI(origin).getRawAuthority();

@@ -7,7 +7,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Adds the store id and the revisions to every response. A controller that reads or commits a
- * revision other than the newest one sets it before it responds.
+ * revision other than the newest revision sets the header itself before it responds.
  */
 @Component
 public final class RevisionHeaders {

@@ -12,8 +12,8 @@ import org.springframework.security.web.header.writers.StaticHeadersWriter;
 import org.springframework.stereotype.Component;
 
 /**
- * Adds security headers to every response: browsers must not run it, frame it, cache it, or guess
- * its type. Headers that are already set stay.
+ * Adds security headers to every response, so that browsers do not run it, frame it, cache it, or
+ * guess its type. Headers that are already set are kept.
  */
 @Component
 public final class SecurityHeaders {
@@ -52,7 +52,7 @@ public final class SecurityHeaders {
               new Header(HttpHeaders.CACHE_CONTROL, "no-store"),
               new Header(CONTENT_SECURITY_POLICY, DENY_ALL_POLICY)));
 
-  /** HSTS, over TLS only. It excludes subdomains, since they are not ours. */
+  /** Writes HSTS, over TLS only. Subdomains are excluded, because Varve does not own them. */
   private final HeaderWriter hsts = new HstsHeaderWriter(Duration.ofDays(365).toSeconds(), false);
 
   /** Writes the headers for the path of a request, before a controller may override them. */

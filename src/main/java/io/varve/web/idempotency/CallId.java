@@ -67,7 +67,8 @@ public record CallId(ClientId client, int slot, long sequence) {
    * Throws {@code CLIENT_EXPIRED} unless a missing record proves that this call has not run.
    *
    * @param nowMs the time of the idempotency records, read after the record was looked up
-   * @param maxTtl the longest life of an id; an id that lasts longer was not issued at a right time
+   * @param maxTtl the longest life of an id; an id that lasts longer was issued while the clock was
+   *     wrong
    */
   public void requireUnexpired(long nowMs, Duration maxTtl) {
     if (client.expiresAtMs() <= nowMs

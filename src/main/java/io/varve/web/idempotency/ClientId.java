@@ -5,8 +5,8 @@ import java.util.HexFormat;
 
 /**
  * The id under which a client numbers its calls. It names the store that issued it and the time at
- * which it expires, so the server stores nothing for it. It grants nothing either: each caller has
- * its own records under an id.
+ * which it expires, so the server stores nothing for the id. An id grants no access, because each
+ * caller has separate records under the same id.
  *
  * @param expiresAtMs when calls with this id stop being run, in milliseconds since 1970
  * @param nonce random bits that tell clients apart

@@ -20,7 +20,7 @@ public final class IdempotencyKey {
 
   private static final Pattern KEY = Pattern.compile("[\\x21-\\x7E]{1," + MAX_LENGTH + "}");
 
-  /** The scope of keys; the id of the caller follows, which is empty without authentication. */
+  /** The prefix of the scope of keys. The caller's id follows; it is empty if anonymous. */
   private static final String SCOPE = "request/";
 
   private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");

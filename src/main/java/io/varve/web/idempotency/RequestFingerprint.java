@@ -18,7 +18,7 @@ import java.util.Objects;
  * A fingerprint that tells apart two requests under one idempotency key. It is the SHA-256 of the
  * method, the target, the conditional headers, {@code Varve-Expires} and {@code Varve-Message} if
  * they are given, and the SHA-256 of the body. For a request whose {@code Content-Type} is stored,
- * it is the SHA-256 of the type and of that.
+ * the fingerprint is the SHA-256 of the type and of the hash just described.
  *
  * @param bytes the fingerprint, {@link #BYTES} long
  * @param untyped the fingerprint without the type, which earlier versions stored with responses
@@ -76,7 +76,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     return new RequestFingerprint(digest.digest(untyped), untyped);
   }
 
-  /** Returns what tells apart the calls of a slot: the sequence number, followed by zeros. */
+  /** Returns the fingerprint of a call in a slot: its sequence number, followed by zeros. */
   public static RequestFingerprint of(CallId call) {
     byte[] bytes = ByteBuffer.allocate(BYTES).putLong(call.sequence()).array();
     return new RequestFingerprint(bytes, bytes);
@@ -96,8 +96,8 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
   }
 
   /**
-   * Returns the path with decoded slashes: a proxy may decode those of one attempt and not of the
-   * next.
+   * Returns the path with decoded slashes, because a proxy may decode them in one attempt and not
+   * in the next attempt.
    */
   private static String path(ApiRequest request) {
     return request.getRequestURI().replace("%2F", "/").replace("%2f", "/");

@@ -11,7 +11,7 @@ import java.io.InputStream;
 
 /**
  * A bound on the bytes of a body, checked against the Content-Length and again while it is read, so
- * that a body over it is never held as a whole.
+ * that an oversized body is never held in memory.
  *
  * @param code the error for a body over the limit
  * @param subject how messages name the body

@@ -63,7 +63,7 @@ public record EndpointInputSpec(
 
   private static final int MAX_EMPTY_BODY_BYTES = 64;
 
-  /** Reads the declarations of a handler, and of those that serve other media types of its call. */
+  /** Reads the declarations of a handler, and of the handlers for its call's other media types. */
   public static EndpointInputSpec of(Method handler) {
     Set<String> parameters = new HashSet<>();
     Set<String> headers = new HashSet<>();
@@ -161,7 +161,7 @@ public record EndpointInputSpec(
     return name.equals("content-range") ? " A value can only be replaced as a whole." : "";
   }
 
-  /** Looks at the request as it was sent, since a decoded one has no length. */
+  /** Whether the original request has a body. A decompressed request has no length to check. */
   private static boolean hasBody(HttpServletRequest request) {
     ServletRequest sent = request;
     while (sent instanceof ServletRequestWrapper wrapper) {

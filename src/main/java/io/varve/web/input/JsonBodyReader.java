@@ -24,8 +24,8 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Opens every JSON body within its limit, and digests those of requests with an idempotency key.
- * Data calls read through it, and Spring MVC calls it as an advice. Thread-safe.
+ * Opens every JSON body within its limit, and hashes the body if the request has an idempotency
+ * key. Data calls use this class directly, and Spring MVC calls it as an advice. Thread-safe.
  */
 @ControllerAdvice
 public final class JsonBodyReader extends RequestBodyAdviceAdapter {

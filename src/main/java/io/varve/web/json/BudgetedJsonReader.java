@@ -16,17 +16,17 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * Parses a JSON body within the byte budget. The objects of a body may take twenty times its bytes,
- * so they are counted and limited while they are made. Used by one thread.
+ * Parses a JSON body within the byte budget. The parsed objects may take twenty times the size of
+ * the body, so they are counted and limited while they are created. Used by one thread.
  */
 public final class BudgetedJsonReader extends FilterInputStream {
-  /** A value is collected in parts, which are then joined: two copies besides the body. */
+  /** The parser holds two copies of a value besides the body: its parts, and the joined value. */
   private static final int PARSER_COPIES = 2;
 
-  /** The heap that a token takes, as a part of its operation; estimated. */
+  /** The estimated heap that one token adds to the operation that it belongs to. */
   private static final long TOKEN_BYTES = 48;
 
-  /** The tokens of an ordinary transaction, which are not counted. */
+  /** The number of tokens that are not counted, which is enough for an ordinary transaction. */
   private static final long FREE_TOKENS = 4096;
 
   /** A body may have one token for this many bytes of its limit. */
@@ -53,7 +53,7 @@ public final class BudgetedJsonReader extends FilterInputStream {
    * JsonErrorTranslator}.
    *
    * @param charset null for the encodings of Unicode, which the parser tells apart
-   * @param maxBytes the limit of the body, from which that of its tokens follows
+   * @param maxBytes the size limit of the body, from which the limit on its tokens is derived
    */
   public static @Nullable Object parse(
       ObjectReader reader,

@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * JSON for a client, which takes no heap beyond the byte budget. JSON may be six times as long as
- * the values in it. So it is buffered only if the budget allows that; otherwise it is written
- * straight to the client. Used by one thread at a time.
+ * Writes JSON for a client without exceeding the byte budget. JSON may be six times as long as the
+ * values in it, so it is buffered only if the budget allows that. Otherwise it is written straight
+ * to the client. Used by one thread at a time.
  */
 public final class BudgetedJsonWriter {
-  /** The longest buffer: twice a page. */
+  /** The maximum size of the buffer, which is twice the size of a page. */
   private static final long MAX_BUFFER_BYTES = 8 << 20;
 
-  /** A buffer of up to this size is not counted, like those of the connection. */
+  /** A buffer of up to this size is not counted, just like the buffers of the connection. */
   private static final int STEP_BYTES = 32 << 10;
 
   /** Writes the JSON. May be called twice, and must leave the stream open. */
   public interface Content {
-    /** Writes to {@code out}; throws what that throws. */
+    /** Writes to {@code out}. Exceptions from {@code out} propagate to the caller. */
     void writeTo(OutputStream out) throws IOException;
   }
 
@@ -39,8 +39,8 @@ public final class BudgetedJsonWriter {
   }
 
   /**
-   * Buffers {@code content} in {@code share} if the budget allows. Only computes, so it suits a
-   * pool. The caller has added the keys and values in {@code content} to the share.
+   * Buffers {@code content} in {@code share} if the budget allows. This method does no I/O, so it
+   * can run on a pool. The caller has added the keys and values in {@code content} to the share.
    */
   public static BudgetedJsonWriter of(ByteBudget.Share share, Content content) {
     Buffer buffer = new Buffer(share);
@@ -53,7 +53,7 @@ public final class BudgetedJsonWriter {
     }
   }
 
-  /** The length in bytes, or -1 if that is not known before it is sent. */
+  /** Returns the length in bytes, or -1 if the length is unknown until the JSON is sent. */
   public long length() {
     return buffer == null ? -1 : buffer.length;
   }
@@ -64,7 +64,7 @@ public final class BudgetedJsonWriter {
     sendTo(response.getOutputStream());
   }
 
-  /** Sends this, once, and frees its buffer. Does not flush. Throws if the client is gone. */
+  /** Sends the JSON once, without a flush, and frees its buffer. Throws if the client is gone. */
   public void sendTo(OutputStream out) throws IOException {
     if (buffer == null) {
       sendInSteps(content, out);

@@ -45,7 +45,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
 public final class Bytes {
   private static final String BASE64 = "base64";
 
-  /** A longer value is sent as base64 if escaping would more than double it, as for zero bytes. */
+  /** A value above this size is sent as base64 if JSON escaping would more than double it. */
   private static final int ALWAYS_TEXT_BYTES = 1 << 10;
 
   private static final byte[] ESCAPE_BYTES = escapeTable();
@@ -108,7 +108,7 @@ public final class Bytes {
     return Arrays.hashCode(array);
   }
 
-  /** Shows only the length, since this may be a value. */
+  /** Shows only the length, because the bytes may be a stored value. */
   @Override
   public String toString() {
     return "Bytes[" + array.length + "]";
@@ -154,7 +154,7 @@ public final class Bytes {
     return added > array.length;
   }
 
-  /** Returns the bytes that escaping adds, by byte: five for most control characters. */
+  /** Returns how many bytes escaping adds for each byte value: five for most control bytes. */
   private static byte[] escapeTable() {
     byte[] added = new byte[1 << Byte.SIZE];
     Arrays.fill(added, 0, ' ', (byte) 5);

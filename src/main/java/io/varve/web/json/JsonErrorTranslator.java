@@ -16,7 +16,7 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
  * Translates Jackson's exceptions into errors that name the field and what it must be. The parser's
- * own messages quote the body, and so the values in it.
+ * own messages are not used, because they quote the body, including stored values.
  */
 public final class JsonErrorTranslator {
   private static final String BODY = "body";
@@ -62,10 +62,7 @@ public final class JsonErrorTranslator {
     };
   }
 
-  /**
-   * Returns what our own code threw while the body was read, or null. The parser may have wrapped
-   * it.
-   */
+  /** Returns the store's exception among the causes of a parse failure, or null. */
   private static @Nullable StoreException findStoreException(@Nullable Throwable failure) {
     Throwable cause = failure;
     while (cause != null && !(cause instanceof StoreException)) {

@@ -17,7 +17,8 @@ import tools.jackson.databind.ObjectReader;
  *
  * @param body its bytes
  * @param contentType the valid {@code Content-Type} of the request, or null
- * @param isBuffered whether the heap holds all of it, since it is large: a pool parses it then
+ * @param isBuffered whether the whole body is in the heap, which is the case for a large body that
+ *     a pool parses
  * @param share the budget of the request
  * @param maxBytes the limit of the body
  */

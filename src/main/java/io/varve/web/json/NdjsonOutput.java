@@ -36,14 +36,14 @@ public final class NdjsonOutput {
     return new NdjsonOutput(response, writer);
   }
 
-  /** A writer of lines, which leaves it to {@link #flush} when they are sent. */
+  /** Returns a writer of lines that does not flush, so {@link #flush} decides when to send. */
   public static ObjectWriter writer(JsonMapper json) {
     return json.writer()
         .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
         .without(StreamWriteFeature.FLUSH_PASSED_TO_STREAM);
   }
 
-  /** Adds a line. Throws where the client is gone. */
+  /** Adds a line. Throws if the client has disconnected. */
   public void line(Object value) throws IOException {
     try {
       writer.writeValue(out, value);
@@ -72,7 +72,7 @@ public final class NdjsonOutput {
         });
   }
 
-  /** Adds lines. Throws where the client is gone. */
+  /** Adds lines. Throws if the client has disconnected. */
   public void write(BudgetedJsonWriter lines) throws IOException {
     lines.sendTo(out);
   }

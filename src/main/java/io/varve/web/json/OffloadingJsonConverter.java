@@ -19,8 +19,8 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads and writes JSON for Spring MVC. Large bodies and responses are parsed and written on a
- * pool, from and to bytes; the thread of the request receives and sends them.
+ * Reads and writes JSON for Spring MVC. Large bodies and responses are converted on a pool. The
+ * request's thread only receives and sends their bytes.
  */
 @Component
 final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
@@ -33,7 +33,7 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
     this.pools = pools;
   }
 
-  /** Leaves bytes and text to their own converters, which come after this one. */
+  /** Leaves bytes and text to their own converters, which are consulted after this converter. */
   @Override
   public boolean canWrite(ResolvableType type, Class<?> response, @Nullable MediaType wanted) {
     return response != byte[].class

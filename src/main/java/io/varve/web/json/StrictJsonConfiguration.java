@@ -17,16 +17,16 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
 
 /**
- * Provides the JSON mapper of the API, in place of Spring Boot's, which {@code spring.jackson.*}
- * would change. It is strict: a mistake of a client is refused, not misunderstood. Responses omit
- * fields that are null, unless a record says otherwise.
+ * Provides the JSON mapper of the API, instead of Spring Boot's mapper, which {@code
+ * spring.jackson.*} would change. The mapper is strict, so that a client's mistake is refused
+ * rather than misinterpreted. Responses omit fields that are null, unless a record says otherwise.
  */
 @Configuration(proxyBeanMethods = false)
 final class StrictJsonConfiguration {
   /**
-   * Has the parser count tokens, for {@link BudgetedJsonReader}, and bounds the strings that it
-   * keeps in the heap. Keys and values are not among them: {@link Utf8StringCollector} takes those
-   * part by part.
+   * Makes the parser count tokens for {@link BudgetedJsonReader}, and limits the strings that the
+   * parser keeps in the heap. The limit does not apply to keys and values, which {@link
+   * Utf8StringCollector} receives in parts.
    */
   private static final class Constraints extends StreamReadConstraints {
     private static final long serialVersionUID = 1;

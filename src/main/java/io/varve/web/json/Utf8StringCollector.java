@@ -9,8 +9,8 @@ import java.util.List;
 import tools.jackson.core.JsonParser;
 
 /**
- * Collects a JSON string as UTF-8, part by part. As a {@link String} it would take up to six times
- * its length on the way. Used by one thread.
+ * Collects a JSON string as UTF-8, part by part. Converting through a {@link String} would take up
+ * to six times the length of the string. Used by one thread.
  */
 final class Utf8StringCollector extends Writer {
   private final List<byte[]> parts = new ArrayList<>(1);
@@ -21,7 +21,7 @@ final class Utf8StringCollector extends Writer {
 
   private Utf8StringCollector() {}
 
-  /** Reads the string at which {@code json} stands. Throws {@code MALFORMED_REQUEST}. */
+  /** Reads the string at the current position of {@code json}. Throws {@code MALFORMED_REQUEST}. */
   static byte[] read(JsonParser json) {
     Utf8StringCollector writer = new Utf8StringCollector();
     var _ = json.readString(writer);

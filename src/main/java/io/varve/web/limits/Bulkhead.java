@@ -13,14 +13,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many calls of a kind run at a time, and how many more wait for a while. Thread-safe.
+ * Limits how many calls of a kind run at a time, and how many more calls may wait. Thread-safe.
  *
- * <p>A refused call is told when to retry: after the time that the waiting calls will take, by the
- * mean duration of recent calls. The caller of the {@link CallerScope} gets 90 % of the permits,
- * and its share of the queue.
+ * <p>A refused call is told when to retry: after the time that the waiting calls will take,
+ * estimated from the mean duration of recent calls. The caller in the {@link CallerScope} gets at
+ * most 90 % of the permits, and its share of the queue.
  */
 public final class Bulkhead {
-  /** One caller leaves one in so many permits to the others. */
+  /** One caller may not use the last 1/RESERVE_PARTS of the permits, which are left to others. */
   private static final int RESERVE_PARTS = 10;
 
   private final String kind;
@@ -33,7 +33,7 @@ public final class Bulkhead {
   private final Map<String, CallerPermits> byCaller = new ConcurrentHashMap<>();
   private final Ewma mean = new Ewma();
 
-  /** Creates a limit; messages name {@code kind}, which is a plural. */
+  /** Creates a limit. {@code kind} is the plural noun by which messages name the calls. */
   Bulkhead(String kind, int maxRunning, int maxWaiting, Duration maxWait, LongSupplier nanoTime) {
     this.kind = kind;
     this.maxRunning = maxRunning;
@@ -96,7 +96,7 @@ public final class Bulkhead {
         .permits();
   }
 
-  /** Runs {@code call} for work that was admitted before, however long it waits for a permit. */
+  /** Runs {@code call} for work that is already admitted, waiting for a permit without limit. */
   <T extends @Nullable Object, E extends Exception> T runAdmitted(Call<T, E> call) throws E {
     return run(call, true);
   }
@@ -112,7 +112,7 @@ public final class Bulkhead {
     }
   }
 
-  /** Returns what is left of {@code waitNanos}, which is {@link Long#MAX_VALUE} for no limit. */
+  /** Acquires a permit, and returns the rest of {@code waitNanos} (unlimited if MAX_VALUE). */
   private long acquire(Semaphore from, String callerId, long waitNanos) {
     try {
       if (from.tryAcquire()) {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Limits how many calls of each kind run at a time, since virtual threads set no bound.
  * Thread-safe.
  *
- * <p>A permit is held while the store works, not while a body is read or a response is written. So
- * a slow client takes nothing from the others but the bytes it holds, see {@link ByteBudget}.
+ * <p>A permit is held while the store works, not while a body is read or a response is written. A
+ * slow client therefore costs other clients only the bytes that it holds; see {@link ByteBudget}.
  */
 public final class Bulkheads {
   private final Bulkhead reads;
@@ -37,7 +37,7 @@ public final class Bulkheads {
         "read", reads, "write", writes, "scan", scans, "bulk", bulkLoads, "stream", streams);
   }
 
-  /** Reads a few keys. Throws {@code TOO_MANY_REQUESTS}, like every call but {@link #bulkStep}. */
+  /** Reads a few keys. All methods except {@link #bulkStep} throw {@code TOO_MANY_REQUESTS}. */
   public <T extends @Nullable Object, E extends Exception> T read(Bulkhead.Call<T, E> call)
       throws E {
     return reads.run(call);

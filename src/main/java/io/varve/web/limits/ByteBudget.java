@@ -11,24 +11,22 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Each request has a share, which grows while it reads its body and serializes its response, and
  * ends with the request. Slow clients keep their shares, so when the budget is used up, further
- * requests are refused. A request that is nearly alone may take all it needs, which other limits
- * bound. An authenticated caller gets its {@link CallerShare}, and even such a request leaves a
- * tenth of the budget to other callers.
+ * requests are refused. While other requests hold almost nothing, a request may exceed the budget,
+ * up to the other limits on its size. An authenticated caller is limited to its {@link
+ * CallerShare}, and a tenth of the budget always stays available to other callers.
  */
 public final class ByteBudget {
-  /** A request is nearly alone while the others hold no more than this part of the budget. */
+  /** A request may exceed the budget while other requests hold at most 1/NEARLY_ALONE of it. */
   private static final int NEARLY_ALONE = 16;
 
   private final long maxBytes;
   private final Ewma meanHoldTime = new Ewma();
   private final AtomicLong held = new AtomicLong();
 
-  /** The bytes of each authenticated caller that holds some. */
+  /** The bytes that each authenticated caller holds. Callers without bytes are absent. */
   private final Map<String, Long> byCaller = new ConcurrentHashMap<>();
 
-  /**
-   * The part of {@code held} by which single requests of such callers exceed 90 % of the budget.
-   */
+  /** The bytes by which single requests of authenticated callers exceed 90 % of the budget. */
   private final AtomicLong overdraft = new AtomicLong();
 
   /** Bounds all shares together by {@code maxBytes}. */
@@ -36,7 +34,7 @@ public final class ByteBudget {
     this.maxBytes = maxBytes;
   }
 
-  /** A share, which must be released. */
+  /** Opens a share, which the caller must release. */
   public Share open() {
     return new Share();
   }
@@ -66,7 +64,7 @@ public final class ByteBudget {
 
     private Share() {}
 
-    /** Counts this share, with the bytes that it has, as that of the caller with this id. */
+    /** Charges this share, including its current bytes, to the caller with this id. */
     public void chargeTo(String id) {
       if (!id.equals(callerId)) {
         long before = bytes;
@@ -76,7 +74,7 @@ public final class ByteBudget {
       }
     }
 
-    /** Adds bytes to the share. Throws {@code TOO_MANY_REQUESTS}, and then adds none. */
+    /** Adds bytes to the share. Throws {@code TOO_MANY_REQUESTS} without adding any bytes. */
     public void add(long more) {
       if (!tryAdd(more)) {
         throw LimitErrors.tooManyRequests(
@@ -120,7 +118,7 @@ public final class ByteBudget {
       return Math.max(0, total - (maxBytes - maxBytes / 10));
     }
 
-    /** Adds bytes that the request can do without, if half of the budget stays free. */
+    /** Adds bytes that the request does not strictly need, if half of the budget stays free. */
     public boolean addIfSpare(long more) {
       return addIf(held.addAndGet(more) <= maxBytes / 2, more);
     }
@@ -138,7 +136,7 @@ public final class ByteBudget {
       return bytes;
     }
 
-    /** Makes the share {@code total} bytes. Throws as {@link #add} does if that is more. */
+    /** Resizes the share to {@code total} bytes. Growing it can throw, as {@link #add} does. */
     public void resize(long total) {
       if (total > bytes) {
         add(total - bytes);
@@ -148,7 +146,7 @@ public final class ByteBudget {
       }
     }
 
-    /** Gives all bytes back. */
+    /** Releases all bytes of this share. */
     public void release() {
       if (bytes > 0) {
         held.addAndGet(-bytes);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requestsPerSecond calls of the API; null for no limit
  * @param bytesPerSecond uncompressed bytes of bodies and responses; null for no limit
- * @param burst how much unused time a caller may save up
+ * @param burst for how long a caller may save up unused rate
  */
 public record CallerRateLimits(
     @Nullable Long requestsPerSecond, @Nullable Long bytesPerSecond, Duration burst) {}

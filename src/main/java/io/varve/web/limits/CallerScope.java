@@ -12,7 +12,7 @@ public record CallerScope(String callerId, Runnable beforeStep) {
   private static final CallerScope ANONYMOUS = of("");
   private static final ScopedValue<CallerScope> CURRENT = ScopedValue.newInstance();
 
-  /** Returns the scope of a call that ends by itself. */
+  /** Returns a scope without a check between steps, for a call that ends by itself. */
   public static CallerScope of(String callerId) {
     return new CallerScope(callerId, () -> {});
   }

@@ -17,10 +17,10 @@ public final class CallerTokenBuckets {
    * Callers beyond the maximum share one bucket.
    */
 
-  /** Threads that add callers at the same moment may each exceed this by one. */
+  /** The maximum number of buckets. Each concurrently adding thread may exceed it by one. */
   static final int MAX_CALLERS = 10_000;
 
-  /** No caller has this id. */
+  /** The id of the bucket that further callers share. No real caller has this id. */
   private static final String SHARED = "*";
 
   private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -42,7 +42,7 @@ public final class CallerTokenBuckets {
     return perSecond;
   }
 
-  /** Takes {@code units} and returns 0, or takes none and returns the nanoseconds to wait. */
+  /** Takes {@code units} and returns 0, or takes nothing and returns the nanoseconds to wait. */
   public long tryTake(String caller, long units) {
     long now = nanoTime.getAsLong();
     long[] wait = {0};
@@ -58,7 +58,7 @@ public final class CallerTokenBuckets {
 
   /**
    * Takes {@code units}, on credit if necessary. Returns the nanoseconds until the bucket is half
-   * full: a stream that waits so long leaves capacity for the other requests of its caller.
+   * full. A stream that waits for that time leaves capacity for the other requests of its caller.
    */
   public long take(String caller, long units) {
     long now = nanoTime.getAsLong();

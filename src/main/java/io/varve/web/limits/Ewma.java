@@ -9,7 +9,7 @@ final class Ewma {
 
   private static final long MAX_RETRY_MS = 60_000;
 
-  /** Written without a lock: a lost update changes the mean by next to nothing. */
+  /** The mean. It is written without a lock, because a lost update hardly changes it. */
   private volatile long nanos;
 
   void record(long latestNanos) {

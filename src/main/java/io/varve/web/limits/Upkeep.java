@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Recognizes the requests that only keep or give back what a caller already has: renewals, unlocks
- * and rollbacks. They pass a rate limit, because their refusal would cost the caller a lock.
+ * Recognizes the requests that only keep or release something that a caller already holds:
+ * renewals, unlocks and rollbacks. Such requests may exceed a rate limit, because refusing them
+ * would cost the caller a lock.
  */
 public final class Upkeep {
   private static final Pattern CALL =
@@ -21,7 +22,7 @@ public final class Upkeep {
 
   private Upkeep() {}
 
-  /** Whether a request is upkeep whatever its body is. {@code path} is as it was sent. */
+  /** Whether a request is upkeep regardless of its body. {@code path} is the raw path. */
   public static boolean isCall(String method, String path) {
     return CALL.matcher(method + " " + path).matches();
   }

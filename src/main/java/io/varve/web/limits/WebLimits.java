@@ -8,14 +8,14 @@ import java.time.Duration;
  * @param requestBytes bytes of a JSON body, and of a line of a bulk load
  * @param resultBytes bytes of keys and values in one response to a transaction or a history
  * @param pageBytes bytes of keys and values at which a page ends
- * @param pageEntries entries of a page at most
- * @param pageEntriesDefault entries of a page where the request does not say
+ * @param pageEntries the maximum number of entries on a page
+ * @param pageEntriesDefault the number of entries on a page if the request sets no limit
  * @param pageLease how long the revision of a page stays readable for the next page
  * @param attempts how often the server runs a request that conflicts
  * @param bytesInFlight bytes of bodies and responses that all requests together may hold
  * @param idempotencyTtl how long the response to a request with an idempotency key is stored
  * @param concurrency how many calls of each kind run at a time
- * @param pools how many threads long work has
+ * @param pools the sizes of the thread pools for long work
  */
 public record WebLimits(
     long requestBytes,

@@ -26,7 +26,7 @@ public final class WorkPool implements AutoCloseable {
   private final String kind;
   private final int threads;
 
-  /** The tasks that run or wait, without further steps of work that has begun. */
+  /** The running and waiting tasks, excluding later steps of work that has already begun. */
   private final CallerQuota admitted;
 
   private final ThreadPoolExecutor executor;
@@ -56,15 +56,16 @@ public final class WorkPool implements AutoCloseable {
     }
   }
 
-  /** Whether the calling thread is one of a pool. */
+  /** Whether the calling thread belongs to a pool. */
   static boolean isInPool() {
     return Thread.currentThread() instanceof Worker;
   }
 
   /**
-   * Runs {@code call} on a thread of the pool and returns or throws what it does. On a thread of a
-   * pool it runs at once: a task must not wait for another task. Throws {@code TOO_MANY_REQUESTS}
-   * if the queue is full, or the caller's share of it.
+   * Runs {@code call} on a thread of the pool, and returns its result or throws its exception. If
+   * the calling thread belongs to a pool, the call runs directly, because a task must not wait for
+   * another task. Throws {@code TOO_MANY_REQUESTS} if the queue or the caller's share of the queue
+   * is full.
    */
   public <T extends @Nullable Object, E extends Exception> T run(Bulkhead.Call<T, E> call)
       throws E {
@@ -83,8 +84,9 @@ public final class WorkPool implements AutoCloseable {
   }
 
   /**
-   * Like {@link #run}, but is never refused: for what has begun, such as the next step of a stream
-   * or the response of a write that is committed. Limits on what may begin bound how many wait.
+   * Runs a call like {@link #run}, but never refuses it. Use this for work that has begun, such as
+   * the next step of a stream or the response to a committed write. The limits on new work also
+   * limit how many such calls wait.
    */
   <T extends @Nullable Object, E extends Exception> T runNext(Bulkhead.Call<T, E> call) throws E {
     if (isInPool()) {
@@ -123,9 +125,9 @@ public final class WorkPool implements AutoCloseable {
 
   /**
    * Waits for a task and returns its result. A task that has begun is awaited even after an
-   * interrupt, since it uses what belongs to the waiting request.
+   * interrupt, because the task uses objects of the waiting request.
    */
-  @SuppressWarnings("unchecked") // a call throws E, or what is unchecked
+  @SuppressWarnings("unchecked") // a call throws only E or unchecked exceptions
   private <T extends @Nullable Object, E extends Exception> T await(FutureTask<T> task) throws E {
     boolean interrupted = false;
     try {
@@ -161,7 +163,7 @@ public final class WorkPool implements AutoCloseable {
     return executor.getQueue().size();
   }
 
-  /** Takes no more tasks; those that wait still run. */
+  /** Stops accepting tasks. Tasks that are already waiting still run. */
   @Override
   public void close() {
     executor.shutdown();

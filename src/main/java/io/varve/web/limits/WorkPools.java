@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * on the virtual thread of their request. Thread-safe.
  *
  * <p>A virtual thread that computes keeps its carrier to the end, and there is one carrier per
- * processor. So a few scans would hold up every write and every probe. Threads of a pool share the
+ * processor, so a few scans would hold up every write and every probe. Threads of a pool share the
  * processors with the carriers, and the operating system schedules them fairly. Tasks take turns:
  * long work is split into many tasks. See docs/adr/0010.
  */
 public final class WorkPools implements AutoCloseable {
-  /** A body or a response of more bytes is parsed, written and hashed on a pool. */
+  /** A body or a response above this size is parsed, written and hashed on a pool. */
   public static final int LARGE_BYTES = 64 << 10;
 
-  /** Operations from which a transaction is large, and items from which a response is. */
+  /** The number of operations or items at which a transaction or a response counts as large. */
   static final int LARGE_OPERATIONS = 256;
 
   private final WorkPool work;
@@ -65,13 +65,13 @@ public final class WorkPools implements AutoCloseable {
     return writes.run(observed(call));
   }
 
-  /** Runs maintenance that was asked for, which may take minutes. */
+  /** Runs maintenance that an operator has requested, which may take minutes. */
   public <T extends @Nullable Object, E extends Exception> T job(Bulkhead.Call<T, E> call)
       throws E {
     return jobs.run(observed(call));
   }
 
-  /** Makes the current observation of the calling thread the parent of those in the task. */
+  /** Makes the calling thread's current observation the parent of the task's observations. */
   private <T extends @Nullable Object, E extends Exception> Bulkhead.Call<T, E> observed(
       Bulkhead.Call<T, E> call) {
     Observation parent = WorkPool.isInPool() ? null : observations.getCurrentObservation();
@@ -86,17 +86,14 @@ public final class WorkPools implements AutoCloseable {
   }
 
   /**
-   * Whether operations are more than a short call: they are many, one of them looks through many
-   * keys, or the {@code share} of their request has many bytes for them.
+   * Whether operations are too large for a short call: there are many operations, one of them scans
+   * many keys, or the {@code share} of their request holds many bytes.
    */
   public static boolean isLarge(ByteBudget.Share share, List<Operation> operations) {
     return isLarge(share, operations.size()) || operations.stream().anyMatch(Operation::isLong);
   }
 
-  /**
-   * Whether a response has many items, or the {@code share} of their request has many bytes for
-   * them.
-   */
+  /** Whether a response has many items, or the {@code share} of its request holds many bytes. */
   public static boolean isLarge(ByteBudget.Share share, int itemCount) {
     return itemCount >= LARGE_OPERATIONS || share.bytes() > LARGE_BYTES;
   }

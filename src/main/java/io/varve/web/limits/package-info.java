@@ -1,4 +1,4 @@
-/** Limits on the requests under way: their number, their bytes, and the threads of long work. */
+/** Limits the requests in progress: their number, their bytes, and their long-running work. */
 @NullMarked
 package io.varve.web.limits;
 

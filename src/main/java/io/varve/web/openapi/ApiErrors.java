@@ -6,11 +6,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Documents the errors of an operation, beside those that every operation may return. */
+/** Documents the errors of an operation, in addition to the errors common to all operations. */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface ApiErrors {
-  /** Their codes. */
+  /** The codes of the errors. */
   ErrorCode[] value();
 
   /** An operation of a transaction that must be open. */

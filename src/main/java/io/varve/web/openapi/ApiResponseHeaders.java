@@ -5,10 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Documents the headers of an operation's successful responses, beside those of every response. */
+/** Documents the headers of an operation's successful responses, except the common headers. */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface ApiResponseHeaders {
-  /** Their names, which are those of headers in {@link CommonHeaders}. */
+  /** The names of the headers, which {@link CommonHeaders} must define. */
   String[] value();
 }

@@ -82,9 +82,7 @@ final class ErrorResponses implements OperationCustomizer {
         "MethodNotAllowed", toResponse(List.of(ErrorCode.METHOD_NOT_ALLOWED)));
   }
 
-  /**
-   * Replaces the error responses of {@code operation} with references, so that each is stated once.
-   */
+  /** Replaces the error responses of {@code operation} with references to shared components. */
   static void moveToComponents(Operation operation, Components components) {
     operation
         .getResponses()

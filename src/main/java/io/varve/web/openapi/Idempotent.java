@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
 
 /**
  * Documents a write that supports {@code Idempotency-Key}, so it commits once however often it is
- * sent. The server runs it again when it conflicts. Its commit records a {@code Varve-Message}.
+ * sent. The server retries the write after a conflict. Its commit records a {@code Varve-Message}.
  */
 @Parameter(
     name = "Idempotency-Key",

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Configuration;
 
 /**
  * Creates the beans of springdoc with the first request for the document or its page. Most servers
- * never get one, and springdoc would load a second Jackson at each start.
+ * never get such a request, and springdoc would load a second Jackson at each start.
  */
 @Configuration(proxyBeanMethods = false)
 final class LazySpringdoc {

@@ -40,7 +40,7 @@ final class OpenApiConfiguration {
         .info(
             new Info()
                 .title("Varve")
-                // The version of this interface; GET /v1/status tells that of the program.
+                // The version of this interface; GET /v1/status reports the version of Varve.
                 .version("1.0")
                 .description(DESCRIPTION.strip())
                 .license(new License().name("Apache-2.0").identifier("Apache-2.0")))
@@ -54,7 +54,7 @@ final class OpenApiConfiguration {
                         .description(
                             "A token whose SHA-256 hash is in the server's settings, or a JWT. A"
                                 + " caller with a known client certificate needs no token.")))
-        // The second one means that a server may require no token.
+        // The second requirement means that a server may require no token.
         .security(List.of(new SecurityRequirement().addList(TOKEN), new SecurityRequirement()));
   }
 }

@@ -3,7 +3,7 @@ package io.varve.web.openapi;
 import io.varve.model.ErrorCode;
 import java.util.Map;
 
-/** What the OpenAPI document needs to know about problems. */
+/** Provides the OpenAPI document with the status, an example and the schema of each problem. */
 public interface ProblemCatalog {
   /** The HTTP status of an error. */
   int status(ErrorCode code);

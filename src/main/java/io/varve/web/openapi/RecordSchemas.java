@@ -19,7 +19,7 @@ import org.springframework.stereotype.Component;
 /**
  * Derives from our records which properties are required: all components that are not
  * {@code @Nullable}. A nullable component is left out when it is null. In a record that writes
- * every component, it is required too, and may be null.
+ * every component, a nullable component is required too, and may be null.
  */
 @Component
 final class RecordSchemas implements ModelConverter {
@@ -75,8 +75,8 @@ final class RecordSchemas implements ModelConverter {
   }
 
   /**
-   * Describes a duration by a pattern: the format of that name has no fractions of a second, which
-   * ISO 8601 and this interface have.
+   * Describes a duration by a pattern, because the OpenAPI format "duration" does not allow
+   * fractions of a second, which ISO 8601 and this API do allow.
    */
   private static Schema<?> isoDuration(Schema<?> duration) {
     duration.setFormat(null);

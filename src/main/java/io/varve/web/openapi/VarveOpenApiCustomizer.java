@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 import org.springdoc.core.customizers.OpenApiCustomizer;
 import org.springframework.stereotype.Component;
 
-/** Completes the document: adds what all operations share, turns patterns into paths, and sorts. */
+/** Completes the document: adds the parts common to all operations, fixes paths, and sorts. */
 @Component
 final class VarveOpenApiCustomizer implements OpenApiCustomizer {
   /** The end of a pattern that matches any rest of a path, slashes included. */
   private static final String REST = "/**";
 
-  /** The end of a pattern that matches any rest of a path but an empty one. */
+  /** The end of a pattern that matches any non-empty rest of a path. */
   private static final String PART_AND_REST = "/{part}" + REST;
 
   /** The name of the key in a path; springdoc cannot see it in the pattern. */
@@ -109,9 +109,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     return paths;
   }
 
-  /**
-   * Whether a pattern is for an empty key, which is refused. The path of a key has two patterns.
-   */
+  /** Whether a pattern matches only an empty key. Each key path has such a second pattern. */
   private static boolean isEmptyKeyPattern(PathItem item, @Nullable PathItem withKey) {
     return withKey != null && id(item.getGet()).equals(id(withKey.getGet()));
   }
@@ -146,8 +144,8 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
   }
 
   /**
-   * Describes a body of many lines as bytes: a generated client would read and write one JSON
-   * value. The schema of a line is an extension beside it.
+   * Describes a body of many lines as bytes, because a generated client would otherwise read and
+   * write a single JSON value. An extension of the media type gives the schema of a line.
    */
   private static void linesAsBytes(Operation operation) {
     Stream.concat(
@@ -173,7 +171,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     }
   }
 
-  /** A parameter is a text in the query unless its annotation says otherwise. */
+  /** Fills in the defaults of a parameter: a string in the query, unless annotated otherwise. */
   private static void complete(Parameter parameter) {
     if (parameter.getIn() == null) {
       parameter.setIn(ParameterIn.QUERY.toString());
@@ -202,7 +200,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     }
   }
 
-  /** A HEAD has the same handler as a GET, and its responses have no bodies. */
+  /** Turns a copy of a GET operation into a HEAD operation, whose responses have no bodies. */
   private static void toHead(Operation operation) {
     operation.setOperationId(operation.getOperationId().replaceFirst("^get", "head"));
     operation.setSummary(operation.getSummary() + ", headers only");

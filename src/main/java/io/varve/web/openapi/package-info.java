@@ -1,6 +1,6 @@
 /**
- * The description of the HTTP interface in OpenAPI 3.1, which springdoc makes from the controllers:
- * annotations for what it cannot see in a method, and the completion of the whole document.
+ * Describes the HTTP API in OpenAPI 3.1, which springdoc generates from the controllers. The
+ * package adds annotations for facts that springdoc cannot derive, and completes the document.
  */
 @NullMarked
 package io.varve.web.openapi;

@@ -8,7 +8,7 @@ import org.springframework.web.servlet.handler.AbstractHandlerMapping;
 
 /**
  * Responds with 404 where no other mapping has a handler. The fallback of Spring MVC would read the
- * content type, and report one with a wildcard as an internal error.
+ * content type, and report a type with a wildcard as an internal error.
  */
 @Component
 final class NotFoundHandlerMapping extends AbstractHandlerMapping {

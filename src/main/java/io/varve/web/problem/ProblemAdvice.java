@@ -72,7 +72,7 @@ public final class ProblemAdvice {
     problems.write(request, response, translate(e, request));
   }
 
-  /** Whether the connection to the client has failed: the store throws errors of its own. */
+  /** Whether the connection to the client has failed. The store throws other exception types. */
   private static boolean isConnectionFailure(Exception e) {
     Throwable cause = e;
     while (cause != null && !(cause instanceof IOException) && !(cause instanceof StoreException)) {
@@ -148,7 +148,7 @@ public final class ProblemAdvice {
         : types.stream().map(MediaType::toString).distinct().sorted().collect(joining(" or "));
   }
 
-  /** Whether a type has a wildcard: it can be parsed, but then the framework fails on it. */
+  /** Whether a content type has a wildcard, which parses but later makes the framework fail. */
   private static boolean isWildcardType(@Nullable String contentType) {
     try {
       return contentType != null && !MediaType.parseMediaType(contentType).isConcrete();

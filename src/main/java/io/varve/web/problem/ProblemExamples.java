@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An example of each problem for the OpenAPI document, created in the same way as a real one. */
+/** Creates an example of each problem for the OpenAPI document, as the server would send it. */
 @Component
 final class ProblemExamples implements ProblemCatalog {
   private static final Key KEY = Key.wrap("users/42".getBytes(StandardCharsets.UTF_8));

@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The body of an error. The members after {@code retryable} come from {@link
- * StoreException#context}, by name. What is no component here is not sent.
+ * StoreException#context}, by name. A context entry without a matching component is not sent.
  */
 @Schema(
     name = "Problem",

@@ -98,8 +98,9 @@ public final class ProblemWriter {
   }
 
   /**
-   * Responds in place of a request's thread that waits for the disk; see docs/adr/0025. Tells the
-   * client to close the connection, whose next request would wait for that thread too.
+   * Sends the response on behalf of a request thread that is blocked on the disk; see
+   * docs/adr/0025. Tells the client to close the connection, whose next request would wait for that
+   * thread too.
    */
   public void sendUnknownOutcome(HttpServletRequest request, HttpServletResponse response) {
     try {
@@ -132,7 +133,7 @@ public final class ProblemWriter {
     return status == HttpStatus.INTERNAL_SERVER_ERROR || code == ErrorCode.STORAGE_IO;
   }
 
-  /** Logs a problem and returns its trace id: that of the trace it happened in, or a new one. */
+  /** Logs a problem, and returns the id of the request's trace or else a new trace id. */
   private static String logWithTraceId(HttpServletRequest request, StoreException problem) {
     String traced = RequestTraceId.idOf(request);
     String traceId =

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.springframework.stereotype.Component;
 
 /**
- * Counts requests that were refused for lack of capacity, an available store, a token or a right,
- * and not for their content.
+ * Counts requests that were refused for a reason other than their content: lack of capacity, an
+ * unavailable store, a missing token, or a missing permission.
  */
 @Component
 final class RejectionMeters {

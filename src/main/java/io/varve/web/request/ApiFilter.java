@@ -17,7 +17,7 @@ public interface ApiFilter {
   void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException;
 
-  /** The filters after this one, and the controller. */
+  /** The remaining filters, followed by the controller. */
   @FunctionalInterface
   interface Chain {
     /** Passes the request on, with the response or a wrapper of it. Call it at most once. */

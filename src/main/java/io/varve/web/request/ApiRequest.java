@@ -21,8 +21,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request, with what the filters have found out about it. The same object passes all filters and
- * is an argument of the controller method. Used by one thread at a time.
+ * A request, with the information that the filters have collected about it. The same object passes
+ * all filters and is an argument of the controller method. Used by one thread at a time.
  */
 public final class ApiRequest extends HttpServletRequestWrapper {
   private static final String ATTRIBUTE = ApiRequest.class.getName();
@@ -71,7 +71,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
     return value;
   }
 
-  /** Returns the request as it is without this object, for a wrapper to build on. */
+  /** Returns the underlying request, on which another wrapper can be built. */
   public HttpServletRequest delegate() {
     return (HttpServletRequest) getRequest();
   }
@@ -97,7 +97,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
     deferredAdmission = decision;
   }
 
-  /** Throws {@code TOO_MANY_REQUESTS} if the caller is over a rate, unless this is upkeep. */
+  /** Throws {@code TOO_MANY_REQUESTS} if the caller is over a rate limit, except for upkeep. */
   public void admit(BooleanSupplier isUpkeep) {
     if (deferredAdmission != null) {
       deferredAdmission.accept(isUpkeep);
@@ -120,14 +120,14 @@ public final class ApiRequest extends HttpServletRequestWrapper {
   }
 
   /**
-   * Returns what a commit of this request records: its principal and its message; null if it has
-   * neither. Throws {@code MALFORMED_REQUEST} for a bad message.
+   * Returns the principal and the message that a commit of this request records, or null if the
+   * request has neither. Throws {@code MALFORMED_REQUEST} for a bad message.
    */
   public @Nullable Attribution attribution() {
     return Attribution.of(caller().principal().id(), MessageHeader.of(this));
   }
 
-  /** Returns null before the authentication, after a failed one, and on a public path. */
+  /** Returns the caller; null before authentication, after it failed, and on a public path. */
   public @Nullable Caller callerOrNull() {
     return caller;
   }
@@ -159,7 +159,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
     this.bodyDigest = digest;
   }
 
-  /** Returns the type that is stored with the body: empty for none, null if it is no value. */
+  /** Returns the content type to store: empty for none, null if the body is not a value. */
   public @Nullable String storedContentType() {
     return storedContentType;
   }
@@ -191,7 +191,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
     this.jsonBody = body;
   }
 
-  /** Notes that the audit log has this request. Returns false if it had it already. */
+  /** Marks this request as audited. Returns false if it was already marked. */
   public boolean markAudited() {
     boolean isFirst = !isAudited;
     isAudited = true;

@@ -27,10 +27,10 @@ public final class Caller {
   private @Nullable Denial denial;
 
   /**
-   * What was denied.
+   * A denied action.
    *
-   * @param action what was to be done
-   * @param range the keys it was about; all keys where the action is not about keys
+   * @param action the action that the caller attempted
+   * @param range the keys that the action concerned; all keys if it does not concern keys
    */
   public record Denial(Action action, KeyRange range) {}
 
@@ -62,12 +62,12 @@ public final class Caller {
     return principal;
   }
 
-  /** Throws FORBIDDEN unless the caller may do this with this key. */
+  /** Throws FORBIDDEN unless the caller may perform {@code action} on this key. */
   public void require(Action action, Key key) {
     require(action, KeyRange.single(key));
   }
 
-  /** Throws FORBIDDEN unless the caller may do this with every key of the range. */
+  /** Throws FORBIDDEN unless the caller may perform {@code action} on every key of the range. */
   public void require(Action action, KeyRange range) {
     isAuthorizationChecked = true;
     if (!principal.allows(action, range)) {
@@ -76,7 +76,7 @@ public final class Caller {
     }
   }
 
-  /** Throws FORBIDDEN unless the caller may do this with the service as a whole. */
+  /** Throws FORBIDDEN unless the caller may perform {@code action} on the service as a whole. */
   public void require(Action action) {
     isAuthorizationChecked = true;
     if (action == Action.OPERATE || action == Action.ADMINISTER) {
@@ -104,7 +104,7 @@ public final class Caller {
         || principal.allowsSome(Action.READ, range);
   }
 
-  /** Throws FORBIDDEN unless there are keys with which the caller may do this. */
+  /** Throws FORBIDDEN unless the caller may perform {@code action} on at least one key. */
   public void requireSome(Action action) {
     isAuthorizationChecked = true;
     if (!principal.allowsSome(action)) {
@@ -113,7 +113,7 @@ public final class Caller {
     }
   }
 
-  /** Throws FORBIDDEN unless there are keys of {@code range} with which the caller may do this. */
+  /** Throws FORBIDDEN unless the caller may perform {@code action} on a key of the range. */
   public void requireSome(Action action, KeyRange range) {
     isAuthorizationChecked = true;
     if (!principal.allowsSome(action, range)) {
@@ -158,9 +158,7 @@ public final class Caller {
     }
   }
 
-  /**
-   * Refers to a transaction of this caller: that of another caller with the same id is not found.
-   */
+  /** Returns a reference that finds the transaction with this id only if this caller owns it. */
   public TransactionRef transaction(String id) {
     isAuthorizationChecked = true;
     return new TransactionRef(principal.id(), id);
@@ -190,7 +188,7 @@ public final class Caller {
     return adminAction;
   }
 
-  /** What was denied, or null. */
+  /** Returns the denied action, or null if nothing was denied. */
   public @Nullable Denial denial() {
     return denial;
   }

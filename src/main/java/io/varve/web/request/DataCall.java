@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a controller method whose work may take less time than Spring MVC takes to call it. {@code
- * DataCallRouter} calls it instead, by the same annotations.
+ * DataCallRouter} calls the method instead, using the same annotations.
  *
  * <p>The method writes its own response. Its parameters are the {@link ApiRequest}, the {@code
  * HttpServletResponse}, a JSON {@code @RequestBody}, and strings that are {@code @PathVariable}s.

@@ -22,7 +22,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 
 /**
  * Serves every {@link DataCall}, which it finds by a lookup of method and path. All other requests
- * go on to Spring MVC, including those that it is to refuse for their method or media types. The
+ * go on to Spring MVC, including requests that must be refused for their method or media types. The
  * routes are Spring MVC's own mappings, so both agree with the OpenAPI document. See ADR 24.
  */
 @Component

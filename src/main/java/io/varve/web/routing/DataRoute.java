@@ -105,7 +105,7 @@ final class DataRoute {
     return contentType != null && contentType.split(";", -1)[0].contains("*");
   }
 
-  /** Checks the request and calls the method. Throws what either throws. */
+  /** Checks the request and calls the method. Exceptions from both propagate to the caller. */
   void call(ApiRequest request, HttpServletResponse response) throws Exception {
     request.setAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE, pattern);
     endpoint.checkBefore(request);

@@ -28,8 +28,8 @@ record Endpoint(Requires.Permission permission, EndpointInputSpec input) {
   }
 
   /**
-   * Checks the caller's right, and then the input: a caller who may not make the call learns
-   * nothing about it. Throws {@code FORBIDDEN} or {@code MALFORMED_REQUEST}.
+   * Checks the caller's right, and then the input, so that a caller who may not make the call
+   * learns nothing about it. Throws {@code FORBIDDEN} or {@code MALFORMED_REQUEST}.
    */
   void checkBefore(ApiRequest request) throws IOException {
     Caller caller = request.caller();

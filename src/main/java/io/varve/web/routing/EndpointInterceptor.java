@@ -45,7 +45,7 @@ final class EndpointInterceptor implements HandlerInterceptor, WebMvcConfigurer 
     return true;
   }
 
-  /** Checks a method that has returned. One that has thrown has disclosed nothing. */
+  /** Checks a method that has returned. A method that has thrown has disclosed nothing. */
   @Override
   public void postHandle(
       HttpServletRequest request,
@@ -57,7 +57,7 @@ final class EndpointInterceptor implements HandlerInterceptor, WebMvcConfigurer 
     }
   }
 
-  /** The error controller is no handler of the API: it is open to all callers. */
+  /** Whether a handler belongs to the API. The error controller does not, and is open to all. */
   private static boolean isApiHandler(HandlerMethod method) {
     return method.getBeanType().getName().startsWith(API)
         && !ErrorController.class.isAssignableFrom(method.getBeanType());

@@ -27,7 +27,7 @@ final class PathTrie<V> {
 
   /**
    * Adds a pattern. Throws {@code IllegalArgumentException} if a segment could then match in two
-   * ways, since a lookup never goes back.
+   * ways, because a lookup does not backtrack.
    */
   void put(String pattern, V value) {
     PathTrie<V> node = this;

@@ -1,5 +1,5 @@
 /**
- * Leads a request to its controller method, after the checks that the method declares. Data calls
+ * Routes a request to its controller method, after the checks that the method declares. Data calls
  * are found by a lookup, all other calls by Spring MVC.
  */
 @NullMarked

@@ -10,8 +10,8 @@ import org.apache.coyote.ActionCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a request that waits find out whether its client has left. The servlet API tells that only
- * when a write fails.
+ * Lets a request that waits find out whether its client has disconnected. The servlet API reveals a
+ * disconnection only when a write fails.
  */
 public final class ClientDisconnectValve extends ValveBase {
   private static final String ATTRIBUTE = ClientDisconnectValve.class.getName();
@@ -27,8 +27,9 @@ public final class ClientDisconnectValve extends ValveBase {
   }
 
   /**
-   * Whether the client of a request without a body has closed its side of the connection. It may
-   * still read, as {@code nc} does. Does not block; for the thread of the request only.
+   * Whether the client of a request without a body has closed its side of the connection. The
+   * client may still be reading, as {@code nc} does. Does not block; for the thread of the request
+   * only.
    */
   public static boolean isClosedByClient(ServletRequest request) {
     // Tomcat reports the end as a byte that is available, each time. It reports the bytes of a

@@ -11,7 +11,7 @@ import org.apache.catalina.valves.ValveBase;
 
 /**
  * Completes a response whose handler has returned normally although the body of the request failed,
- * for instance that of a bulk load whose client fell silent. Otherwise the server would notice the
+ * for instance in a bulk load whose client fell silent. Otherwise the server would notice the
  * failure and close the connection before the last chunk, as if the response had broken off.
  */
 public final class CompleteResponseValve extends ValveBase {

@@ -9,9 +9,9 @@ import org.apache.tomcat.util.http.MimeHeaders;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Exempts watches from response compression. There may be thousands of them, and a compressor takes
- * more memory than the rest of a watch. Tomcat chooses by media type alone, which watches share
- * with scans, so this valve removes the request header that asks for compression.
+ * Exempts watches from response compression. There may be thousands of watches, and a compressor
+ * takes more memory than the rest of a watch. Tomcat chooses by media type alone, which watches
+ * share with scans, so this valve removes the request header that asks for compression.
  *
  * <p>It also removes {@code TE} from every request: Tomcat would obey it even for single entries,
  * with a transfer coding that few clients decode.

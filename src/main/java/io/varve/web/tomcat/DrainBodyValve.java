@@ -12,7 +12,7 @@ import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.net.ApplicationBufferHandler;
 
 /**
- * Discards what a request has left of its body, for a bounded time, so that the client sees its
+ * Discards the unread part of a request's body, for a bounded time, so that the client sees its
  * response before the connection ends.
  */
 final class DrainBodyValve extends ValveBase {
@@ -51,8 +51,8 @@ final class DrainBodyValve extends ValveBase {
   }
 
   /**
-   * Discards the body. Returns whether it came to its end. A client that was never told to send it
-   * may never do so.
+   * Discards the body, and returns whether its end was reached. A client that never got 100
+   * Continue may never send the body.
    */
   private boolean drain(org.apache.coyote.Request request, long maxBytes) {
     if (maxBytes == 0 || (request.hasExpectation() && request.getBytesRead() == 0)) {

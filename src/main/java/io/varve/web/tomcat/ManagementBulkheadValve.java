@@ -12,7 +12,7 @@ import org.springframework.http.HttpHeaders;
 
 /**
  * Limits how many threads of the management port serve anything but health. A scrape holds its
- * thread for as long as a meter or the client takes, so those beyond the limit get 503.
+ * thread for as long as a meter or the client takes, so scrapes beyond the limit get 503.
  */
 final class ManagementBulkheadValve extends ValveBase {
   private final Semaphore permits;

@@ -22,8 +22,8 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Serves the probes on the management port, and gives that port platform threads of its own. So the
- * probes respond even if no carrier is free for the virtual threads of the API.
+ * Serves the probes on the management port, and gives that port platform threads of its own, so
+ * that the probes respond even if no carrier is free for the virtual threads of the API.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 @Conditional(ManagementPortConfiguration.InManagementContext.class)
@@ -55,7 +55,7 @@ final class ManagementPortConfiguration {
     http.setMaxSwallowSize(0);
   }
 
-  /** Spring Boot gives a health group only one additional path, and that is on the API's port. */
+  /** Serves the probes here, because Spring Boot adds their paths only on the API's port. */
   @Bean
   ServletRegistrationBean<HttpServlet> probes() {
     return new ServletRegistrationBean<>(

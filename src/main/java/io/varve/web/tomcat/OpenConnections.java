@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The connections of one port of Tomcat, each with its caller. Thread-safe. */
 public final class OpenConnections {
-  /** The note of a request that has its connection. Tomcat itself uses the notes below 9. */
+  /** The index of the request note that holds the connection. Tomcat uses the notes below 9. */
   private static final int NOTE = 20;
 
   private final Map<SocketWrapperBase<?>, State> states = new ConcurrentHashMap<>();
   private final ConnectionShares shares;
 
-  /** {@code port} names the port in the log. */
+  /** Creates the registry for one port. {@code port} is the name of the port in the log. */
   OpenConnections(String port) {
     this.shares = new ConnectionShares(port, System::nanoTime);
   }
@@ -33,7 +33,7 @@ public final class OpenConnections {
     private volatile long sinceNanos = System.nanoTime();
   }
 
-  /** Notes the caller of a request for its connection; null if the request has none. */
+  /** Records the caller of a request for its connection; null if the request has no caller. */
   public static void setCaller(ServletRequest request, @Nullable String callerId) {
     org.apache.coyote.Request received = ClientDisconnectValve.received(request);
     if (received != null) {
@@ -61,7 +61,7 @@ public final class OpenConnections {
     return known != null ? known : states.computeIfAbsent(socket, _ -> new State());
   }
 
-  /** Closes those of the port's {@code sockets} that exceed their share. */
+  /** Closes each of the port's {@code sockets} that exceeds its caller's share. */
   void closeExcess(Collection<SocketWrapperBase<NioChannel>> sockets, int maxConnections) {
     states.keySet().removeIf(SocketWrapperBase::isClosed);
     List<ConnectionShares.Connection> open = new ArrayList<>();
@@ -80,7 +80,7 @@ public final class OpenConnections {
     shares.closeExcess(open, maxConnections < 0 ? Integer.MAX_VALUE : maxConnections);
   }
 
-  /** Tomcat then reads the end and closes the socket, which only its own threads may do. */
+  /** Shuts a channel down. Tomcat then closes the socket, which only its own threads may do. */
   private static void end(SocketChannel channel) {
     try {
       channel.shutdownInput().shutdownOutput();

@@ -59,7 +59,7 @@ final class ProblemValve extends ErrorReportValve {
     return ofPath == null ? problem : ofPath;
   }
 
-  /** Returns what is wrong with the key in the path, or null if there is no key or it is valid. */
+  /** Returns the error for an invalid key in the path, or null if there is no such key. */
   private @Nullable StoreException problemOfPath(Request request) {
     String uri = request.getRequestURI();
     if (uri == null || !uri.startsWith(contextPath)) {

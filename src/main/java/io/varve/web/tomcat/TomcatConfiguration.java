@@ -15,7 +15,7 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 /**
- * Configures Tomcat. Accepts paths that it would refuse, replaces its error page with problem
+ * Configures Tomcat. Accepts paths that Tomcat would refuse, replaces its error page with problem
  * details, and sets limits that {@code server.tomcat} has no setting for.
  */
 public final class TomcatConfiguration
@@ -59,8 +59,8 @@ public final class TomcatConfiguration
   }
 
   /**
-   * Sets fixed directories. Tomcat writes nothing there, but it would create new ones at each
-   * start, and leave them behind when it is killed.
+   * Sets fixed directories. Tomcat writes nothing there, but it would create new directories at
+   * each start, and leave them behind when it is killed.
    */
   private static void setDirectories(TomcatServletWebServerFactory server) {
     if (!UserTempDirectory.isSupported() || server.getBaseDirectory() != null) {

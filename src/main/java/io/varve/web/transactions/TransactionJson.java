@@ -76,15 +76,15 @@ record TransactionJson(
         @Nullable List<ResultJson> results) {
   /** The state of a transaction. */
   enum State {
-    /** It takes calls. */
+    /** The transaction is open and accepts calls. */
     ACTIVE,
-    /** It is committed. */
+    /** The transaction is committed. */
     COMMITTED,
-    /** Its commit was refused. */
+    /** The commit was refused because of a conflict. */
     CONFLICTED,
-    /** It was rolled back. */
+    /** The transaction was rolled back. */
     ROLLED_BACK,
-    /** It was open for too long. */
+    /** The transaction was open for longer than its timeout. */
     EXPIRED;
 
     private static State of(TransactionState state) {

@@ -31,8 +31,8 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs lists of operations in interactive transactions. A list may come with the beginning, on its
- * own, or with the commit. Thread-safe.
+ * Runs lists of operations in interactive transactions. A list may be sent with the request that
+ * begins a transaction, in a separate request, or with the commit. Thread-safe.
  */
 @Component
 final class TransactionOperations {

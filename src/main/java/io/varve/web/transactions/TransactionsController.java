@@ -129,9 +129,7 @@ final class TransactionsController {
     operations.send(request, response, json, first.sent().size());
   }
 
-  /**
-   * Runs the first operations. After an error, the client has no id to end the transaction with.
-   */
+  /** Runs the first operations, and rolls back on an error, because the client gets no id. */
   private List<ResultJson> runOrRollBack(
       TransactionOperations.Authorized first, TransactionRef begun, HttpServletResponse response) {
     try {

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends the watches on a node of a cluster that is not ready. Such a node may miss commits, and its
- * watchers could not tell that from a quiet store. Used by one thread.
+ * watchers could not distinguish missed commits from a quiet store. Used by one thread.
  */
 public final class ReadinessMonitor {
   private static final Logger log = LoggerFactory.getLogger(ReadinessMonitor.class);
@@ -28,7 +28,8 @@ public final class ReadinessMonitor {
    * Monitors one node.
    *
    * @param feed returns the feed of the store in use
-   * @param grace how long the node may be not ready, as during an election, and keep its watches
+   * @param grace how long the node may be unready, for example during an election, without losing
+   *     its watches
    */
   public ReadinessMonitor(
       BooleanSupplier isReady, Supplier<ChangeFeed> feed, Duration grace, LongSupplier nanoTime) {

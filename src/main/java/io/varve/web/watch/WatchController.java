@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class WatchController {
   private static final String PATH = "/v1/watch";
 
-  /** The header that tells a mirror which stores the range comes through, this one last. */
+  /** The header that lists the stores through which a range is mirrored, this store last. */
   private static final String ORIGINS = "Varve-Origins";
 
   private final StoreManager stores;
@@ -183,7 +183,7 @@ final class WatchController {
     if (mirror == null) {
       caller.requireSome(Action.READ, watch.range());
     } else {
-      caller.require(Action.READ, watch.range()); // a part of the range would pass for all of it
+      caller.require(Action.READ, watch.range()); // a partial range would look complete
       List<StoreId> origins = session.transactions().mirrors().origins(watch.range(), mirror);
       response.setHeader(
           ORIGINS, origins.stream().map(StoreId::text).collect(Collectors.joining(", ")));

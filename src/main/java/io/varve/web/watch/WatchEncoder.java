@@ -29,16 +29,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes commits for one watcher, limited to what it asked for and may read. Used by one thread.
- */
+/** Writes commits for one watcher, filtered by its request and rights. Used by one thread. */
 final class WatchEncoder {
-  /**
-   * A line ends after the change with which its entries, previous ones included, take this heap.
-   */
+  /** A line ends once its entries, including previous values, use this much heap. */
   static final int LINE_BYTES = 1 << 20;
 
-  /** The watchers of a commit up to this size share its bytes, which stay as long as the commit. */
+  /** Watchers share the encoding of a commit up to this size, for as long as it is buffered. */
   private static final int SHARED_BYTES = 64 << 10;
 
   private static final List<Integer> SINGLE_CHANGE = List.of(0);
@@ -51,9 +47,9 @@ final class WatchEncoder {
   private final ByteBudget.Share share;
 
   /**
-   * What the bytes of a commit depend on, besides the commit.
+   * The options on which the encoding of a commit depends.
    *
-   * @param range the range that its changes were chosen by; null if it has all of them
+   * @param range the range by which the changes were filtered; null if all changes are included
    */
   private record EncodingKey(boolean isSse, boolean values, @Nullable KeyRange range) {}
 
@@ -106,9 +102,7 @@ final class WatchEncoder {
     return true;
   }
 
-  /**
-   * Reads and sends one part after the other, so that no snapshot is open while the client reads.
-   */
+  /** Reads and sends the parts in turn, so that no snapshot is open while the client reads. */
   private void writeParts(FeedEvent event, List<KeyRange> deleted, List<Integer> shown) {
     long heldBytes = share.bytes();
     List<Integer> rest = shown;
@@ -159,7 +153,7 @@ final class WatchEncoder {
     return shown;
   }
 
-  /** Returns the first of these changes, as many as make a line. */
+  /** Returns as many of the first changes as fit in one line. */
   private Part nextPart(FeedEvent event, List<Integer> indexes) {
     if (!request.previous()) {
       return part(event, indexes, (_, _) -> null);

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import org.springframework.stereotype.Component;
 
-/** Meters of watchers: how many there are, how far they are behind, and what they were sent. */
+/** Meters of watchers: their number, their lag, and the commits that were sent to them. */
 @Component
 final class WatchMeters {
   /** How long numbers are cached, so that all gauges of a scrape share one reading. */

@@ -15,8 +15,8 @@ import org.springframework.http.MediaType;
 import tools.jackson.databind.ObjectWriter;
 
 /**
- * Sends a watch as lines of JSON or as server-sent events. Throws {@link UncheckedIOException}
- * where the client is gone. Used by one thread.
+ * Sends a watch as lines of JSON or as server-sent events. Throws {@link UncheckedIOException} if
+ * the client has disconnected. Used by one thread.
  */
 final class WatchOutput {
   /** Asks a proxy to pass on each event at once. */
@@ -35,7 +35,7 @@ final class WatchOutput {
    * Creates an output that has sent nothing yet.
    *
    * @param storeId a part of the ids of events
-   * @param isSse whether it has server-sent events, and not lines
+   * @param isSse whether to send server-sent events instead of lines
    */
   WatchOutput(HttpServletResponse response, ObjectWriter writer, StoreId storeId, boolean isSse) {
     this.response = response;
@@ -72,7 +72,7 @@ final class WatchOutput {
     return encoded.toByteArray();
   }
 
-  /** Lines or events of any length, whose keys and values are in {@code share}. Only computes. */
+  /** Encodes lines or events without any I/O. {@code share} must hold their keys and values. */
   BudgetedJsonWriter encode(List<? extends WatchJson> lines, ByteBudget.Share share) {
     return BudgetedJsonWriter.of(
         share,
@@ -108,7 +108,7 @@ final class WatchOutput {
     }
   }
 
-  /** As {@link #write(byte[])}. */
+  /** Adds encoded lines. Blocks while the client does not read. */
   void write(BudgetedJsonWriter lines) {
     try {
       lines.sendTo(response.getOutputStream());
@@ -117,7 +117,7 @@ final class WatchOutput {
     }
   }
 
-  /** Sends what was added. */
+  /** Sends the lines that were added. */
   void flush() {
     try {
       response.flushBuffer();

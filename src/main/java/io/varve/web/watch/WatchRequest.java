@@ -12,14 +12,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watcher asks for.
+ * The parameters of a watch.
  *
- * @param range the keys that it watches
- * @param start where it starts
- * @param values whether it wants the values
- * @param previous whether each change has the previous value
- * @param mirror the store that keeps a copy of the range, by the id of its lineage; or null
- * @param progress how often a quiet stream says how far it is
+ * @param range the keys to watch
+ * @param start where the watch starts
+ * @param values whether changes include their values
+ * @param previous whether each change includes the previous value
+ * @param mirror the lineage id of the store that mirrors the range, or null
+ * @param progress how often a quiet stream reports its position
  */
 record WatchRequest(
     KeyRange range,
@@ -42,14 +42,15 @@ record WatchRequest(
     /** Starts with the oldest commit in the log. */
     record Oldest() implements Start {}
 
-    /** Starts with the entries of the range, and continues with what comes after them. */
+    /** Starts with the entries of the range, and continues with later commits. */
     record Snapshot() implements Start {}
 
     /**
      * Starts with the first commit after a revision.
      *
      * @param revision the revision
-     * @param storeId the store that the revision is of, or null where the client does not say
+     * @param storeId the store to which the revision belongs, or null if the client does not name
+     *     it
      */
     record After(Revision revision, @Nullable StoreId storeId) implements Start {}
   }

@@ -43,7 +43,7 @@ final class WatchStreamer {
    */
   private static final int LARGE_BYTES = 64 << 10;
 
-  /** How often a stream that waits looks whether its client is still there. */
+  /** How often a waiting stream checks whether its client is still connected. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Bulkheads bulkheads;
@@ -60,9 +60,9 @@ final class WatchStreamer {
   }
 
   /**
-   * Sends what {@code watch} asks for, until the client is gone, the server ends the stream, or it
-   * fails. A refusal is thrown before the first byte is sent. Throws {@link
-   * java.io.UncheckedIOException} where the client is gone.
+   * Sends the events of {@code watch} until the client disconnects, the server ends the stream, or
+   * the stream fails. A refusal is thrown before the first byte is sent. Throws {@link
+   * java.io.UncheckedIOException} if the client has disconnected.
    */
   void send(
       ApiRequest request,
@@ -162,7 +162,7 @@ final class WatchStreamer {
           new WatchEncoder(watch, caller.principal(), session.transactions(), out, share);
     }
 
-    /** Sends all that was asked for until the server has a reason to end the stream. */
+    /** Sends the requested events until the server has a reason to end the stream. */
     Reason send(Watcher watcher, Revision start) throws InterruptedException {
       if (watch.start() instanceof WatchRequest.Start.Snapshot) {
         Reason early = sendSnapshot(watcher, start);
@@ -252,7 +252,7 @@ final class WatchStreamer {
       }
     }
 
-    /** Takes and sends commits, and keeps none of them. */
+    /** Takes and sends the next commits, without keeping references to them. */
     private BatchProgress sendNext(Watcher watcher, boolean isBehind) {
       share.resize(0);
       LongPredicate fitsBudget = bytes -> bytes <= 2 * LARGE_BYTES || share.tryAdd(bytes);
@@ -271,7 +271,7 @@ final class WatchStreamer {
       }
     }
 
-    /** Progress also tests the connection: only a write that fails proves that a client is gone. */
+    /** Sends progress if it is due. Only such a write can detect that a client has disconnected. */
     private void sendProgressIfDue(long upTo) {
       long quietNanos = out.quietNanos();
       if (quietNanos >= watch.progress().toNanos()
@@ -310,6 +310,6 @@ final class WatchStreamer {
    */
   private record Step(BudgetedJsonWriter lines, @Nullable KeyRange rest) {}
 
-  /** What is left of a {@link Watcher.Batch} once its events are sent. */
+  /** The data of a {@link Watcher.Batch} that is still needed after its events are sent. */
   private record BatchProgress(long upTo, long logBytes) {}
 }

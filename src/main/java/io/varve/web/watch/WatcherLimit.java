@@ -21,7 +21,7 @@ public final class WatcherLimit implements TableUsage.Source {
   private final AtomicInteger all = new AtomicInteger();
   private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
 
-  /** The time by which all reads so far are within the rate of the settings. */
+  /** The time at which the reads so far will have been paid for at the configured rate. */
   private final AtomicLong nextFreeNanos;
 
   public WatcherLimit(WatchSettings settings, LongSupplier nanoTime) {
@@ -30,7 +30,7 @@ public final class WatcherLimit implements TableUsage.Source {
     this.nextFreeNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
-  /** The permit of one watcher, which is free again once this is closed. */
+  /** The permit of one watcher. Closing the permit releases it. */
   interface Permit extends AutoCloseable {
     @Override
     void close();

@@ -14,8 +14,8 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 /**
  * The settings that some {@link ConfigurationProperties} records bind. Immutable.
  *
- * <p>Spring Boot can refuse unknown names too. But it leaves out environment variables and records
- * that are not in use, and it prints the value that it refuses.
+ * <p>Spring Boot can refuse unknown names too, but its check skips environment variables and unused
+ * records, and it prints the refused value.
  */
 public final class KnownSettings {
   /** Stands for the key of a map, or the index of a record in a list. */
@@ -51,7 +51,7 @@ public final class KnownSettings {
     }
   }
 
-  /** Returns the type of the setting that {@code written} names, or null if it names none. */
+  /** Returns the type of the setting that {@code written} names, or null if it is unknown. */
   public @Nullable Class<?> typeOf(RawSetting written) {
     return settings.stream()
         .filter(setting -> setting.isNamedBy(written))
@@ -60,16 +60,14 @@ public final class KnownSettings {
         .orElse(null);
   }
 
-  /**
-   * Returns whether {@code written} is a setting, or an empty section of YAML that may have some.
-   */
+  /** Whether {@code written} is a setting, or an empty YAML section that may contain settings. */
   public boolean contains(RawSetting written) {
     return typeOf(written) != null
         || (written.text().isEmpty()
             && settings.stream().anyMatch(setting -> setting.isBelow(written)));
   }
 
-  /** Returns a sentence that names an unknown setting and the nearest known one, but no value. */
+  /** Returns a sentence with the unknown name and the closest known name, but no value. */
   public String describeUnknown(RawSetting written) {
     String wanted = String.join("", written.elements());
     String nearest =
@@ -100,7 +98,7 @@ public final class KnownSettings {
   }
 
   private record Setting(String name, Class<?> type) {
-    /** A variable has an underscore for every dash of the name, or for none. */
+    /** Whether the names match. A variable turns all dashes into underscores, or omits them all. */
     boolean isNamedBy(RawSetting written) {
       return matches(elements(""), written.elements())
           || (written.isVariable() && matches(elements("."), written.elements()));
@@ -134,7 +132,7 @@ public final class KnownSettings {
       return List.of(name.replace("-", forDash).split("\\.", -1));
     }
 
-    /** Returns the name, with the key of a map as {@code written} has it. */
+    /** Returns the name of this setting, with map keys taken from {@code written}. */
     String nameFor(RawSetting written) {
       int key = elements("").indexOf(ANY);
       boolean hasKey = key >= 0 && key < written.elements().size();

@@ -19,7 +19,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  */
 public record RawSetting(
     String name, boolean isVariable, List<String> elements, PropertySource<?> source) {
-  /** Returns the properties of all sources that can list them, also the overridden ones. */
+  /** Returns the properties of all enumerable sources, including overridden properties. */
   public static List<RawSetting> in(Iterable<PropertySource<?>> sources) {
     List<RawSetting> written = new ArrayList<>();
     for (PropertySource<?> source : sources) {
@@ -47,7 +47,7 @@ public record RawSetting(
     return name.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
   }
 
-  /** Returns whether this is {@code prefix} or below it. The prefix has no dashes. */
+  /** Whether this name equals {@code prefix} or is below it. The prefix must have no dashes. */
   public boolean isAtOrBelow(String prefix) {
     return (String.join(".", elements) + ".").startsWith(prefix + ".");
   }
@@ -58,7 +58,7 @@ public record RawSetting(
     return value == null ? "" : value.toString();
   }
 
-  /** Shows only the name, since the source has values. */
+  /** Shows only the name, because the source contains values, which may be secrets. */
   @Override
   public String toString() {
     return name;

@@ -74,7 +74,7 @@ public final class ValueCheck {
     }
   }
 
-  /** Returns the refusal of a value; {@code expected} completes the sentence "Set it to". */
+  /** Returns the error for a value. {@code expected} completes the sentence "Set it to". */
   public FailureAnalyzedException invalid(String name, Object value, String expected) {
     return new FailureAnalyzedException(
         "The setting %s.%s is %s.".formatted(prefix, name, value), "Set it to " + expected + ".");

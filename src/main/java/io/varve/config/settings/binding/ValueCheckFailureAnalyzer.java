@@ -9,8 +9,8 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Reports a refusal of {@link ValueCheck} with its remedy. It comes before Spring Boot's analyzer
- * of binding failures, which would name Java classes and drop the remedy.
+ * Reports a refusal of {@link ValueCheck} with its remedy. This analyzer runs before Spring Boot's
+ * analyzer of binding failures, which would name Java classes and drop the remedy.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class ValueCheckFailureAnalyzer extends AbstractFailureAnalyzer<BindException> {

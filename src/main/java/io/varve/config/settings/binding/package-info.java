@@ -1,4 +1,4 @@
-/** Reads settings before they are bound, and checks their values while they are bound. */
+/** Reads the raw settings before binding, and validates their values during binding. */
 @NullMarked
 package io.varve.config.settings.binding;
 

@@ -69,8 +69,8 @@ final class BulkController {
 
   /**
    * Reads the body to its end or to the first bad line. The response has a line for each chunk and
-   * a last one about the end; the status says only that the load has begun. A client should read
-   * while it sends.
+   * a final line with the outcome. The HTTP status says only that the load has begun. A client
+   * should read while it sends.
    */
   @Operation(
       summary = "Load any number of writes",
@@ -174,10 +174,10 @@ final class BulkController {
     record Done(AdaptiveBatchReport report) implements LoadResult {}
 
     /**
-     * It ended early.
+     * The load ended early.
      *
-     * @param problem why
-     * @param line the line that is to blame, or null
+     * @param problem the reason
+     * @param line the number of the invalid line, or null
      */
     record Failed(StoreException problem, @Nullable Long line) implements LoadResult {}
   }
@@ -212,8 +212,8 @@ final class BulkController {
   }
 
   /**
-   * Ends a load whose body stopped. A silent client has sent whole lines, which are committed; the
-   * last line of a body that was cut off may be incomplete.
+   * Ends a load whose body stopped arriving. If the client is merely silent, its complete lines are
+   * committed. If the body was cut off, its last line may be incomplete.
    */
   private static LoadResult stopped(BulkLoad load, IOException e) {
     boolean isSilent = isTimeout(e);

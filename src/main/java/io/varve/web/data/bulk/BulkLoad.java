@@ -32,7 +32,7 @@ final class BulkLoad {
   /** Approximate bytes that an open load holds besides its long lines and its chunks. */
   static final long OPEN_BYTES = 512 << 10;
 
-  /** Chunks held at a time: one may be on its way into the log while the next is filled. */
+  /** How many chunks are held at a time: one being committed, and the next being filled. */
   private static final int CHUNKS_HELD = 2;
 
   private final Bulkheads bulkheads;
@@ -48,7 +48,7 @@ final class BulkLoad {
   @GuardedBy("this")
   private long lineBytes;
 
-  /** Whether a task waits for the pending chunk to be due. */
+  /** Whether a timer is scheduled to commit the pending chunk when it is due. */
   @GuardedBy("this")
   private boolean isTimerScheduled;
 
@@ -59,7 +59,7 @@ final class BulkLoad {
   @GuardedBy("this")
   private @Nullable StoreException failure;
 
-  /** Starts a load for which {@code share} has {@link #OPEN_BYTES}. */
+  /** Starts a load. {@code share} must already include {@link #OPEN_BYTES}. */
   BulkLoad(
       Bulkheads bulkheads,
       ByteBudget.Share share,
@@ -86,7 +86,7 @@ final class BulkLoad {
     return finish();
   }
 
-  /** Processes the current line of {@code lines}, and the next ones that have been received. */
+  /** Processes the current line of {@code lines}, and any further lines that have arrived. */
   private synchronized boolean step(LineReader lines) throws IOException {
     requireNotFailed();
     while (true) {
@@ -112,7 +112,7 @@ final class BulkLoad {
     }
   }
 
-  /** Adjusts the share to what the load takes. If that is refused, the chunk is committed early. */
+  /** Resizes the load's heap share. If the budget refuses that, commits the chunk early. */
   @GuardedBy("this")
   private void updateShare() {
     long open = OPEN_BYTES + lineBytes;
@@ -166,7 +166,7 @@ final class BulkLoad {
     lineBytes += bytes;
   }
 
-  /** Commits what was received and is not committed yet; nothing is committed after it. */
+  /** Commits the lines that are still pending. Nothing is committed after this call. */
   AdaptiveBatchReport finish() {
     return bulkheads.bulkStep(this::commitRest);
   }

@@ -35,7 +35,7 @@ final class BulkResponse implements AutoCloseable {
    */
   static final int MAX_WAITING = 256;
 
-  /** Chunks that have a line of their own. */
+  /** The number of chunks at the start of a load that each get their own response line. */
   static final int SINGLE_LINES = 64;
 
   /** After this many further lines, each line stands for twice as many chunks. */
@@ -54,7 +54,7 @@ final class BulkResponse implements AutoCloseable {
   @GuardedBy("lock")
   private boolean ended;
 
-  /** What was committed. Written by the thread alone, and read after {@link #close}. */
+  /** The committed totals. Written only by this object's thread; read after {@link #close}. */
   private long operations;
 
   private int chunks;
@@ -67,7 +67,7 @@ final class BulkResponse implements AutoCloseable {
   private int lines;
   private int chunksOfLine;
 
-  /** Why nothing can be written any more. */
+  /** The failure that prevents further writes to the client, or null. */
   private volatile @Nullable IOException writeFailure;
 
   private BulkResponse(NdjsonOutput out) {
@@ -82,7 +82,7 @@ final class BulkResponse implements AutoCloseable {
     return response;
   }
 
-  /** Adds a chunk that is on its way into the log; all earlier chunks are committed. */
+  /** Adds a chunk whose commit is in progress. All earlier chunks are already committed. */
   void add(AdaptiveBatchChunk chunk) {
     lock.lock();
     try {
@@ -106,7 +106,7 @@ final class BulkResponse implements AutoCloseable {
         second.revision());
   }
 
-  /** Throws if the client is known not to read the response. */
+  /** Throws if it is known that the client no longer reads the response. */
   void requireConnected() throws IOException {
     IOException why = writeFailure;
     if (why != null) {
@@ -128,7 +128,7 @@ final class BulkResponse implements AutoCloseable {
     }
   }
 
-  /** The next chunk, or null once there is none to come. */
+  /** Returns the next chunk, or null if no more chunks will come. */
   private @Nullable AdaptiveBatchChunk take() {
     lock.lock();
     try {
@@ -202,7 +202,7 @@ final class BulkResponse implements AutoCloseable {
         thread.join();
         break;
       } catch (InterruptedException _) {
-        interrupted = true; // the response must not go back while the thread has it
+        interrupted = true; // the response must not be reused while the thread has it
       }
     }
     if (interrupted) {

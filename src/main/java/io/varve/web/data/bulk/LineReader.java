@@ -28,7 +28,7 @@ final class LineReader {
   private final long announced;
   private final int maxBytes;
 
-  /** Holds the line and what was read after it. */
+  /** Holds the current line and the bytes that were read after it. */
   private byte[] buffer = new byte[INITIAL_BYTES];
 
   /** The line: where it begins, and its length without the line end. */
@@ -36,7 +36,7 @@ final class LineReader {
 
   private int length;
 
-  /** Where the next line begins, and where what was read ends. */
+  /** The start of the next line, and the end of the bytes that were read. */
   private int next;
 
   private int end;
@@ -85,7 +85,7 @@ final class LineReader {
     }
   }
 
-  /** Whether {@link #next} has a line without further reading. */
+  /** Whether {@link #next} can return a line without reading more input. */
   boolean hasNext() {
     return find((byte) '\n', next) >= 0;
   }
@@ -127,7 +127,7 @@ final class LineReader {
     return -1;
   }
 
-  /** Moves the line that has begun to the front and reads on; false at the end of the body. */
+  /** Moves the partial line to the buffer's front and reads more; false at the body's end. */
   private boolean fill(LongConsumer growth) throws IOException {
     System.arraycopy(buffer, start, buffer, 0, end - start);
     end -= start;
@@ -147,7 +147,7 @@ final class LineReader {
     return true;
   }
 
-  /** Which line this is, or which was too long; the first is 1. */
+  /** Returns the number of the current line, or of the line that was too long, counted from 1. */
   long number() {
     return number;
   }

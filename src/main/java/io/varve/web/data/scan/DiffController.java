@@ -186,7 +186,7 @@ final class DiffController {
     }
   }
 
-  /** Throws FORBIDDEN, even with a page token: grants may have changed since it was issued. */
+  /** Parses and authorizes a request, even with a page token, because grants may change. */
   private DiffRequest parse(ApiRequest request) {
     QueryParameters query = request.query();
     String token = query.text("pageToken");

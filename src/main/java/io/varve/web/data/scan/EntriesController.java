@@ -117,7 +117,7 @@ final class EntriesController {
     return bulkheads.scan(() -> work.work(() -> pages.read(scan, read)));
   }
 
-  /** Renews the lease on the revision of a page if another page may follow. */
+  /** Extends the time for which a page's revision stays readable, if another page may follow. */
   private EntryPageReader.EntriesResponse renewLease(EntryPageReader.EntriesResponse page) {
     if (page.nextPageToken() != null) {
       stores.pageSnapshots().renew(new Revision(page.revision()));
@@ -125,7 +125,7 @@ final class EntriesController {
     return page;
   }
 
-  /** Names the state that is read in the response, and checks what the query demands of it. */
+  /** Sets the revision header of the response, and checks the query's demands on the state. */
   private void requireState(
       HttpServletResponse response, QueryParameters query, KeyRange range, ReadView view) {
     Revision read = view.readRevision();

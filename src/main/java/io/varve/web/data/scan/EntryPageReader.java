@@ -42,8 +42,8 @@ public final class EntryPageReader {
   }
 
   /**
-   * Reads the scan that a request asks for; its page token must be of {@code scope}. Throws
-   * FORBIDDEN, even with a page token: grants may have changed since it was issued.
+   * Reads the scan that a request asks for; its page token must belong to {@code scope}. Throws
+   * FORBIDDEN even with a page token, because grants may have changed since the token was issued.
    */
   public ScanRequest scan(ApiRequest request, QueryParameters query, String scope) {
     Caller caller = request.caller();
@@ -55,7 +55,7 @@ public final class EntryPageReader {
     return scan;
   }
 
-  /** Checks a time that is sent with a page token: it must still name the state of the scan. */
+  /** Checks that a time that is sent with a page token still names the state of the scan. */
   private void requireState(ReadPoint.AtTime time, ScanRequest scan) {
     Revision then = stores.transactions().read(time, ReadView::readRevision);
     if (!(scan.point() instanceof ReadPoint.AtRevision at && at.revision().equals(then))) {
@@ -78,7 +78,7 @@ public final class EntryPageReader {
     }
   }
 
-  /** Returns how many entries a request wants on a page; by default as many as its token says. */
+  /** Returns the page size that a request asks for. The default comes from its page token. */
   public int limit(ApiRequest request, QueryParameters query) {
     PageToken token = token(request, query);
     int otherwise =
@@ -88,7 +88,7 @@ public final class EntryPageReader {
     return query.count("limit", otherwise, limits.pageEntries());
   }
 
-  /** Returns the {@code changedSince} of a request, or else that of its token, or null. */
+  /** Returns the {@code changedSince} of a request or else of its page token, or null. */
   @Nullable Revision changedSince(ApiRequest request, QueryParameters query) {
     if (query.has(CHANGED_SINCE)) {
       return query.revision(CHANGED_SINCE);

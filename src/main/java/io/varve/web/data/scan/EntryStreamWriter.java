@@ -84,7 +84,7 @@ public final class EntryStreamWriter {
    */
   record Items(List<?> lines, long heapBytes, @Nullable KeyRange rest) {}
 
-  /** Sends at most {@code limit} items of {@code range}, as it does for the entries of a scan. */
+  /** Sends at most {@code limit} items of {@code range}, in the same way as a scan's entries. */
   void write(
       Source source, KeyRange range, long limit, ApiRequest request, HttpServletResponse response) {
     ByteBudget.Share share = request.budget();
@@ -135,8 +135,8 @@ public final class EntryStreamWriter {
   private record Step(BudgetedJsonWriter lines, int entries, @Nullable KeyRange rest) {}
 
   /**
-   * Reads one step; nothing of the engine is held once it returns. Throws TOO_MANY_REQUESTS if a
-   * large value does not fit into the byte budget.
+   * Reads one step; no resource of the storage engine is held after the return. Throws
+   * TOO_MANY_REQUESTS if a large value does not fit into the byte budget.
    */
   private Step read(Source source, KeyRange rest, long left, ByteBudget.Share share) {
     return pools.next(

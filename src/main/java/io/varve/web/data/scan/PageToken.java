@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param storeId the store that was read
  * @param revision the revision that all pages show
- * @param scope where it may be used: in the transaction of this id, with the same {@code
- *     changedSince}, in a diff with the same {@code from}, or with none of them if empty
+ * @param scope where the token may be used: in the transaction with this id, with the same {@code
+ *     changedSince}, or in a diff with the same {@code from}; empty for a plain scan
  * @param reverse whether the scan goes from the highest key down
  * @param whole the range of the whole scan, which the next request may repeat but not change
- * @param remaining what is left of it
+ * @param remaining the part of the range that has not been read yet
  * @param keysOnly whether the values are left out
  * @param limit the entries of a page, or 0 for the default
- * @param readTimeMs the time at which all pages judge expiries, or 0 to show expired keys
+ * @param readTimeMs the time against which all pages check expiries, or 0 to show expired keys
  */
 record PageToken(
     StoreId storeId,
@@ -29,20 +29,18 @@ record PageToken(
     boolean keysOnly,
     int limit,
     long readTimeMs) {
-  /** The scope of what is read outside of transactions. */
+  /** The scope of a scan outside of a transaction. */
   static final String NO_TRANSACTION = "";
 
   private static final String SINCE = "since ";
   private static final String DIFF = "diff ";
 
-  /**
-   * The scope of changes after a revision. A page without {@code changedSince} would lack deletes.
-   */
+  /** The scope of a {@code changedSince} scan. A page of a plain scan would lack the deletes. */
   static String changesSince(Revision revision) {
     return SINCE + revision;
   }
 
-  /** The scope of a diff from a revision to that of the token. */
+  /** Returns the scope of a diff from {@code revision} to the revision of the token. */
   static String diffFrom(Revision revision) {
     return DIFF + revision;
   }

@@ -43,10 +43,10 @@ final class TimelineController {
   private static final int DEFAULT_BUCKETS = 60;
   private static final int MAX_BUCKETS = 1_000;
 
-  /** The versions that are read at most, which takes a second or two. */
+  /** The maximum number of versions that one request reads, which takes a second or two. */
   private static final long MAX_VERSIONS = 5_000_000;
 
-  /** How far the clock of a client may be ahead, as for a read by time. */
+  /** How far a client's clock may be ahead. A read by time has the same tolerance. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
   private final StoreManager stores;
@@ -121,10 +121,10 @@ final class TimelineController {
         });
   }
 
-  /** An end of the period: a time, and the last revision up to it. */
+  /** A bound of the period: a time, and the last revision at or before that time. */
   private record Moment(Revision revision, Instant time) {}
 
-  /** The newest commit may be ahead of the clock. */
+  /** Returns the present moment, allowing for a newest commit that is ahead of the clock. */
   private Moment now(Snapshot snapshot, Timeline timeline) {
     long newestMs = timeline.timeOf(snapshot.revision()).toEpochMilli();
     return new Moment(

@@ -9,12 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permission of one write to store idempotency records, and the account that they are charged
- * to. Only new work is refused: never the commit of an open transaction, and never a call in a slot
- * that has a record.
+ * Decides whether one write may store idempotency records, and which account they are charged to.
+ * Only new work is refused. The commit of an open transaction and a call in a slot that already has
+ * a record are always admitted.
  */
 final class RecordAdmission {
-  /** A slot always stores a response up to this size; the number of slots bounds these bytes. */
+  /** A slot always stores a response up to this size. The number of slots limits the total. */
   private static final int SHORT_BODY_BYTES = 256;
 
   private final IdempotencyTable table;
@@ -69,7 +69,7 @@ final class RecordAdmission {
     return new RecordAdmission(table, account, true, isCommit, latest == null);
   }
 
-  /** Whether records that no write depends on are left out, because the account is full. */
+  /** Whether the account is full, so that records that no write depends on are omitted. */
   boolean isOverLimit() {
     return isOverLimit;
   }

@@ -24,9 +24,7 @@ record RecordedRequest(
     Duration keep,
     RequestFingerprint fingerprint,
     ByteBudget.Share share) {
-  /**
-   * Returns null if the request has neither. {@code keyTtl} is the time to keep a key's response.
-   */
+  /** Returns null without a key or call id. {@code keyTtl} is how long a key's response is kept. */
   static @Nullable RecordedRequest of(ApiRequest request, Duration keyTtl, InstantSource clock) {
     String callerId = request.caller().principal().id();
     CallId call = CallId.of(request);

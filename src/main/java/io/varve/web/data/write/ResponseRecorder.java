@@ -38,7 +38,10 @@ final class ResponseRecorder<T> {
     return last;
   }
 
-  /** Records the response to a commit to come. Over the limit, a key's response needs a write. */
+  /**
+   * Records the response to a pending commit. Over the limit, the response for an idempotency key
+   * is recorded only if the commit writes something.
+   */
   List<IdempotencyRecord> toRecords(Executed<T> pending) {
     if (request.call() == null && admission.isOverLimit() && !pending.wrote()) {
       return List.of();
@@ -51,7 +54,7 @@ final class ResponseRecorder<T> {
     return toRecords(response, responder.template(response), read);
   }
 
-  /** Records the response to what an earlier commit did, whose revisions are all known. */
+  /** Records the response for a commit that has already happened, so its revisions are known. */
   List<IdempotencyRecord> toRecordsAfterCommit(Executed<T> done) {
     long revision = done.revision().value();
     WriteResponse response = command.toResponse(done.result(), revision, store.durable().value());

@@ -13,8 +13,8 @@ public final class ResponseRedaction {
 
   /**
    * Returns the content of an idempotency record without the values of {@code keys}. A response
-   * that has such a value becomes one that has expired, of the same length, so its request still
-   * runs only once. All other content is returned as it is.
+   * that contains such a value is replaced by an expired response of the same length, so its
+   * request still runs only once. Other content is returned unchanged.
    */
   public static byte[] apply(byte[] content, KeyRanges keys) {
     StoredResponse stored = StoredResponse.decodeIfResponse(content);

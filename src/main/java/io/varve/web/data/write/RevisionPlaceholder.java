@@ -17,9 +17,10 @@ import tools.jackson.databind.ValueSerializer;
 /**
  * The placeholder for the revision in a response that is serialized before its commit.
  *
- * <p>A response is stored with its commit, so it is serialized before the commit. A zero byte
- * stands for the revision, and a byte of 1 for the revision in a key. JSON has these bytes nowhere
- * else: in a string they would be escaped. Once the revision is known, its digits replace them.
+ * <p>A response must be serialized early because it is stored as a part of the commit. A zero byte
+ * stands for the revision, and a byte of 1 for the revision in a key. These bytes occur nowhere
+ * else in JSON, because a string would escape them. Once the revision is known, its digits replace
+ * the placeholders.
  */
 public final class RevisionPlaceholder {
   /** Stands for the revision in the records that become JSON. */
@@ -28,7 +29,7 @@ public final class RevisionPlaceholder {
   /** Stands for the revision in a key, see {@link RevisionKey#digits}. */
   public static final char KEY_MARKER = 1;
 
-  /** What follows {@link #KEY_MARKER}: the number of the key in its commit. */
+  /** The length of the key's number within its commit, which follows {@link #KEY_MARKER}. */
   private static final int NUMBER_BYTES = "-000000".length();
 
   private static final byte MARKER = 0;
@@ -51,7 +52,7 @@ public final class RevisionPlaceholder {
     return filled.toByteArray();
   }
 
-  /** Returns a stream that does what {@link #fill} does, for a response of any length. */
+  /** Returns a stream that fills in placeholders like {@link #fill}, for any response length. */
   static OutputStream filling(OutputStream out, long revision, List<Key> keys) {
     return new FillingStream(out, revision, keys);
   }
@@ -60,7 +61,7 @@ public final class RevisionPlaceholder {
     private final long revision;
     private final List<Key> keys;
 
-    /** What has been written of the number of a generated key; null outside of one. */
+    /** The digits so far of a generated key's number; null outside of a generated key. */
     private @Nullable StringBuilder number;
 
     FillingStream(OutputStream out, long revision, List<Key> keys) {

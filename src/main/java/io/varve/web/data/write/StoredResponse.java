@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status the HTTP status
  * @param hasEtag whether the response names the revision as the ETag of an entry
- * @param readRevision the revision that was read, where nothing was written; 0 for that of the
+ * @param readRevision the revision that was read, if nothing was written; 0 for the revision of the
  *     commit
  * @param fingerprint the fingerprint of the request, {@link RequestFingerprint#BYTES} long
  * @param template the body, see {@link RevisionPlaceholder}
@@ -36,23 +36,23 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record StoredResponse(
     int status, boolean hasEtag, long readRevision, byte[] fingerprint, byte[] template) {
-  /** Bytes of a body that is stored for as long as its idempotency key. */
+  /** The maximum size of a body that is stored for as long as its idempotency key. */
   public static final int MAX_BODY_BYTES = 64 << 10;
 
   /** How long a larger body is stored: long enough for retries, too short to fill the table. */
   static final Duration LARGE_TTL = Duration.ofMinutes(10);
 
-  /** A body is in the heap as a template, as a record, and twice while it is filled. */
+  /** The copies of a body in the heap: the template, the record, and two while it is filled. */
   static final int COPIES = 4;
 
-  /** A longer body is not stored, since its copies would take more than half of the heap. */
+  /** The maximum size of a stored body. Copies of a longer body would exceed half the heap. */
   private static final long MAX_LARGE_BYTES =
       Math.min(Runtime.getRuntime().maxMemory() / 2 / COPIES, Integer.MAX_VALUE / 2);
 
-  /** The status of the record that stands for a large response. No write responds with it. */
+  /** The status in the record that stands for a large response. No real response has it. */
   private static final int GONE = 410;
 
-  /** The status of the record of a call that was refused. No write responds with it. */
+  /** The status in the record of a refused call. No real response has this status. */
   private static final int REFUSED = 409;
 
   private static final byte FORMAT = 1;
@@ -60,7 +60,7 @@ public record StoredResponse(
       1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
 
   /**
-   * Returns the bytes of {@code body}, or null if it is too long to be stored. For a large one,
+   * Returns the bytes of {@code body}, or null if it is too long to be stored. For a large body,
    * {@code reserve} first receives its length, and may throw.
    */
   static byte @Nullable [] template(BudgetedJsonWriter.Content body, LongConsumer reserve) {
@@ -82,7 +82,7 @@ public record StoredResponse(
     }
   }
 
-  /** Only counts the bytes beyond the limit. */
+  /** A buffer that stops storing bytes at the limit, and only counts further bytes. */
   private static final class BoundedBuffer extends ByteArrayOutputStream {
     private long length;
 
@@ -101,8 +101,9 @@ public record StoredResponse(
   }
 
   /**
-   * Returns the records that store this response under {@code id}. A large one is in a second
-   * record, which expires sooner; the first still keeps the request from running again.
+   * Returns the records that store this response under {@code id}. A large response is stored in a
+   * second record, which expires sooner. The first record still keeps the request from running
+   * again.
    */
   List<IdempotencyRecord> toRecords(IdempotencyId id, Duration ttl) {
     if (!isLarge()) {
@@ -114,12 +115,12 @@ public record StoredResponse(
         IdempotencyRecord.of(largeId(id), shorter, encode()));
   }
 
-  /** Returns what only keeps a request from running again. */
+  /** Returns a response without a body, which only keeps a request from running again. */
   static StoredResponse gone(long readRevision, byte[] fingerprint) {
     return new StoredResponse(GONE, false, readRevision, fingerprint, new byte[] {'{', '}'});
   }
 
-  /** Returns what keeps a call that was refused from running later. */
+  /** Returns a marker that keeps a refused call from running later. */
   static StoredResponse refused(byte[] fingerprint) {
     return new StoredResponse(REFUSED, false, 0, fingerprint, new byte[0]);
   }
@@ -143,7 +144,8 @@ public record StoredResponse(
 
   /**
    * Returns the response that {@code committed} holds or stands for. Throws {@code
-   * IDEMPOTENCY_KEY_REUSED} if it is that of another request, and {@code RESPONSE_EXPIRED}.
+   * IDEMPOTENCY_KEY_REUSED} if the response belongs to another request, and {@code
+   * RESPONSE_EXPIRED}.
    */
   static StoredResponse replay(
       CommittedIdempotencyRecord committed,
@@ -209,7 +211,7 @@ public record StoredResponse(
     return request.matches(fingerprint);
   }
 
-  /** The revision that the response is about; {@code commit} is that of the commit it came with. */
+  /** Returns the response's revision, given the revision of the commit that stored it. */
   long revision(long commit) {
     return readRevision == 0 ? commit : readRevision;
   }

@@ -7,7 +7,7 @@ import io.varve.txn.WriteView;
 import io.varve.txn.options.TransactionOptions;
 
 /**
- * What a request asks the store to write, and the response that it gets. A controller creates one
+ * Describes the write that a request asks for, and builds the response. A controller creates one
  * command for each request, and passes it to {@link WriteExecutor}.
  *
  * @param <T> the result of the write
@@ -23,11 +23,11 @@ public sealed interface WriteCommand<T> {
   non-sealed interface InNewTransaction<T> extends WriteCommand<T> {
     TransactionOptions options();
 
-    /** Reads and writes. Runs again after a conflict. */
+    /** Reads and writes. This method is called again after a conflict. */
     T execute(WriteView view);
   }
 
-  /** The commit of an interactive transaction, which a full table of records does not refuse. */
+  /** The commit of an interactive transaction, which is admitted even if the table is full. */
   non-sealed interface OfOpenTransaction<T> extends WriteCommand<T> {
     /** Commits, and stores the records of {@code requester} with the commit. */
     Executed<T> commit(StoreSession session, Requester<T> requester);

@@ -87,12 +87,10 @@ public final class WriteExecutor {
     private final WriteCommand<T> command;
     private final @Nullable Attribution attribution;
 
-    /**
-     * One session throughout: a key that is claimed in one store must not run a write in another.
-     */
+    /** The session of the whole call, so a key claimed in one store never writes to another. */
     private final StoreSession session;
 
-    /** Null as long as the response is not to be stored. */
+    /** Records the response; null if the response is not stored. */
     private @Nullable ResponseRecorder<T> recorder;
 
     Call(ApiRequest request, HttpServletResponse response, WriteCommand<T> command) {
@@ -127,8 +125,8 @@ public final class WriteExecutor {
     }
 
     /**
-     * Returns the record of a call that has run, or null if the call is new. Throws if that cannot
-     * be told, so that a duplicate never runs.
+     * Returns the record of a call that has run, or null if the call is new. Throws if it is
+     * unknown whether the call has run, so that a duplicate never runs.
      *
      * @param latest the record of the call's slot, or null
      */
@@ -181,9 +179,9 @@ public final class WriteExecutor {
     }
 
     /**
-     * Commits a call of a slot. If the state of the keys refuses the call, that is recorded too,
-     * because a duplicate that arrives later might succeed, after the client has reported that
-     * nothing was written.
+     * Commits a call of a slot. If the call is refused because of the state of the keys, the
+     * refusal is recorded too, because a duplicate that arrives later might succeed, after the
+     * client has reported that nothing was written.
      */
     private Executed<T> commitInSlot(ResponseRecorder<T> responses) {
       try {
@@ -224,7 +222,7 @@ public final class WriteExecutor {
       return recorder == null ? List.of() : recorder.toRecords(pending);
     }
 
-    /** A write on a pool needs no stand-in, because the thread of the request does not sync. */
+    /** Returns the task that responds if this thread hangs in a sync. A pooled write needs none. */
     @Override
     public @Nullable Runnable standIn() {
       return command.isLarge() ? null : () -> responder.sendUnknownOutcome(request, response);
@@ -232,8 +230,8 @@ public final class WriteExecutor {
 
     /**
      * Stores the response to a write that was done before, in a commit of its own, so that the key
-     * cannot be used for another request. If the store takes no writes, the response is still
-     * right, and a retry finds it again by the transaction.
+     * cannot be used for another request. If the store accepts no writes, the response is still
+     * correct, and a retry finds the outcome through the transaction.
      */
     private void recordEarlierCommit(ResponseRecorder<T> responses, Executed<T> done) {
       try {

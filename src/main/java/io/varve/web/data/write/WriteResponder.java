@@ -44,7 +44,7 @@ final class WriteResponder {
     this.writer = NdjsonOutput.writer(json);
   }
 
-  /** Names the revision that a transaction reads, which an error response then includes. */
+  /** Sets the header with the revision that a transaction reads, so errors include it too. */
   void setReadRevision(HttpServletResponse response, Revision revision) {
     headers.set(response, revision);
   }
@@ -54,8 +54,8 @@ final class WriteResponder {
   }
 
   /**
-   * Sends the response of {@code command}. A large response is serialized on a pool. The share of
-   * the request tells its size, because the share includes what was read.
+   * Sends the response of {@code command}. A large response is serialized on a pool. Its size is
+   * estimated from the request's heap share, which includes the data that was read.
    */
   <T> void send(
       ApiRequest request, HttpServletResponse response, WriteCommand<T> command, Executed<T> done)
