@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Meters of the tables that the server keeps for its callers, and a warning before one is full.
- * Thread-safe.
+ * Meters of the server's tables, such as open transactions and holds. Also logs a warning before a
+ * table is full. Thread-safe.
  */
 public final class TableMeters implements MeterBinder {
   private static final Logger log = LoggerFactory.getLogger(TableMeters.class);

@@ -242,7 +242,10 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  /** One session of the store, and one stream. Used by the thread of the mirror. */
+  /**
+   * The state for one session of the store and one stream from the source. Used by the mirror's
+   * thread.
+   */
   private final class Session {
     private final StoreSession store;
     private final MirroredRangeManager mirrors;

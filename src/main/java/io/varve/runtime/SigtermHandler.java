@@ -112,7 +112,7 @@ public final class SigtermHandler {
     }
   }
 
-  /** Stops the server and returns the exit status: the highest that any part of it reports. */
+  /** Stops the server, and returns the highest exit status that any of its components reports. */
   private static int stop(ConfigurableApplicationContext context) {
     Collection<ExitCodeGenerator> parts =
         List.copyOf(context.getBeansOfType(ExitCodeGenerator.class).values());

@@ -75,7 +75,7 @@ public record TransactionProperties(
         maxActivePerCaller);
   }
 
-  /** Returns the options of a transaction whose request sets none. */
+  /** Returns the default options, which apply if a request sets no options. */
   public TransactionOptions toOptions() {
     return new TransactionOptions(Isolation.SERIALIZABLE, timeout, null, null, null);
   }

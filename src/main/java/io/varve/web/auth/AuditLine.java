@@ -58,7 +58,7 @@ record AuditLine(
             example = "4200")
         @Nullable Long count) {
 
-  /** Returns the caller, or the address of a request without one. */
+  /** Returns the caller's name, or the client's address if the request has no caller. */
   String source() {
     return who == null ? String.valueOf(from) : who;
   }

@@ -26,7 +26,10 @@ public final class ClientCertificateResolver {
 
   private ClientCertificateResolver() {}
 
-  /** Returns the certificate of the caller, or null. A request with other credentials has none. */
+  /**
+   * Returns the certificate that identifies the caller. Returns null if there is no such
+   * certificate, or if the request has other credentials.
+   */
   static @Nullable ClientCertificate of(
       HttpServletRequest request, CertificateAuthenticator callers) {
     if (request.getHeader(HttpHeaders.AUTHORIZATION) != null

@@ -15,7 +15,7 @@ public @interface Requires {
   /** The required right. */
   Permission value();
 
-  /** What a call may require. */
+  /** The permissions that a call can require. */
   enum Permission {
     /** The method authorizes each operation on keys, or uses only the caller's own resources. */
     PER_OPERATION,

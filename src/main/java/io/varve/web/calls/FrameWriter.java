@@ -23,7 +23,7 @@ final class FrameWriter {
   /** How long a finished response waits for other responses, so that they can share a packet. */
   private static final Duration LINGER = Duration.ofMillis(1);
 
-  /** Fair, so that a small response waits for one frame of a large response at most. */
+  /** A fair lock, so that a small response waits for at most one frame of a large response. */
   private final ReentrantLock lock = new ReentrantLock(true);
 
   /** Signaled by the first frame after a flush, and by the end of the last call. */

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The conditions that an entry must meet for a request to run (RFC 9110, section 13).
  *
- * @param ifMatch tags of which one must name the entry, or null
- * @param ifNoneMatch tags of which none may name it, or null
+ * @param ifMatch tags of which at least one must match the entry, or null
+ * @param ifNoneMatch tags that must not match the entry, or null
  */
 public record Preconditions(@Nullable EntityTags ifMatch, @Nullable EntityTags ifNoneMatch) {
   public static Preconditions of(ApiRequest request) {

@@ -36,7 +36,7 @@ public final class ServiceBackend implements Backend {
   /** The limits of the service, which both APIs share. */
   public record Limits(Bulkheads bulkheads, WorkPools pools, ByteBudget budget) {}
 
-  /** {@code isDiskFull} tells whether puts are refused for lack of space. */
+  /** Creates the backend. {@code isDiskFull} reports whether puts are refused for lack of space. */
   public ServiceBackend(
       StoreManager stores,
       RowLayout layout,

@@ -42,7 +42,7 @@ public final class RawRequestPath {
     /** Everything else, including the rest of the Actuator. */
     OTHER;
 
-    /** Whether it is open to requests without a token. */
+    /** Whether this area is open to requests without a token. */
     public boolean isPublic() {
       return this == HEALTH || this == CONSOLE;
     }

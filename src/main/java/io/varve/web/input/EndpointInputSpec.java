@@ -39,7 +39,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
  */
 public record EndpointInputSpec(
     Set<String> parameters, Set<String> headers, boolean takesBody, boolean takesKey) {
-  /** Headers that change the meaning of a request, beside {@code If-*} and {@code Varve-*}. */
+  /** Headers that change the meaning of a request, other than {@code If-*} and {@code Varve-*}. */
   private static final Set<String> SEMANTIC_HEADERS =
       Set.of(
           "content-range",
@@ -144,8 +144,9 @@ public record EndpointInputSpec(
   }
 
   /**
-   * Returns whether RFC 9110 lets a read ignore a header: status 200 tells that the response is
-   * whole (section 14.2), and a tag takes precedence over a date (section 13.1.3).
+   * Returns whether RFC 9110 lets a read ignore a header. A range may be ignored because status 200
+   * shows that the response is complete (section 14.2), and a date may be ignored because a tag
+   * takes precedence (section 13.1.3).
    */
   private static boolean isIgnorable(HttpServletRequest request, String name) {
     return HttpMethods.isRead(request)

@@ -29,7 +29,7 @@ public final class BudgetedJsonReader extends FilterInputStream {
   /** The number of tokens that are not counted, which is enough for an ordinary transaction. */
   private static final long FREE_TOKENS = 4096;
 
-  /** A body may have one token for this many bytes of its limit. */
+  /** The size limit of a body, divided by this number, is the limit on its JSON tokens. */
   private static final long LIMIT_BYTES_PER_TOKEN = 48;
 
   private static final long MIN_TOKEN_LIMIT = 500_000;

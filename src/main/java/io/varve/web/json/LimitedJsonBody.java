@@ -44,7 +44,7 @@ public record LimitedJsonBody(
     }
   }
 
-  /** Returns null for the encodings of Unicode, which the parser tells apart. */
+  /** Returns the charset, or null for a Unicode encoding, which the parser detects itself. */
   private @Nullable Charset charset() {
     if (contentType == null || contentType.indexOf(';') < 0) {
       return null;

@@ -85,7 +85,7 @@ final class DataRoute {
         "The data call " + handler + " cannot have " + what + ". Remove it, or @DataCall.");
   }
 
-  /** Whether the request's media types fit. The usual ones are recognized without parsing. */
+  /** Whether the request's media types match. Common types are recognized without parsing. */
   boolean matchesMediaTypes(ApiRequest request) {
     boolean isConsumed =
         (consumesJson && JSON.equals(request.getContentType()))

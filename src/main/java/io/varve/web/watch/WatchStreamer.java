@@ -303,7 +303,7 @@ final class WatchStreamer {
   }
 
   /**
-   * One step of the entries.
+   * One step of sending the entries of a snapshot.
    *
    * @param lines the encoded entries
    * @param rest what is left of the range, or null

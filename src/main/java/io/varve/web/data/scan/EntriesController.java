@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 final class EntriesController {
   private static final String PATH = "/v1/entries";
 
-  /** Keys that are counted in one task of a pool; other scans run in between. */
+  /** The number of keys that one task of a pool counts. Other scans run between the tasks. */
   private static final long STEP_KEYS = 50_000;
 
   private final StoreManager stores;

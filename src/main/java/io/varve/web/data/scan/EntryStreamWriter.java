@@ -47,9 +47,9 @@ public final class EntryStreamWriter {
   }
 
   /**
-   * Sends what {@code scan} selects in {@code view}, at most {@code limit} entries; for a HEAD only
-   * the headers. A failure before the first line leaves the response unsent. Throws {@link
-   * UncheckedIOException} where the client is gone.
+   * Sends up to {@code limit} entries that {@code scan} selects in {@code view}, or only the
+   * headers for a HEAD request. A failure before the first line leaves the response unsent. Throws
+   * {@link UncheckedIOException} if the client has disconnected.
    */
   void write(
       ReadView view,

@@ -116,7 +116,7 @@ final class Watch {
     return lastSent;
   }
 
-  /** Sends some events, none above {@code maxRevision}, and returns how many. */
+  /** Sends the next events up to {@code maxRevision}, and returns the number of events sent. */
   int sendEvents(long maxRevision) {
     RowSubscription open = subscription;
     if (open == null) {

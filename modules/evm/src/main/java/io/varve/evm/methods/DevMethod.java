@@ -26,7 +26,7 @@ final class DevMethod {
         command("anvil_" + name, maxParams, command));
   }
 
-  /** Returns one control without a result. */
+  /** Returns a single control method, which has no result. */
   static RpcMethod command(String name, int maxParams, Consumer<Params> command) {
     Boolean result = name.startsWith("anvil_") ? null : Boolean.TRUE;
     return new RpcMethod(

@@ -37,7 +37,7 @@ final class PollingFilter {
   private final Events events;
   private final AtomicReference<Position> position;
 
-  /** What a filter reports. */
+  /** The kind of events that a filter reports. */
   sealed interface Events {
     /** New blocks, as hashes or as headers. */
     record Blocks(boolean isFull) implements Events {}

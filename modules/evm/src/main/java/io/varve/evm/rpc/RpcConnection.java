@@ -128,7 +128,7 @@ public final class RpcConnection implements AutoCloseable {
     subscriptions.keySet().forEach(this::remove);
   }
 
-  /** The subscriptions as one request sees them. */
+  /** A view of the connection's subscriptions for one request. */
   private final class NewSubscriptions implements Subscriptions {
     final List<Subscription> waiting = new CopyOnWriteArrayList<>();
 
