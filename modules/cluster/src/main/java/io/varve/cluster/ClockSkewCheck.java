@@ -25,9 +25,9 @@ final class ClockSkewCheck {
    * comparison at each election comes before any commit with a wrong time. The periodic comparison
    * finds drift.
    *
-   * In a tie, neither the earlier nor the later clock is the safe one. A late clock ends the leases
-   * that exist; an early one writes deadlines that end too soon under the next leader. So only a
-   * clock that a majority has confirmed since its start may lead then.
+   * In a tie, neither the earlier nor the later clock is safe. A late clock ends the leases that
+   * exist; an early clock writes deadlines that end too soon under the next leader. So only a clock
+   * that a majority has confirmed since its start may lead then.
    */
   private static final Logger log = LoggerFactory.getLogger(ClockSkewCheck.class);
 

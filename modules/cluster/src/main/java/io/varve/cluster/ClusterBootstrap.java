@@ -35,18 +35,18 @@ final class ClusterBootstrap {
    * So the store of a cluster has one origin, and a store that has run alone becomes a cluster in
    * the same way.
    *
-   * Until all are members, the first one has priority in elections. That priority is in the Raft
+   * Until all are members, the first member has priority in elections. That priority is in the Raft
    * configuration, so it tells every node, also after a restart, that the cluster still forms. No
-   * store leads meanwhile, so nothing is written that the loss of one node could take along. Any
-   * node that Raft elects continues the bootstrap, and ends it by resetting the priority.
+   * store leads meanwhile, so nothing is written that the loss of one node could destroy. Any node
+   * that Raft elects continues the bootstrap, and ends it by resetting the priority.
    *
-   * A member that has lost its disk looks like one that was never there. If it could vote, the
-   * cluster might lose writes that it has acknowledged. So a node without a cluster never
-   * bootstraps one unless all others respond that they have none either, and it never makes itself
-   * a member: it waits until it is made one.
+   * A member that has lost its disk looks like a node that was never a member. If such a node could
+   * vote, the cluster might lose acknowledged writes. A node without a cluster therefore bootstraps
+   * a cluster only if all other nodes respond that they have no cluster either. A node never makes
+   * itself a member, but waits until the leader adds it.
    *
    * Ratis takes the whole list of members with each change. So changes are made under the lock of
-   * this object: otherwise one could undo another.
+   * this object: otherwise one change could undo another change.
    */
   private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
 

@@ -37,11 +37,12 @@ import org.slf4j.LoggerFactory;
 public final class ForceStandalone {
   /*
    * A follower applies an entry only once it knows that most members have it. So the end of its log
-   * may have entries that were acknowledged, and that its store lacks. They are applied first, with
-   * those whose outcome is unknown to the clients.
+   * may have entries that were acknowledged, and that its store lacks. These entries are applied
+   * first, together with the entries whose outcome is unknown to the clients.
    *
-   * The store then forgets its position in the Raft log, so it cannot rejoin with commits
-   * that the others lack. Only after that the log is deleted: a crash in between repeats all of it.
+   * The store then forgets its position in the Raft log, so it cannot rejoin with commits that the
+   * others lack. The log is deleted only after that, so after a crash in between, all steps are
+   * repeated.
    */
   private static final Logger log = LoggerFactory.getLogger(ForceStandalone.class);
 

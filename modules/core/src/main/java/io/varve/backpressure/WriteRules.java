@@ -24,15 +24,16 @@ public record WriteRules(
     long compactionSlowBytes,
     long compactionStopBytes) {
   /*
-   * Disk space. What matters is not what is free now, but what will be free once all admitted writes are
-   * on disk: unflushed data is still to come. Below the reserve only deletes are admitted, below half
-   * of it nothing; that half is for flushes and a compaction under way, which free space. An alarm
-   * ends by itself a quarter above where it began, so that it does not flutter.
+   * Disk space. What matters is not what is free now, but what will be free once all admitted
+   * writes are on disk: unflushed data is still to come. Below the reserve only deletes are
+   * admitted, and below half of the reserve no write is admitted. That half is kept for flushes and
+   * a compaction under way, which free space. An alarm ends by itself a quarter above where it
+   * began, so that the alarm does not turn on and off repeatedly.
    *
-   * A compaction of level 0 takes all of it at once and gives nothing back before it is done. If
-   * the engine is behind, this is more than a quarter of the reserve, and the excess must be free
-   * as well. Otherwise it fills the disk, together with a flush and another compaction, and the
-   * engine fails.
+   * A compaction of level 0 rewrites all of level 0 at once, and frees no space before it is done.
+   * If the engine is behind, that compaction needs more than a quarter of the reserve, and the
+   * excess must be free as well. Otherwise the compaction fills the disk, together with a flush and
+   * another compaction, and the engine fails.
    *
    * The limit on the size of the store never refuses deletes, since there is still free disk space.
    * Its alarm ends at 85 % of the limit.
@@ -41,8 +42,9 @@ public record WriteRules(
    * reserves of free space up to three.
    *
    * The engine. A read looks into each file at level 0, and compaction that is too far behind never
-   * catches up. So writers are delayed, the longer the more there is to do, and refused in the end.
-   * The limits of RocksDB's own stalls lie far above: these would hold up the log, and all at once.
+   * catches up. Writers are therefore delayed, increasingly so as the backlog grows, and are
+   * finally refused. The thresholds of RocksDB's own stalls are set far higher, because such a
+   * stall would begin abruptly and would hold up the log.
    */
   private static final int CLEAR_NUMERATOR = 5;
   private static final int CLEAR_DENOMINATOR = 4;

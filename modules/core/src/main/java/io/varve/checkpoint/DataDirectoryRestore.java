@@ -5,11 +5,11 @@ import java.nio.file.Path;
 /** Performs the last steps of a restore, in which the prepared store replaces the old one. */
 public final class DataDirectoryRestore {
   /*
-   * A restore builds the new store in `restore.tmp`. Renaming that to `restore.ready` is the point
-   * of no return: before it a crash leaves the old store, after it the new one. The remaining steps
-   * can be repeated after any interruption: rename the old store, give its name to the new one,
-   * delete the old one. Each rename is synced before the next, so the file system cannot persist a
-   * later one without an earlier one.
+   * A restore builds the new store in `restore.tmp`. Renaming that directory to `restore.ready` is
+   * the point of no return: a crash before the rename leaves the old store, and a crash after the
+   * rename leaves the new store. The remaining steps can be repeated after any interruption: rename
+   * the old store, give its name to the new store, and delete the old store. Each rename is synced
+   * before the next, so the file system cannot persist a later rename without an earlier rename.
    */
   static final String DATABASE = "db";
   static final String STAGING = "restore.tmp";

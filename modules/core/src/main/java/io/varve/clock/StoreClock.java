@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreClock implements InstantSource {
   /*
-   * A step is not followed even if it lasts. Deadlines are stored as times of day, so following it
-   * at any later moment would end the leases that were granted just before that moment. And one
-   * machine cannot tell a clock that was corrected from one that went wrong. That takes an
-   * operator, who restarts the service, or the other nodes of a cluster: see stepToSystem.
+   * A step is not followed even if it lasts. Deadlines are stored as times of day, so following the
+   * step at any later moment would end the leases that were granted just before that moment. And
+   * one machine cannot tell a clock that was corrected from a clock that went wrong. That decision
+   * takes an operator, who restarts the service, or the other nodes of a cluster: see stepToSystem.
    */
   private static final Logger log = LoggerFactory.getLogger(StoreClock.class);
 

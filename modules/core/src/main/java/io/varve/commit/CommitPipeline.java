@@ -35,18 +35,19 @@ public final class CommitPipeline {
    *   logged    its record is as durable as the settings promise
    *   visible   readers see it
    *
-   * It is ordered and handed to the log under the commit lock. A log that is done at once, since it
-   * writes without a sync or later, calls back before it returns, and the commit is visible
+   * A commit is ordered and handed to the log under the commit lock. A log that writes without a
+   * sync, or that writes later, calls back before the append returns, and the commit is visible
    * when the lock is free again. A log that syncs calls back from a thread of its own, with one
-   * write and one sync for all that has queued up: group commit. A lone commit with a stand-in is
+   * write and one sync for all queued records (group commit). A lone commit with a stand-in is
    * written and synced by its own thread instead, after the lock is free: see DeferredWrite.
    *
-   * So what is visible is a prefix of what is ordered, and what a crash leaves is a prefix too. Two
-   * commits to one key may be in one batch: the second is checked against the first, which is in a memtable although it is not logged yet.
+   * The visible commits are therefore a prefix of the ordered commits, and the commits that survive
+   * a crash are a prefix too. Two commits to one key may be in one batch: the second is checked
+   * against the first, which is in a memtable although it is not logged yet.
    *
    * A failed write or sync is never tried again: the kernel may have dropped the pages and would
-   * report success for nothing. The store becomes read-only, and all waiting callers are told that
-   * the outcome is unknown.
+   * report success although the data is lost. The store becomes read-only, and all waiting callers
+   * are told that the outcome is unknown.
    *
    * Overdue commits are found from outside, in rounds, and not by a timer for each: setting and
    * canceling timers takes a good part of what an HTTP request costs.

@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeFeed {
   /*
    * One thread reads each new commit once and routes it: an index of ranges finds the watchers, and
-   * each has a bounded mailbox. A watcher whose mailbox is full loses it, leaves the index, and
-   * reads the log at its own pace until it is close to the newest commit. Then it joins the index
-   * again, reads the log up to the point at which it joined, and continues with its mailbox. So
-   * there are no gaps or repeats, and a slow watcher delays neither commits nor other watchers.
+   * each has a bounded mailbox. A watcher whose mailbox is full loses the content of its mailbox,
+   * leaves the index, and reads the log at its own pace until it is close to the newest commit.
+   * Then it joins the index again, reads the log up to the point at which it joined, and continues
+   * with its mailbox. So there are no gaps or repeats, and a slow watcher delays neither commits
+   * nor other watchers.
    *
    * The commits of one step that changed the same range are routed together, as an EventGroup. The
    * busier the store, the larger the groups, and the less a commit costs for each watcher.
    *
    * The thread sleeps while there is nothing to route, and commits wake it only if it sleeps. So
-   * the feed costs a busy store next to nothing, and a store without watchers nothing.
+   * the feed costs a busy store next to nothing, and costs a store without watchers nothing at all.
    */
   private static final long STEP_BYTES = 1 << 20;
 

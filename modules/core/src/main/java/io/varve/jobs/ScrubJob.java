@@ -35,10 +35,10 @@ public final class ScrubJob implements Job<Long> {
   /*
    * A pass has the files that existed when it began, in the order of their names. A newer file was
    * just written, and waits for the next pass. The position is saved after each run, so a service
-   * that restarts often still gets through.
+   * that restarts often still completes its passes.
    *
    * The store itself reacts to corruption of the engine's files, see MvccStore.stopIfDamaged, and
-   * the checkpoint service to that of a checkpoint. This job only reports.
+   * the checkpoint service reacts to corruption of a checkpoint. This job only reports.
    */
 
   /** The time between two runs. */

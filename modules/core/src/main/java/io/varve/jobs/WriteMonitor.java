@@ -55,9 +55,10 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
    * Creates the monitor.
    *
    * @param directories the directory of the store, followed by the directory of its log, which may
-   *     be on another disk @param reclaimSpace called when space becomes short, when a disk or
-   *     quota alarm starts or changes, periodically while the shortage or the alarm lasts, and once
-   *     afterward; must return at once
+   *     be on another disk
+   * @param reclaimSpace called when space becomes short, when a disk or quota alarm starts or
+   *     changes, periodically while the shortage or the alarm lasts, and once afterward; must
+   *     return at once
    */
   public WriteMonitor(
       StoreManager sessions,

@@ -42,10 +42,11 @@ import org.jspecify.annotations.Nullable;
 public final class RevisionHolds {
   /*
    * A start trusts every hold that it finds, in a row or in the log: most held revisions lie below
-   * the safe point, where nothing else tells whether their versions are still there. So while a row or
-   * the log may have a hold, a lease keeps prune and flush from dropping what it needs. The lease
-   * is taken before the hold is logged, and closed once its release is on stable storage. Where the
-   * outcome of either is unknown, the lease stays.
+   * the safe point, where nothing else shows whether their versions are still there. So while a row
+   * or the log may have a hold, a lease keeps prune and flush from dropping the versions that the
+   * hold needs. The lease is taken before the hold is logged, and closed once its release is on
+   * stable storage. Where the outcome of logging the hold or its release is unknown, the lease
+   * stays.
    *
    * An expired hold is released by a record too, and not by the clock alone: the clock may be set
    * back between two starts, and the log would bring the hold back without its versions.

@@ -36,20 +36,20 @@ public final class StoreManager implements AutoCloseable {
    * States: OPEN -> READ_ONLY -> REOPENING -> OPEN, and OPEN -> RESTORING -> OPEN.
    *
    * The engine cannot be trusted after a failed write or sync: the kernel may have dropped pages
-   * and would report success for nothing. So a failed store refuses writes and continues to serve
-   * reads. Then a separate thread ends the session, closes the engine, opens it again, and recovers
-   * it from the log as after a crash. With the log off, the new store takes over what the old one
-   * held in the heap. All calls are refused meanwhile. Failed attempts are repeated after growing
-   * pauses for as long as the process lives. A store that fails again soon after it was opened
-   * counts as a failed attempt.
+   * and would report success although the data is lost. So a failed store refuses writes and
+   * continues to serve reads. Then a separate thread ends the session, closes the engine, opens it
+   * again, and recovers it from the log as after a crash. With the log off, the new store takes
+   * over the commits that the old store held in the heap. All calls are refused meanwhile. Failed
+   * attempts are repeated after growing pauses for as long as the process lives. A store that fails
+   * again soon after it was opened counts as a failed attempt.
    *
    * Open transactions end with their session, as at a restart: their snapshots belong to the old
    * store. A client that asks for the outcome of a commit that was reported as unknown gets it from
    * the log.
    *
    * A store that waits for a decision of the operator, such as whether to accept lost commits, is
-   * not reopened: it stays read-only. So does a corrupt store. And reads end only for a reopening
-   * that can succeed, so not while the disk takes no writes.
+   * not reopened: it stays read-only. A corrupt store stays read-only too. Because a reopening
+   * interrupts reads, the store is not reopened while the disk accepts no writes.
    */
   private static final int MAX_DOUBLINGS = 20;
 

@@ -21,8 +21,9 @@ final class KeyReservations {
    * of them wait until it is ordered. Conflicts are checked as always, so isolation does not depend
    * on a reservation, which may lapse at any time.
    *
-   * A transaction with a reservation waits only for older ones, and no waiter holds the commit lock
-   * or the turn of large commits. So waits form no cycle, and the oldest reservation gets through.
+   * A transaction with a reservation waits only for older reservations, and no waiter holds the
+   * commit lock or the turn of large commits. So waits form no cycle, and the oldest reservation
+   * gets through.
    *
    * Waits are measured by the system's monotonic clock, by which threads park.
    */

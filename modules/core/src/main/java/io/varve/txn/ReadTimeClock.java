@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class ReadTimeClock {
   /*
    * A renewal may be ordered just before its key expires, and become visible just after. A reader
-   * in between must not find the key absent, or it would come back. So a commit that depends on an
-   * expiring key sets a limit: snapshots that lack the commit get a read time before that expiry.
+   * in between must not find the key absent, because the key would then seem to come back. So a
+   * commit that depends on an expiring key sets a limit: snapshots that lack the commit get a read
+   * time before that expiry.
    *
    * A commit announces its limit and then reads the clock; a reader reads the clock, then the
    * limits, and then opens its snapshot. So if a reader is past the expiry and finds no limit, the

@@ -29,12 +29,12 @@ final class StoreRepair {
    * keeps running, so a repair does not cost the cluster its majority. The store is closed, entries
    * are skipped, and the log is not trimmed.
    *
-   * The position of the copy must lie within the committed part of that log. Below its start,
-   * entries would be missing. Above it, the log could keep entries that were never committed, or
-   * miss a change of members. Ratis accepts a new position only at its start, so the server is
-   * restarted around the replacement.
+   * The position of the copy must lie within the committed part of that log. If the position were
+   * below the start of the log, entries would be missing. If the position were above the committed
+   * part, the log could keep entries that were never committed, or miss a change of members. Ratis
+   * accepts a new position only at its start, so the server is restarted around the replacement.
    *
-   * A store that differs is closed at once. One that is corrupt returns no wrong data, so it is
+   * A store that differs is closed at once. A store that is corrupt returns no wrong data, so it is
    * closed only when a verified copy has arrived.
    */
   private static final Logger log = LoggerFactory.getLogger(StoreRepair.class);

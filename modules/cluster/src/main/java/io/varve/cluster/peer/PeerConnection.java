@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class PeerConnection implements AutoCloseable {
   /*
    * TCP and gRPC wait ever longer before they retry a connection that has failed, and stay with the
-   * address that they have resolved. So each probe after a failed one uses a new connection, and
-   * when one succeeds, all connections to the member are replaced.
+   * address that they have resolved. So each probe after a failed probe uses a new connection, and
+   * when a probe succeeds, all connections to the member are replaced.
    *
    * A name server may still give the old address of a member that has moved. But the member probes
    * this node too, so after a failed probe it is looked for at the address that it calls from.

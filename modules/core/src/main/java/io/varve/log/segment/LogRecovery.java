@@ -12,20 +12,21 @@ import org.jspecify.annotations.Nullable;
 final class LogRecovery {
   /*
    * The log is the longest run of valid batches in which each record follows the one before it.
-   * Where it ends, a write may have been cut short, and then nothing is wrong; or something that
-   * was on stable storage is damaged or gone. Two things tell. Every batch and every header names
-   * the newest revision that was on stable storage when it was written: if a valid one anywhere
-   * behind the place names a revision above the end, that revision was there. And headers are on
-   * stable storage before the segment before them says that it is sealed: a segment that is missing
-   * between two, or behind a sealed one, was there.
+   * Where that run ends, either a write was cut short, which is harmless, or data that was on
+   * stable storage is damaged or missing. Two kinds of evidence distinguish these cases. Every
+   * batch and every header names the newest revision that was on stable storage when it was
+   * written: if a valid batch or header anywhere after the end names a revision above the end, that
+   * revision was on stable storage. In addition, headers are on stable storage before the segment
+   * before them says that it is sealed: a segment that is missing between two segments, or after a
+   * sealed segment, must have existed.
    *
-   * With a sync of each batch, a batch can only be torn if none is behind it. With a sync at an
+   * With a sync of each batch, a batch can only be torn if no batch follows it. With a sync at an
    * interval, the pages of several batches and segments reach the disk in any order, and the log is
-   * cut before the first that did not.
+   * cut before the first batch that did not reach the disk.
    *
    * Segments that end at or below the flushed revision are not read at all: their ends are in the
-   * headers of those behind them, and their batches are checked when they are read. The store
-   * has their data in SST files, so damage there loses no commit.
+   * headers of the segments that follow them, and their batches are checked when they are read. The
+   * store has their data in SST files, so damage there loses no commit.
    */
   private final LogFiles files;
   private final FlushState start;

@@ -27,7 +27,8 @@ public final class SegmentedCommitLog implements CommitLog {
    * A start has two steps. open() finds out what the files hold and changes nothing, so that a
    * store can be read whatever has happened to its log. startWriting() is called once the store has
    * decided to write: it makes a new segment with the records that are not flushed, and from then
-   * on the log takes more. All that a run has found is thus on stable storage before it counts.
+   * on the log accepts new records. Every record that recovery has found is thus on stable storage
+   * before the store relies on it.
    *
    * Only the thread of the writer switches files. AppendQueue decides which thread writes and
    * syncs a batch. Readers have files of their own.

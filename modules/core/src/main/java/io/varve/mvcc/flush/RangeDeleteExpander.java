@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 /** Writes tombstones for flushed keys that were later deleted with a range. Used by one thread. */
 final class RangeDeleteExpander {
   /*
-   * Deleting a range costs one record, however many keys are in it. The flush pays for them: it
-   * scans the flushed keys of the range and writes, for each live one, the tombstone that a
-   * delete of this key would have brought. So nothing but the memtables and the log knows of ranges.
+   * Deleting a range costs one record, however many keys are in it. The flush does the work for
+   * each key: it scans the flushed keys of the range and writes, for each live key, the tombstone
+   * that a delete of this key would have written. As a result, only the memtables and the log
+   * contain range deletes.
    *
    * The read cache gets the tombstones before the rows are ingested. That is early, but correct:
    * until the rows can be read, every reader has a view of the memtables with the range, and does not

@@ -29,8 +29,9 @@ final class CommitSweep {
   /*
    * A time then resolves to the last commit that is left. The commits in between have only changed
    * ranges whose safe points are above them, so every range that can be read has the same state at
-   * both revisions. The times of the safe points stay, so that the other ranges are refused, and
-   * those before lost revisions. A pass ends below the snapshots in use, whose times stay exact.
+   * both revisions. The times of the safe points are kept, so that reads of the other ranges are
+   * refused. The times before lost revisions are kept too. A pass ends below the snapshots in use,
+   * whose times stay exact.
    *
    * A pass reads the key of every version. So it waits until as many revisions were pruned as there
    * are versions, and the cost for each commit is constant. A restart begins the pass again.

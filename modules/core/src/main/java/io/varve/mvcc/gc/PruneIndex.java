@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class PruneIndex {
   /*
    * Chunks are written before the versions that they name. If a flush ends in between, the index is
-   * ahead of the flushed revision, and is cut back. If it is behind, another program has flushed or
-   * rows were lost. Then every range begins anew, as does one whose bounds have changed.
+   * ahead of the flushed revision, and is cut back. If the index is behind, another program has
+   * flushed or rows were lost. Then every range begins anew, as does a range whose bounds have
+   * changed.
    */
 
   private static final byte[] KEY = StoreMeta.ascii("prune-index");

@@ -50,8 +50,9 @@ record PruneStep(
    * the number of these files. So the removals of many steps wait in the heap, and are ingested
    * together. A flush in between does no harm: it only adds newer versions.
    *
-   * The safe point rises only as far as a plan needs, so that a quiet range keeps its past. A reader
-   * that registered while the plan was made may need one of its removals; then it is made again.
+   * The safe point rises only as far as a plan needs, so that a quiet range keeps its past. A
+   * reader that registered while the plan was made may need one of its removals; in that case the
+   * plan is made again.
    */
 
   /**

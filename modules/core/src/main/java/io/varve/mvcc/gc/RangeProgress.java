@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeProgress {
   /*
-   * The index names the keys that were written above `position`. What was superseded up to there and
-   * is still stored is "retained": by keep-versions, by snapshots, or because the index did not cover
-   * it. No chunk leads to it, so a scan of the range must find it once the rule lets it go.
+   * The index names the keys that were written above `position`. A version that was superseded up
+   * to that position and is still stored is "retained": by keep-versions, by snapshots, or because
+   * the index did not cover the version. No chunk leads to a retained version, so a scan of the
+   * range must find the version once the rule allows its removal.
    */
 
   /** A scan that is not needed yet may read this many versions for each revision that has aged. */

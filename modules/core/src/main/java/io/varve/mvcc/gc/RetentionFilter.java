@@ -9,19 +9,22 @@ import java.util.Arrays;
  */
 public final class RetentionFilter {
   /*
-   * A version is visible to snapshots from its own revision up to, and not including, that of the
-   * version which superseded it. It goes if that successor is at or below the cutoff by size, or at
-   * or below the cutoff by age while the version is not among the newest keepVersions; and if no
-   * snapshot in use lies where it is visible.
+   * A version is visible to snapshots from its own revision up to, and not including, the revision
+   * of the version which superseded it. The version is removed if that successor is at or below the
+   * cutoff by size, or at or below the cutoff by age while the version is not among the newest
+   * keepVersions; and if no snapshot in use lies where it is visible.
    *
-   * A tombstone counts as a version. If it is the newest, is old enough and has nothing left under
-   * it, it says what an empty key says, and goes too. A key that had an expiry or a lease was meant
-   * to vanish, so keepVersions retains nothing under its tombstone.
+   * A tombstone counts as a version. If a tombstone is the newest version, is old enough and has no
+   * older version left, it means the same as a key without versions, and is removed too. A key that
+   * had an expiry or a lease was meant to vanish, so keepVersions retains nothing under its
+   * tombstone.
    *
-   * A version also stays while a renewal of it does. Only renewals of it lie between the two.
+   * A version is also kept while one of its renewals is kept. Only other renewals of the same
+   * version lie between the two.
    *
-   * Dropping a version makes every revision from its own up to its successor's inexact, so the
-   * safe point is the highest successor. A tombstone with nothing under it can go unnoticed.
+   * Dropping a version makes every revision from its own up to its successor's inexact, so the safe
+   * point is the highest successor. A tombstone with nothing under it can be removed without
+   * changing any read.
    */
 
   private final PruneRule rule;

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class VersionPruner {
   /*
-   * Only a write can supersede a version, so the keys in the index are all the candidates there are.
-   * A chunk counts once its flush is old enough. Evaluating looks at all old versions of its keys, so
-   * that one which keep-versions protected until now is found by the write that pushed it out. A
-   * chunk within which the cutoff lies is evaluated too, but stays.
+   * Only a write can supersede a version, so the keys in the index are all the candidates there
+   * are. A chunk counts once its flush is old enough. Evaluating looks at all old versions of its
+   * keys, so that a version which keep-versions protected until now is found by the write that
+   * pushed it out. A chunk within which the cutoff lies is evaluated too, but stays.
    *
    * The keys of many chunks make a batch: a key that they name often is evaluated once, and all
    * removals share a file. A batch is finished even if the time runs out. The ranges take turns, so
-   * that a short rule never waits for the backlog of a long one.
+   * that a short rule never waits for the backlog of a long rule.
    */
 
   /** Heap that a candidate takes beside the bytes of its key. */

@@ -24,14 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryReplay {
   /*
-   * Dropping a version raises the safe point to the version's successor, before the version goes. So
-   * if the safe point is still at or below `after` when all is read, no later version was missing.
-   * That a snapshot at `after` can be read would prove less: a hold keeps that state, but not a key
-   * that came and went later. Only a delete of a key that did not exist can go without a trace, and
-   * such a delete has changed nothing.
+   * Dropping a version raises the safe point to the version's successor, before the version is
+   * removed. So if the safe point is still at or below `after` when all is read, no later version
+   * was missing. The fact that a snapshot at `after` can be read would prove less: a hold keeps
+   * that state, but not a key that was later created and deleted. Only a delete of a key that did
+   * not exist can be removed without a trace, and such a delete has changed nothing.
    *
    * Below the safe point, a single key can still be vouched for: if its newest version is not newer
-   * than `after`, nothing was written in between. A key without versions, and hence a range, cannot.
+   * than `after`, nothing was written in between. The same cannot be proved for a key without
+   * versions, and hence not for a range.
    */
 
   private static final int KEYS_PER_PAGE = 1000;

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentDeletes {
   /*
-   * Deletes are counted as they are ordered; after so many, the span from the lowest to the
-   * highest of their keys is scanned once, by the thread whose commit became visible. So a
-   * job that deletes a million keys pays for what the next scan would have paid, a little with each
-   * of its commits.
+   * Deletes are counted as they are ordered; after a fixed number of deletes, the span from the
+   * lowest to the highest of their keys is scanned once, by the thread whose commit became visible.
+   * So a job that deletes a million keys pays for what the next scan would have paid, a little with
+   * each of its commits.
    *
    * A span with live keys in it is given up soon, since keys that were deleted here and there
    * would cost a walk through everything that lies between them.

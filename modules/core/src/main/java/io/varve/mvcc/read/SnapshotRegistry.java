@@ -19,11 +19,12 @@ public final class SnapshotRegistry {
    * either the reader is refused, or its revision is respected. The safe point is volatile and the set
    * concurrent, so the four steps have one order.
    *
-   * A lease reads the ranges whose safe points allowed its revision when it was registered. It also
-   * gets those of another confirmed lease of that revision, or of an earlier one with the same keys,
-   * since their versions were retained for that one. Only confirmed leases count: two that were both
-   * about to be refused must not vouch for each other. The monitor keeps held() from missing
-   * both a lease that ends and the one that it has just vouched for.
+   * A lease reads the ranges whose safe points allowed its revision when it was registered. The
+   * lease can also read the ranges of another confirmed lease of that revision, or of an earlier
+   * revision with the same keys, because their versions were retained for that other lease. Only
+   * confirmed leases count: two leases that were both about to be refused must not vouch for each
+   * other. The monitor keeps held() from missing both a lease that ends and the lease that it has
+   * just vouched for.
    */
 
   private final Set<Lease> leases = ConcurrentHashMap.newKeySet();

@@ -26,13 +26,14 @@ final class TombstoneRunCache {
    * reader whose snapshot sees the put finds the run without the key, whenever it looks; a reader
    * that finds the old run has a snapshot below the put.
    *
-   * A scan may learn a run although commits came after its snapshot. Under the lock it asks the memtables for puts above the snapshot; one that enters the memtables later waits for the lock and
-   * takes its key out then. Where the memtables do not reach back to the snapshot, nothing is
+   * A scan may learn a run although commits came after its snapshot. Under the lock it asks the
+   * memtables for puts above the snapshot; a put that enters the memtables later waits for the lock
+   * and takes its key out then. Where the memtables do not reach back to the snapshot, nothing is
    * learned. A delete changes nothing: the key stays dead.
    *
-   * A queue that is consumed at its head adds a short run behind a long one again and again. Runs
-   * are merged when they are of a similar size, so that there are few of them, and a merged one,
-   * which has the higher revision of the two, seldom replaces a long one that readers of a slightly
+   * A queue that is consumed at its head adds a short run behind a long run again and again. Runs
+   * are merged when they are of a similar size, so that there are few of them, and a merged run,
+   * which has the higher revision of the two, seldom replaces a long run that readers of a slightly
    * older snapshot can still use.
    */
   static final int MAX_RUNS = 1024;

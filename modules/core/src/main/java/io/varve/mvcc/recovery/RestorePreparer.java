@@ -25,12 +25,14 @@ public final class RestorePreparer {
    * later commits waited until it was complete. So nothing above that revision is there, and it needs
    * no log: its own is created when it is first opened.
    *
-   * The new store continues above every revision that the replaced store, or the one the checkpoint
-   * was made of, may have assigned. What lies between counts as lost, and the store id is new, so
-   * no ETag, page token or revision of the earlier store is ever accepted by this one.
+   * The new store continues above every revision that the replaced store, or the store from which
+   * the checkpoint was made, may have assigned. The revisions in between count as lost, and the
+   * store id is new, so no ETag, page token or revision of the earlier store is ever accepted by
+   * the new store.
    *
-   * The first seconds of the new store delete the keys that have expired since, and prune by the age
-   * that its history has now. The hold is in the copy before that, so the restored state can be read.
+   * In its first seconds, the new store deletes the keys that have expired since the checkpoint,
+   * and prunes its history by the current age of that history. The hold is written to the copy
+   * before that, so the restored state stays readable.
    */
   private static final Duration HOLD_TTL = Duration.ofHours(24);
   private static final String HOLD_LABEL = "restore";

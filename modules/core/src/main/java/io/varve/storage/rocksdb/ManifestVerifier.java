@@ -24,10 +24,11 @@ final class ManifestVerifier {
    * RocksDB takes a record that it cannot read for the end of the MANIFEST, and deletes the SST
    * files that only later records name. A valid record after an invalid one shows such damage.
    *
-   * A MANIFEST that was cut short looks valid. If it has lost an ingestion, the commit log replays
-   * that or shows the loss. If it has lost the flush of one of RocksDB's memtables, nothing would, since the
-   * write-ahead log of that memtable is deleted. So the file SYNCED has a lower bound of its
-   * length, which is raised after a write-ahead log was deleted:
+   * A MANIFEST that was cut short looks valid. If the MANIFEST has lost an ingestion, the commit
+   * log replays that data or reveals the loss. If the MANIFEST has lost the flush of one of
+   * RocksDB's memtables, nothing else would reveal the loss, because the write-ahead log of that
+   * memtable is deleted. So the file SYNCED has a lower bound of its length, which is raised after
+   * a write-ahead log was deleted:
    *
    *   name of the MANIFEST | space | bytes | space | CRC-32C of the two, in decimal | line feed
    *

@@ -34,9 +34,10 @@ public final class GeneratedKeys {
    * The highest key of each prefix is looked up in the snapshot, and then in the commits that came
    * since, the last of them under the commit lock. So producers need not conflict with each other.
    *
-   * The idempotency records of a commit are encoded before its keys are known. Where the keys cannot
-   * be told from such a record and the revision, they are stored in one more, named after that
-   * record, so that the slot of a client has one at most:
+   * The idempotency records of a commit are encoded before its keys are known. Where the keys
+   * cannot be told from such a record and the revision, the keys are stored in a further record,
+   * which is named after the first record, so that the slot of a client has at most one such
+   * record:
    *
    *   | for each key: length, 4 bytes | key |
    */
