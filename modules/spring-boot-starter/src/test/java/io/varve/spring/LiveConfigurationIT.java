@@ -9,6 +9,7 @@ import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
 import io.varve.spring.config.VarveConfigAutoConfiguration;
+import jakarta.annotation.PostConstruct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,6 +98,31 @@ final class LiveConfigurationIT {
     }
   }
 
+  @RefreshScope
+  @ConfigurationProperties("scoped")
+  static class Scoped {
+    private final Shop shop = new Shop();
+    private int limitAtInit;
+
+    @Autowired
+    Scoped(Environment environment) {
+      shop.setLimit(environment.getProperty("absent", Integer.class, 9));
+    }
+
+    @PostConstruct
+    void init() {
+      limitAtInit = shop.getLimit();
+    }
+
+    public void setLimit(int limit) {
+      shop.setLimit(limit);
+    }
+
+    public int limitAtInit() {
+      return limitAtInit;
+    }
+  }
+
   @ConfigurationProperties("mail")
   record Mail(@DefaultValue("1s") Duration timeout) {}
 
@@ -136,7 +162,9 @@ final class LiveConfigurationIT {
   /** Imports {@code common/}, and {@code app/} over it. */
   private void start(boolean withCloud, String... settings) {
     Class<?>[] sources =
-        withCloud ? new Class<?>[] {WithCloud.class, Pair.class} : new Class<?>[] {Plain.class};
+        withCloud
+            ? new Class<?>[] {WithCloud.class, Pair.class, Scoped.class}
+            : new Class<?>[] {Plain.class};
     String imports =
         "spring.config.import=optional:varve:%scommon/,optional:varve:%sapp/".formatted(root, root);
     context =
@@ -238,6 +266,22 @@ final class LiveConfigurationIT {
     assertThat(List.of(shop("made").getLimit(), bean(Injected.class).getLimit()))
         .containsExactly(77, 9);
     assertThat(logger.isDebugEnabled()).isFalse();
+  }
+
+  @Test
+  void refreshScopedClassWithoutDefaultConstructor_getsItsFirstKey() {
+    start(true);
+    Scoped scoped = bean(Scoped.class);
+    assertThat(scoped.limitAtInit()).isEqualTo(9);
+
+    awaitInForce(put("app/scoped/limit", "3"));
+    assertThat(scoped.limitAtInit()).isEqualTo(3);
+
+    assertThat(awaitRejection(put("app/scoped/limit", "many"))).contains("scoped.limit");
+    assertThat(scoped.limitAtInit()).isEqualTo(3);
+
+    awaitInForce(varve.delete(root + "app/scoped/limit").revision());
+    assertThat(scoped.limitAtInit()).isEqualTo(9);
   }
 
   @Test

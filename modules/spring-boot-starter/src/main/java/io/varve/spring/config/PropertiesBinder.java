@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -46,9 +48,11 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Binds properties to objects in the same way as Spring Boot binds them to beans. The check methods
  * bind to throwaway objects, so that an invalid value is found before any part of the application
- * sees the value. {@link PropertiesRebinder} also uses this class to bind the real beans.
+ * sees the value. {@link #bindAheadOfBoot} binds the real beans.
  */
 final class PropertiesBinder {
+  private static final Log log = LogFactory.getLog(LiveConfiguration.class);
+
   /**
    * The name of the validator bean that Spring Boot creates if Jakarta Validation is on the class
    * path.
@@ -140,8 +144,22 @@ final class PropertiesBinder {
     return fresh == instance || fresh == AopProxyUtils.getSingletonTarget(instance);
   }
 
+  /**
+   * Binds a real bean before Spring Boot binds it. Spring Boot's binder remembers which prefixes
+   * had no properties, and for such a prefix it skips a class that has no default constructor.
+   * Without this method, such a bean would ignore all keys that are added after the startup.
+   */
+  void bindAheadOfBoot(
+      ConfigurationPropertiesBean bean, Object target, ConfigurableEnvironment environment) {
+    try {
+      bind(bean, Bindable.ofInstance(target), environment);
+    } catch (BindException e) {
+      log.debug("Only Spring Boot's binder can bind " + bean.getName() + ".", e);
+    }
+  }
+
   /** Binds the properties of {@code environment} to {@code target}, and returns the object. */
-  Object bind(
+  private Object bind(
       ConfigurationPropertiesBean bean, Bindable<?> target, ConfigurableEnvironment environment) {
     var converters = new ApplicationConversionService();
     ApplicationConversionService.addBeans(converters, beans);

@@ -10,7 +10,6 @@ import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -56,13 +55,7 @@ final class PropertiesRebinder {
     Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(proxy), proxy);
     context.getAutowireCapableBeanFactory().destroyBean(target);
     resetRemoved(bean, target, change);
-    try {
-      // Bind here first, because Spring Boot's binder remembers which prefixes had no properties,
-      // and for such a prefix skips a class that has no default constructor.
-      binder.bind(bean, Bindable.ofInstance(target), change.after());
-    } catch (BindException e) {
-      log.debug("Only Spring Boot's binder can bind " + bean.getName() + ".", e);
-    }
+    binder.bindAheadOfBoot(bean, target, change.after());
     context.getAutowireCapableBeanFactory().initializeBean(target, bean.getName());
   }
 

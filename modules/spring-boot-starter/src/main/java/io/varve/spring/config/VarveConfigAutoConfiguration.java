@@ -53,6 +53,12 @@ public final class VarveConfigAutoConfiguration {
         ConfigurableApplicationContext context, ContextRefresher refresher, RefreshScope scope) {
       return new CloudBeanRefresher(context, refresher, scope);
     }
+
+    @Bean
+    static RefreshScopePostProcessor varveRefreshScopePostProcessor(
+        ConfigurableApplicationContext context) {
+      return new RefreshScopePostProcessor(context);
+    }
   }
 
   @ConditionalOnClass(InfoContributor.class)
