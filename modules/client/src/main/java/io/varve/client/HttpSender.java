@@ -45,7 +45,9 @@ final class HttpSender {
 
   /** Writes the body of a request while it is sent. */
   interface BodyWriter {
-    /** Writes the body. An {@link UncheckedIOException} stands for a failure of its source. */
+    /**
+     * Writes the body. A failure of the source is thrown as {@link java.io.UncheckedIOException}.
+     */
     void writeTo(OutputStream out) throws IOException;
   }
 
