@@ -161,22 +161,22 @@ damage() {
 
 checkpoint() {
   use checkpoint 8010
-  mkdir data/backup
-  mount -t tmpfs -o size=64m tmpfs data/backup
-  start --varve.checkpoint.dir="$out/data/backup" --varve.checkpoint.interval=$((faster > 1 ? 10 : 60))s
+  mkdir data/checkpoint-disk
+  mount -t tmpfs -o size=64m tmpfs data/checkpoint-disk
+  start --varve.checkpoint.dir="$out/data/checkpoint-disk" --varve.checkpoint.interval=$((faster > 1 ? 10 : 60))s
   flush_one
   local id
   until id=$(curl -s -X POST "$url/v1/admin/checkpoints" | jq -er .id); do sleep 1; done
   settle
   cause 'Bytes of a checkpoint change, and it is verified' VerifyFailed.critical
-  printf damage | dd conv=notrunc status=none of="$(find "data/backup/$id" -name '*.sst' | head -1)"
+  printf damage | dd conv=notrunc status=none of="$(find "data/checkpoint-disk/$id" -name '*.sst' | head -1)"
   admin "checkpoints/$id/verify"
   remedy 'The checkpoint is deleted'
   curl -s -X DELETE "$url/v1/admin/checkpoints/$id"
   cause 'The disk of the checkpoints becomes read-only; one is due each minute' JobFailing.warning.checkpoint
-  until mount -o remount,ro data/backup; do sleep 1; done
+  until mount -o remount,ro data/checkpoint-disk; do sleep 1; done
   remedy 'It is writable again'
-  mount -o remount,rw data/backup
+  mount -o remount,rw data/checkpoint-disk
 }
 
 mirror() {
