@@ -195,8 +195,8 @@ public final class RangeCache implements AutoCloseable {
   /**
    * Registers a listener for future changes. The listener is called after each transaction that
    * changes the cache, and after each reload of the range that changes the cache. Listeners run in
-   * the thread that updates the cache, so a listener must not call {@link #await} or {@link
-   * #awaitCurrent}.
+   * the thread that updates the cache, so a listener must not call {@link #await(long, Duration)}
+   * or {@link #awaitCurrent}.
    */
   public void onChange(Listener listener) {
     listeners.add(listener);

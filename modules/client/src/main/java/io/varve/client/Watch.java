@@ -133,7 +133,7 @@ public final class Watch {
    * The server then refuses the watch if the caller may read only part of the range, or if the
    * server itself copies the range from that other store. If the server's history has been
    * replaced, for example by a restore, the watch fails with the code {@code REVISION_LOST} and
-   * does not deliver a new {@linkplain #snapshot snapshot}.
+   * does not deliver a new {@linkplain #snapshot() snapshot}.
    *
    * @param lineageId the original id of the mirroring store, which it had before any restore
    */
@@ -146,7 +146,7 @@ public final class Watch {
    * Connects to the server, and returns the stream of events. The caller must close the stream.
    *
    * @throws VarveException if the server refuses the watch, or cannot be reached
-   * @throws IllegalStateException if {@link #snapshot} is combined with {@code values(false)}
+   * @throws IllegalStateException if {@link #snapshot()} is combined with {@code values(false)}
    */
   public WatchStream open() {
     WatchStream stream = unconnected();
@@ -168,7 +168,7 @@ public final class Watch {
    * <p>The client reads from the connection only as many commits as the subscriber has requested. A
    * slow subscriber therefore falls behind, but the client buffers no commits for that subscriber.
    *
-   * @throws IllegalStateException if {@link #snapshot} is set, because a publisher delivers only
+   * @throws IllegalStateException if {@link #snapshot()} is set, because a publisher delivers only
    *     commits
    */
   public Flow.Publisher<WatchEvent.Commit> publisher() {
