@@ -215,7 +215,8 @@ public record ClusterProperties(
 
   /**
    * Returns the address on which this node listens, or null for all addresses. All addresses are
-   * used for a host name, which may resolve differently elsewhere or later, and for an address that
+   * used only if the settings allow connections beyond loopback. They are then used for a host name
+   * other than localhost, which may resolve differently elsewhere or later, and for an address that
    * this machine lacks, which must belong to a proxy.
    */
   private @Nullable InetAddress bindAddress(Member self) {

@@ -136,7 +136,8 @@ public record StoreProperties(
   /**
    * The read cache.
    *
-   * @param maxBytes maximum heap memory for the cache of versions that were read from SST files
+   * @param maxBytes maximum heap memory for the cache of versions that were recently flushed to SST
+   *     files or read from them
    */
   public record Cache(@DefaultValue("64MB") DataSize maxBytes) {
     public Cache {

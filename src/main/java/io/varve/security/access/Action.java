@@ -11,7 +11,10 @@ public enum Action {
   WRITE("write"),
   /** Run the maintenance: flush, compact, create checkpoints. Applies to the service as a whole. */
   OPERATE("operate"),
-  /** Run operations that may lose or disclose data, such as a restore or adding a node. */
+  /**
+   * Run operations that may lose or disclose data, such as a restore or adding a node. Applies to
+   * the service as a whole.
+   */
   ADMINISTER("administer"),
   /** Read status and metrics. Applies to the service as a whole. */
   OBSERVE("observe");

@@ -207,8 +207,10 @@ record BackupRestore(
   }
 
   /**
-   * Downloads one of RocksDB's small files, or rebuilds the file if it is damaged. These files hold
-   * no data, and because all checkpoints share them, their damage must not end the restore.
+   * Downloads one file of a checkpoint. If an OPTIONS file is damaged, the file is left out, and if
+   * a damaged file can be derived from the manifest, the file is rebuilt. Damage to these small
+   * files must not end the restore, because they hold no data and all checkpoints share them.
+   * Damage to any other file throws {@code BACKUP_DAMAGED}.
    */
   private static Path downloadOrRebuild(
       ObjectStore objects,

@@ -16,7 +16,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the client id and the slots from which the call ids of writes are made (ADR 36). The
+ * Gives each write a <em>call id</em>, by which the server recognizes a retry of that write (ADR
+ * 36). A call id consists of a client id that the server has issued, the number of a slot, and a
+ * sequence number. A <em>slot</em> is a reusable number that only one write uses at a time. The
  * server keeps only the response to the latest call of each slot, so the number of idempotency
  * records equals the peak number of concurrent writes. Thread-safe.
  */

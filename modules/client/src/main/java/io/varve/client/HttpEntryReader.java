@@ -158,13 +158,21 @@ final class HttpEntryReader implements EntryReader {
     T of(JsonNode node, Response response);
   }
 
-  /** Returns the items of all pages. {@code filter} is a query parameter of every page, or null. */
+  /**
+   * Scans a range page by page, and returns the items of all pages. Unless {@code filter} is null,
+   * it is added to the URL of every request, and must be an encoded query parameter such as {@code
+   * changedSince=5}.
+   */
   private <T> Stream<T> pages(Scan scan, boolean keysOnly, @Nullable String filter, Item<T> item) {
     String options = keysOnly ? "keysOnly=true" : null;
     return pages("/entries", "entries", scan, query -> query.addAll(options).addAll(filter), item);
   }
 
-  /** Returns the items in {@code member} of all pages; {@code options} completes each query. */
+  /**
+   * Requests one page after another from {@code path}, and returns the items of all pages. {@code
+   * member} is the name of the JSON field that contains the items of a page. {@code options} adds
+   * further query parameters to the URL of every request.
+   */
   private <T> Stream<T> pages(
       String path, String member, Scan scan, Consumer<RequestPaths.Query> options, Item<T> item) {
     Function<String, ResponseJson.Page<T>> fetch =

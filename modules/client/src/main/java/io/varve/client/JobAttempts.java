@@ -67,7 +67,11 @@ record JobAttempts(long failures, long releases, @Nullable String error) {
         .expiringAfter(KEEP);
   }
 
-  /** Returns the value that is stored alongside a dead letter. */
+  /**
+   * Returns the JSON record that is stored next to a dead letter, which is a job that is no longer
+   * delivered. The record contains the number of failed attempts, the last error, and the {@code
+   * time} at which the job became a dead letter.
+   */
   VarveValue ofDeadLetter(Instant time) {
     return VarveValue.json(
         ResponseJson.MAPPER

@@ -33,8 +33,10 @@ final class Lease {
   private final Duration duration;
 
   /**
-   * An operation that rewrites a second key, which must live longer than the lease. Null if there
-   * is no second key.
+   * An operation that renews the time to live of a second key by writing that key again, or null if
+   * the lease has only its own key. The second key is the holder key of a lock, and must expire
+   * later than the lease. The operation is added to one renewal in every {@link
+   * #EXTENSION_INTERVAL}.
    */
   private final @Nullable VarveOperation extension;
 

@@ -41,7 +41,11 @@ public final class QueueJob implements AutoCloseable {
    */
   private volatile boolean isInTransaction;
 
-  /** Whether the acknowledgment failed because of Varve, and not because of the job. */
+  /**
+   * Whether the acknowledgment failed with an error for which the job is not to blame, such as an
+   * unavailable server or a full disk. If so, {@link #close} returns the job to the queue without
+   * counting a failed attempt.
+   */
   private volatile boolean hasMetOutage;
 
   /**

@@ -39,8 +39,9 @@ final class ShutdownQuorumGuard {
   private static final long MAX_PAUSE_MS = 700;
 
   /**
-   * The number of election timeouts without a leader after which this node stops waiting for the
-   * cluster. This time is longer than an election takes.
+   * The number of election timeouts after which this node stops waiting for a majority, if this
+   * node was removed, the cluster has no leader, or all nodes are stopping. This time is longer
+   * than an election takes.
    */
   private static final int GIVE_UP_TIMEOUTS = 6;
 

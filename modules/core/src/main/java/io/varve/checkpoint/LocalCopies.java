@@ -18,15 +18,15 @@ public final class LocalCopies {
   private final CheckpointReader reader;
 
   /**
-   * For each checkpoint id, the newest erasure whose values the checkpoint does not contain. The
-   * result can be cached, because a checkpoint never changes.
+   * For each checkpoint id, the revision up to which all erasures are complete in that checkpoint.
+   * The result can be cached, because a checkpoint never changes.
    */
   private final Map<String, Long> erasedTo = new HashMap<>();
 
   /**
    * The copies that may still contain erased values.
    *
-   * @param erasedTo the revision of the newest erasure whose values no copy contains
+   * @param erasedTo the revision up to which all erasures are complete in every copy
    */
   public record Findings(long erasedTo, List<Erasure.Obstacle> obstacles) {}
 

@@ -416,7 +416,9 @@ public final class CommitPipeline {
     return round - ticket.orderedInRound() > ROUNDS_TO_WAIT;
   }
 
-  /** Whether a write of the log has been running for longer than the commit timeout. */
+  /**
+   * Whether the oldest ordered commit has waited for the log for longer than the commit timeout.
+   */
   public boolean isStuck() {
     CommitTicket first = pending.peek();
     return first != null && isOverdue(first);

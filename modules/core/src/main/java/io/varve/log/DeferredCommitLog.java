@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log of a store that does not write each commit to disk. An appended batch completes at once,
- * and is kept in the heap. The batch is written to the delegate log when a flush calls {@link
- * #sync}.
+ * and is kept in the heap. The batch is written to the delegate log when {@link #sync} is called,
+ * for example by a flush.
  *
  * <p>A record stays in the heap until it is durable in the delegate. A cursor first takes the
  * records in the heap and then opens the delegate, so that the cursor misses no record that moves

@@ -134,7 +134,8 @@ public final class Eraser {
   }
 
   /**
-   * The revision of the newest erasure whose data is in neither the database nor the commit log.
+   * Returns the revision up to which all erasures are complete, so that neither the database nor
+   * the commit log has a copy of the erased values.
    */
   public long erasedTo() {
     // The database may be a copy from another node, beside an older log.

@@ -45,8 +45,8 @@ public final class StoreExpiries {
 
   /**
    * Forgets the expired versions that the given filter accepts and that a leader or a mirror has
-   * deleted or replaced. Examines the first {@code limit} expired versions, and returns how many
-   * were forgotten.
+   * deleted or replaced. Examines the first {@code limit} expired versions that the filter accepts,
+   * and returns how many were forgotten.
    */
   public int forgetReplaced(int limit, Predicate<Expiry> wanted) {
     List<Expiry> due = state.isLive() ? expiries.due(limit, wanted) : List.of();

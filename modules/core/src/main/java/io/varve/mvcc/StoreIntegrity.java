@@ -71,9 +71,9 @@ public final class StoreIntegrity {
 
   /**
    * Makes a standalone store permanently read-only if its engine has found a damaged file, and
-   * returns whether the engine has found such a file. The state is permanent because a reopening
-   * would not repair the file. A node of a cluster continues until it is repaired. Damage to the
-   * log does not count, because flushed records are redundant.
+   * returns true in that case. The state is permanent because a reopening would not repair the
+   * file. On a node of a cluster, this method returns false, and the store continues until it is
+   * repaired. Damage to the log does not count, because flushed records are redundant.
    */
   public boolean stopIfDamaged() {
     StoreException damage = storage.damage();

@@ -17,7 +17,7 @@ public enum PeerCall {
   CAMPAIGN,
 
   /**
-   * Returns the revision of the newest erasure that the node has completed. This call is made only
+   * Returns the revision up to which the node has completed all erasures. This call is made only
    * after an erasure.
    */
   ERASED_TO;

@@ -463,8 +463,9 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /**
-   * Requests the change of members. Ratis also reports a failure when it merely stops waiting, in
-   * which case the change may still take effect.
+   * Requests a change of the members or of the leader. Every failure has an unknown outcome,
+   * because Ratis also reports a failure when it merely stops waiting, in which case the change may
+   * still take effect.
    */
   private static void reconfigure(String operation, Call<RaftClientReply> call) {
     try {

@@ -82,8 +82,8 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   /**
    * Refuses to replace a store that has data of its own and was never in a cluster. Also refuses a
-   * Raft log that is corrupt, or whose first entries were trimmed after they were applied to a
-   * store that no longer exists.
+   * Raft log that is corrupt, or whose store no longer exists, because the log alone lacks the data
+   * that preceded its first entry.
    */
   @Override
   public void initialize(RaftServer server, RaftGroupId cluster, RaftStorage storage)

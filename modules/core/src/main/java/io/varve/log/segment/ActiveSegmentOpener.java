@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * that the active segment replaces.
  *
  * <p>The active segment starts with a copy of the recovered records above the flushed revision. The
- * records are copied because they may be only in the page cache and not on disk, and because a
- * process never writes to a segment that an earlier process has written. The active segment is
+ * records are copied because they may be only in the page cache and not on disk, and because an
+ * opened log never writes to a segment that was written before this opening. The active segment is
  * built under a temporary name, synced, and renamed, and then the directory is synced. The rename
  * is the step that replaces the segments that held these records.
  */

@@ -115,8 +115,7 @@ public final class Flusher {
    *
    * @param held the revisions that were in use before the memtables were frozen. These revisions
    *     are kept because a hold whose row this flush writes may have been released since, and a
-   *     checkpoint would then contain the row but not the released since, and a checkpoint will
-   *     have the row without the release
+   *     checkpoint would then contain the row but not the release
    */
   private FlushResult flush(ImmutableMemTables immutable, HeldRevisions held) {
     long started = System.nanoTime();

@@ -47,9 +47,10 @@ public record RecoveryPlan(
 
   /**
    * Plans the recovery. All flushed commits had been logged, and the revision in the file SYNCED
-   * had been synced, so data is lost if the log does not reach either revision. The store then
-   * opens read-only until the operator accepts the loss. Revisions above the recovered revision
-   * count as lost if a client may have seen commits with those revisions.
+   * had been synced, so data is lost if the log ends below the flushed revision or below the
+   * revision in that file. The store then opens read-only until the operator accepts the loss.
+   * Revisions above the recovered revision count as lost if a client may have seen commits with
+   * those revisions.
    */
   static RecoveryPlan of(Found found, boolean acceptDataLoss) {
     long onDisk = Math.max(found.flushed(), found.logEnd());

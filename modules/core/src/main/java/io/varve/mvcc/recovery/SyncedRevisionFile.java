@@ -36,9 +36,7 @@ public final class SyncedRevisionFile {
   private final Path file;
   private final StoreId storeId;
 
-  /**
-   * The revision that this process last wrote to the file, or -1 if it has not written the file.
-   */
+  /** The revision that this object last wrote to the file, or -1 if it has not written the file. */
   private long written = -1;
 
   public SyncedRevisionFile(Path directory, StoreId storeId) {
@@ -104,7 +102,7 @@ public final class SyncedRevisionFile {
   }
 
   /**
-   * Writes {@code revision}, unless this process has already written the same or a higher revision.
+   * Writes {@code revision}, unless this object has already written the same or a higher revision.
    */
   public synchronized void raiseTo(long revision) {
     if (revision > written) {
