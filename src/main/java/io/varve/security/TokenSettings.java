@@ -51,7 +51,7 @@ public record TokenSettings(
           + " \"$TOKEN\" | sha256sum";
   private static final String HOW_TO_LIMIT =
       "Write each prefix as text, such as users/, or as base64url of bytes,"
-          + " such as b64:AAE. To allow all keys, leave the setting out.";
+          + " such as b64:AAE. If you need no such limit, leave the setting out.";
 
   /**
    * Returns one entry for each hash; throws {@link SecuritySettingsException} if the settings are

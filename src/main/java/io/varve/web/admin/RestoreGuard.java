@@ -60,8 +60,8 @@ final class RestoreGuard {
       throw StoreErrors.of(
           ErrorCode.FORBIDDEN,
           "A node of a cluster cannot restore a checkpoint or a backup, since the other nodes would"
-              + " keep the old store. Restore it on a standalone node, and start a new cluster"
-              + " there: see docs/operate/cluster.md.");
+              + " keep the old store. Start all nodes anew with varve.restore, as"
+              + " docs/operate/backup.md#restore-a-cluster describes.");
     }
   }
 

@@ -371,7 +371,8 @@ final class LogUploader {
       counters.gaps.increment();
       log.warn(
           "The backup has a gap after revision {} and before {}: the log was trimmed"
-              + " before its upload, because it had reached its size limit or the disk was full."
+              + " before its upload, because the log had reached its size limit or disk space was"
+              + " short."
               + " A new checkpoint will be uploaded. To bridge longer outages, raise"
               + " varve.backup.max-log-bytes, and provide that space",
           catalog.lastRevision(),
