@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
@@ -17,6 +18,7 @@
 
   <name>Varve parent</name>
   <description>The modules of Varve and the build rules that they share; see docs/adr/0018</description>
+  <url>${varve.url}</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>
@@ -24,6 +26,18 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>The maintainers of Varve</name>
+      <url>${varve.url}</url>
+    </developer>
+  </developers>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false">
+    <url>${varve.url}</url>
+    <connection>${varve.scm}</connection>
+    <developerConnection>${varve.scm}</developerConnection>
+  </scm>
 
   <modules>
     <module>modules/test-support</module>
@@ -45,6 +59,11 @@
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- A fixed time makes two builds of one commit byte for byte equal. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The addresses of the repository. Only a release has them; see packaging/release. -->
+    <varve.url/>
+    <varve.scm/>
+    <!-- The libraries for users set this to false, and get sources, Javadoc and a POM of their own in a release. -->
+    <varve.internal>true</varve.internal>
     <!-- Only the service runs. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
@@ -279,6 +298,36 @@
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
         </plugin>
+        <plugin>
+          <artifactId>maven-source-plugin</artifactId>
+          <configuration>
+            <skipSource>${varve.internal}</skipSource>
+          </configuration>
+          <executions>
+            <execution>
+              <goals><goal>jar-no-fork</goal></goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <skip>${varve.internal}</skip>
+            <doclint>all,-missing</doclint>
+            <failOnWarnings>true</failOnWarnings>
+            <quiet>true</quiet>
+            <bottom>Licensed under the Apache License, Version 2.0.</bottom>
+            <!-- The libraries have no module descriptors, so Javadoc reads the class path, as the compiler does. -->
+            <legacyMode>true</legacyMode>
+            <!-- The plugin would link to the Javadoc of other modules at an address where there is none. -->
+            <detectOfflineLinks>false</detectOfflineLinks>
+          </configuration>
+          <executions>
+            <execution>
+              <goals><goal>jar</goal></goals>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
   </build>
@@ -334,6 +383,38 @@
         <module>modules/benchmarks</module>
         <module>modules/fault-tests</module>
       </modules>
+    </profile>
+    <!-- Adds what Maven Central requires of the libraries. packaging/release uses this profile. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <varve.scm>scm:git:${varve.url}.git</varve.scm>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-source-plugin</artifactId></plugin>
+          <plugin><artifactId>maven-javadoc-plugin</artifactId></plugin>
+          <!-- Writes a POM without the parent and without the dependencies of tests, because those are not published. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>1.10.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals><goal>flatten</goal></goals>
+                <configuration>
+                  <skip>${varve.internal}</skip>
+                  <flattenMode>ossrh</flattenMode>
+                  <updatePomFile>false</updatePomFile>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- target/ belongs to the service. If this POM shared it, it would run and delete the classes there. -->

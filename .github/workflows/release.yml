@@ -1,5 +1,6 @@
-# Publishes a version for a tag such as v1.2.3: the jar, the archive, the chart and their checksums as a release of the
-# repository, and the image and the chart in GitHub's registry. Nothing is published before the tests have passed.
+# Publishes a version for a tag such as v1.2.3: the files of packaging/release as a release of the repository, and the
+# image and the chart in GitHub's registry. Nothing is published before the tests have passed. The workflow signs nothing
+# and uploads nothing to Maven Central.
 name: release
 
 on:
@@ -28,32 +29,17 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - name: Refuse a tag that differs from the versions of the POM and the chart
+      - name: Refuse a tag that differs from the version
         id: version
         run: |
-          pom=$(./mvnw -B -q -N help:evaluate -Dexpression=project.version -DforceStdout)
-          chart=$(yq .version helm/varve/Chart.yaml)
-          app=$(yq .appVersion helm/varve/Chart.yaml)
-          if [[ $GITHUB_REF_NAME != "v$pom" || $chart != "$pom" || $app != "$pom" ]]; then
-            echo "::error::The tag is $GITHUB_REF_NAME, but the POM has version $pom, and the chart version $chart and appVersion $app. Make them equal and tag again."
+          version=$(packaging/version)
+          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but the version is $version. Set the version with packaging/version, and tag again."
             exit 1
           fi
-          echo "version=$pom" >>"$GITHUB_OUTPUT"
-      - name: Build
-        run: ./mvnw -B -ntp -DskipTests package
-      - name: Collect the files
-        env:
-          VERSION: ${{ steps.version.outputs.version }}
-        run: |
-          mkdir release
-          cp "target/varve-$VERSION.jar" "target/varve-$VERSION.tar.gz" release/
-          # The published chart uses the published image.
-          sed -i -e '/^image:/,/^$/s|^  registry: .*|  registry: ghcr.io|' \
-            -e "/^image:/,/^\$/s|^  repository: .*|  repository: ${GITHUB_REPOSITORY,,}|" helm/varve/values.yaml
-          helm package helm/varve
-          mv "varve-$VERSION.tgz" "release/varve-chart-$VERSION.tgz"
-          cd release
-          sha256sum varve-* >SHA256SUMS
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+      - name: Build the files of the release
+        run: packaging/release --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --image "ghcr.io/${GITHUB_REPOSITORY,,}" release
       - uses: actions/upload-artifact@v4
         with:
           name: release
@@ -82,7 +68,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      # The Dockerfile takes the jar from target/.
+      # The image file of the release has one architecture, so this job builds both. The Dockerfile takes the jar from target/.
       - uses: actions/download-artifact@v4
         with:
           name: release
@@ -118,7 +104,7 @@ jobs:
           # The registry keeps what is in the image and how it was built.
           provenance: mode=max
           sbom: true
-          # The jar is reproducible, so these are the layers that try-image has built.
+          # try-image has built the layers that do not depend on the jar.
           cache-from: type=gha
       - name: Push the chart
         run: helm push target/varve-chart-*.tgz "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"

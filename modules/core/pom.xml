@@ -16,6 +16,7 @@
 
   <properties>
     <varve.races.skip>${skipTests}</varve.races.skip>
+    <varve.internal>false</varve.internal>
   </properties>
 
   <dependencies>
@@ -85,5 +86,23 @@
         </executions>
       </plugin>
     </plugins>
+    <pluginManagement>
+      <plugins>
+        <!-- Only the public API, as the description of the package "embedded" defines it. -->
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <sourceFileIncludes>
+              <include>io/varve/embedded/*.java</include>
+              <include>io/varve/model/Durability.java</include>
+              <include>io/varve/model/ErrorCode.java</include>
+              <include>io/varve/model/StoreException.java</include>
+            </sourceFileIncludes>
+            <!-- These sources use internal types. -->
+            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
   </build>
 </project>

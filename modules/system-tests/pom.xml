@@ -210,6 +210,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <varve.maven.home>${maven.home}</varve.maven.home>
             <varve.maven.repository>${settings.localRepository}</varve.maven.repository>
           </systemPropertyVariables>
         </configuration>

@@ -16,6 +16,7 @@
 
   <properties>
     <java.version>17</java.version>
+    <varve.internal>false</varve.internal>
   </properties>
 
   <dependencies>
