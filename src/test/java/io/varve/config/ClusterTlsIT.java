@@ -149,12 +149,12 @@ final class ClusterTlsIT {
     for (String restore : List.of("restore", "%72estore")) {
       var post = to(1, "/v1/admin/checkpoints/any/" + restore).POST(BodyPublishers.ofString("{}"));
       HttpResponse<String> refused = send(shared, post.header("Content-Type", "application/json"));
-      assertThat(refused.body()).contains("start a new cluster");
+      assertThat(refused.body()).contains("Start all nodes anew with varve.restore");
       assertThat(refused.statusCode()).isEqualTo(403);
     }
     var upload = to(1, "/v1/admin/restore").POST(BodyPublishers.ofString("x"));
     assertThat(send(shared, upload.header("Content-Type", "application/x-tar")).body())
-        .contains("start a new cluster");
+        .contains("Start all nodes anew with varve.restore");
     for (int node = 0; node < SIZE; node++) {
       String key = "backed-up-by-" + node;
       var put = to((node + 1) % SIZE, "/v1/kv/" + key).PUT(BodyPublishers.ofString("value"));
