@@ -50,7 +50,7 @@ final class EtcdMigrationLabIT {
       createObjects(api);
       Map<String, Node> before = objects(api);
       long listed = version(api.send("GET", MAPS, "").object());
-      long stale = version(api.send("GET", MAPS + "/map-1", "").object());
+      long readInEtcd = version(api.send("GET", MAPS + "/map-1", "").object());
       api.stop();
 
       String printed = importInto(varve, api.etcdUrl());
@@ -60,7 +60,10 @@ final class EtcdMigrationLabIT {
       log.info("{} objects, listed at {} in etcd; import: {}", before.size(), listed, printed);
       assertThat(after.keySet()).hasSizeGreaterThan(300).isEqualTo(before.keySet());
       after.forEach(
-          (name, object) -> assertMoved(requireNonNull(before.get(name)), object, listed));
+          (name, object) ->
+              assertThat(object.json())
+                  .as("%s, with its resourceVersion", name)
+                  .isEqualTo(requireNonNull(before.get(name)).json()));
       assertThat(version(api.send("GET", MAPS, "").object())).isGreaterThan(listed);
       assertThat(watch(api, listed)).contains("\"code\":410", "\"reason\":\"Expired\"");
       assertThat(
@@ -70,7 +73,7 @@ final class EtcdMigrationLabIT {
                       "")
                   .status())
           .isEqualTo(410);
-      assertWritable(api, stale);
+      assertWritable(api, readInEtcd);
     }
   }
 
@@ -111,26 +114,19 @@ final class EtcdMigrationLabIT {
     return printed;
   }
 
-  private static void assertMoved(Node original, Node moved, long listed) {
-    String version = "\"resourceVersion\":\"[0-9]+\"";
-    assertThat(moved.json().replaceFirst(version, ""))
-        .isEqualTo(original.json().replaceFirst(version, ""));
-    assertThat(version(moved)).isGreaterThan(listed).isGreaterThan(version(original));
-  }
-
   private static String watch(ApiServer api, long from) {
     return api.send("GET", MAPS + "?watch=true&timeoutSeconds=5&resourceVersion=" + from, "")
         .body();
   }
 
-  /** An update with a version from etcd conflicts; after a new list, updates and watches work. */
-  private static void assertWritable(ApiServer api, long stale) {
-    String update = "{metadata: {name: map-1, resourceVersion: '%s'}, data: {key: moved}}";
-    assertThat(api.send("PUT", MAPS + "/map-1", update.formatted(stale)).status()).isEqualTo(409);
-    long current = version(api.send("GET", MAPS + "/map-1", "").object());
+  /** A version that a client read in etcd is valid for one update, and a watch sees the update. */
+  private static void assertWritable(ApiServer api, long readInEtcd) {
+    String update = "{metadata: {name: map-1, resourceVersion: '%s'}, data: {key: %s}}";
     long listed = version(api.send("GET", MAPS, "").object());
-    assertThat(version(api.send("PUT", MAPS + "/map-1", update.formatted(current)).object()))
-        .isGreaterThan(listed);
+    Node updated = api.send("PUT", MAPS + "/map-1", update.formatted(readInEtcd, "moved")).object();
+    assertThat(version(updated)).isGreaterThan(listed);
+    assertThat(api.send("PUT", MAPS + "/map-1", update.formatted(readInEtcd, "stale")).status())
+        .isEqualTo(409);
     assertThat(watch(api, listed)).contains("MODIFIED", "\"key\":\"moved\"");
   }
 }
