@@ -36,6 +36,8 @@ public final class ClientsCommand implements Callable<Integer> {
   /** The probe for the readiness of a peer writes one key, with a value of this length. */
   private static final int PROBE_VALUE_BYTES = 100;
 
+  private static final int WARMUP_PASSES = 12;
+
   @Parameters(
       arity = "1..*",
       paramLabel = "SERVER",
@@ -97,15 +99,16 @@ public final class ClientsCommand implements Callable<Integer> {
     List<Contender> contenders = new ArrayList<>();
     try {
       for (ServerSpec spec : located) {
-        System.out.println(
-            ("Starting and warming up " + spec.name() + " " + spec.version()).strip());
+        System.out.println(("Starting " + spec.name() + " " + spec.version()).strip());
         Server server = new Server(spec, 1, directory.next(), 1, PROBE_VALUE_BYTES);
         servers.add(server);
         server.awaitReady();
-        contenders.add(
-            new Contender(server, StoreClient.connect(server, Collections.max(threads))));
-        warmUp(contenders.getLast());
+        StoreClient client = StoreClient.connect(server, Collections.max(threads));
+        contenders.add(new Contender(server, client));
+        client.preload(ClientWorkload.initialEntries());
+        server.suspend();
       }
+      warmUp(contenders);
       for (int round = 1; round <= rounds; round++) {
         System.out.printf("%nRound %s of %s%n", round, rounds);
         measureRound(contenders, results);
@@ -140,19 +143,26 @@ public final class ClientsCommand implements Callable<Integer> {
     }
   }
 
-  /** Goes through all workloads twice, since a JIT compiler discards code when the load changes. */
-  private void warmUp(Contender contender) throws IOException, InterruptedException, SQLException {
-    contender.client().preload(ClientWorkload.initialEntries());
-    double total = contender.server().spec().kind().isJava() ? warmup : peerWarmup;
-    double each = total / (2 * workloads.size() * threads.size());
-    for (int pass = 0; pass < 2; pass++) {
-      for (ClientWorkload workload : workloads) {
-        for (int count : threads) {
-          run(contender, workload, count, each);
+  /**
+   * Warms the servers up in turns. A server that was warmed up before the others would share the
+   * processors with the compilation of this process, and would be slower in the rounds.
+   */
+  private void warmUp(List<Contender> contenders) throws IOException, InterruptedException {
+    for (int pass = 1; pass <= WARMUP_PASSES; pass++) {
+      System.out.printf("Warm-up %s of %s%n", pass, WARMUP_PASSES);
+      for (Contender contender : contenders) {
+        double total = contender.server().spec().kind().isJava() ? warmup : peerWarmup;
+        double each = total / (WARMUP_PASSES * workloads.size() * threads.size());
+        contender.server().resume();
+        for (ClientWorkload workload : workloads) {
+          for (int count : threads) {
+            run(contender, workload, count, each);
+          }
         }
+        contender.server().suspend();
       }
+      Collections.rotate(contenders, -1);
     }
-    contender.server().suspend();
   }
 
   private void measureRound(List<Contender> contenders, ClientResults results)
