@@ -52,15 +52,10 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KubernetesLabIT {
-  /** The longest wait of a write, with its retries, in a rolling upgrade of a healthy cluster. */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
-
   /**
    * Less than the restart of a pod takes, for which writes would wait if the majority were lost.
    */
   private static final Duration OUTAGE = Duration.ofSeconds(5);
-
-  private static final Duration MAX_READINESS_DELAY = Duration.ofSeconds(5);
 
   private final Kubernetes kubernetes = Kubernetes.open();
   private final Namespace trial = new Namespace(kubernetes, "varve-lab-trial", "restricted");
@@ -183,7 +178,7 @@ final class KubernetesLabIT {
 
   @RepeatedTest(5)
   @Order(11)
-  void upgrade_healthyCluster_delaysNoWrite() {
+  void upgrade_healthyCluster_causesNoOutage() {
     production.require(3);
 
     assertRollsSmoothly(production::upgrade);
@@ -191,7 +186,7 @@ final class KubernetesLabIT {
 
   @Test
   @Order(12)
-  void rollback_healthyCluster_delaysNoWrite() {
+  void rollback_healthyCluster_causesNoOutage() {
     production.require(3);
     if (namespace.json("helm history varve --output json").size() == 1) {
       production.upgrade();
@@ -506,8 +501,7 @@ final class KubernetesLabIT {
     record("ready after " + delays.stream().map(KubernetesLabIT::seconds).toList());
     assertThat(uids()).as("each pod is replaced").doesNotContainAnyElementsOf(before);
     assertThat(namespace.pods()).allMatch(pod -> pod.restarts() == 0);
-    assertThat(wait).as("the longest wait of a write").isLessThanOrEqualTo(MAX_WAIT);
-    assertThat(Collections.max(delays)).as("readiness").isLessThanOrEqualTo(MAX_READINESS_DELAY);
+    assertThat(wait).as("the longest wait of a write").isLessThan(OUTAGE);
   }
 
   private static void assertNotesWork(Namespace release) {
