@@ -10,10 +10,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the trials that are shell scripts, so that they belong to shards of the lab. */
 @Tag("lab")
 final class ScriptsLabIT {
+  private static final Logger log = LoggerFactory.getLogger(ScriptsLabIT.class);
+
   /** The last commit of version 0.3.0. */
   private static final String PREVIOUS_VERSION = "39ca49c3";
 
@@ -38,15 +42,15 @@ final class ScriptsLabIT {
   /** Runs a script, demands that the script succeeds, and returns its output. */
   private static String run(Path directory, String... command)
       throws IOException, InterruptedException {
-    Path log = directory.resolve("output.log");
+    Path file = directory.resolve("output.log");
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("VARVE_JAR", JAR);
-    Process script = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    Process script = builder.redirectErrorStream(true).redirectOutput(file.toFile()).start();
     try {
       boolean hasEnded = script.waitFor(PATIENCE);
-      String output = Files.readString(log);
-      System.out.println(output);
+      String output = Files.readString(file);
+      log.info("{} printed:\n{}", command[0], output);
       assertThat(hasEnded).as("%s ends:%n%s", List.of(command), output).isTrue();
       assertThat(script.exitValue()).as(output).isZero();
       return output;
