@@ -20,8 +20,6 @@ final class RemovedSettings {
           entry("varve.cluster.compare-interval", "The nodes are compared every 6 hours."),
           entry("varve.cluster.max-lag", "A node is ready up to a lag of 10 s."),
           entry("varve.cluster.port", "A node listens on its port in the list of members."),
-          entry("varve.etcd.max-txn-ops", "The limit is 128."),
-          entry("varve.evm.block.coinbase", "The zero address receives the tips."),
           entry("varve.evm.block.max-transactions", "The limit is 1,000."),
           entry("varve.evm.block.threads", "A block has up to one thread per processor."),
           entry(
@@ -85,14 +83,18 @@ final class RemovedSettings {
           entry("varve.watch.catch-up-bytes", "The rate is 64 MB a second."));
 
   /**
-   * The old names that stop the start, each with its new name. Ignoring them would make the range
-   * of a mirror writable, or let a late retry run twice.
+   * The settings that stop the start, each with its remedy. Ignoring them would fail transactions
+   * that used to succeed, lose the tips of a chain, let a late retry run twice, or make the range
+   * of a mirror writable.
    */
   static final Map<String, String> REFUSED =
       Map.of(
-          "varve.outcomes.keep-requests", "varve.idempotency.keep-requests",
-          "varve.outcomes.keep-transactions", "varve.idempotency.keep-transactions",
-          "varve.sync.*", "varve.mirrors.*");
+          "varve.etcd.max-txn-ops",
+              "Remove it once no client sends more than 128 operations in a transaction.",
+          "varve.evm.block.coinbase", "Remove it if the zero address may receive the tips.",
+          "varve.outcomes.keep-requests", "Rename it to varve.idempotency.keep-requests.",
+          "varve.outcomes.keep-transactions", "Rename it to varve.idempotency.keep-transactions.",
+          "varve.sync.*", "Rename it to varve.mirrors.*.");
 
   private RemovedSettings() {}
 
@@ -104,8 +106,8 @@ final class RemovedSettings {
         : "The setting %s no longer exists and is ignored. %s".formatted(written.name(), instead);
   }
 
-  /** Returns the new name if {@code written} is an old name that is refused, otherwise null. */
-  static @Nullable String requiredName(RawSetting written) {
+  /** Returns the remedy if {@code written} is removed and must not be ignored, otherwise null. */
+  static @Nullable String remedy(RawSetting written) {
     return find(REFUSED, written);
   }
 

@@ -94,12 +94,12 @@ public final class SettingsCheck {
   }
 
   private FailureAnalyzedException refusal(RawSetting unknown) {
-    String newName = RemovedSettings.requiredName(unknown);
-    if (newName != null) {
+    String remedy = RemovedSettings.remedy(unknown);
+    if (remedy != null) {
       return new FailureAnalyzedException(
           "The setting %s no longer exists, and it would be unsafe to ignore it."
               .formatted(unknown.name()),
-          "Rename it to %s.".formatted(newName));
+          remedy);
     }
     return new FailureAnalyzedException(
         new KnownSettings(allRecords.get()).describeUnknown(unknown),

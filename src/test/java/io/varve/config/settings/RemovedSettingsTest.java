@@ -75,17 +75,19 @@ final class RemovedSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "varve.etcd.max-txn-ops, more than 128 operations",
+    "VARVE_EVM_BLOCK_COINBASE, the zero address",
     "varve.sync.west.url, varve.mirrors.*",
     "varve.sync[eu.east].url[0], varve.mirrors.*",
     "VARVE_SYNC_WEST_URL_0_, varve.mirrors.*",
     "VARVE_OUTCOMES_KEEP_REQUESTS, varve.idempotency.keep-requests"
   })
-  void oldNameThatProtectsData_stopsTheStart(String name, String newName) {
+  void settingThatIsHarmfulToIgnore_stopsTheStart(String name, String remedy) {
     assertThatThrownBy(() -> warnings(name))
         .hasMessageContaining(name + " no longer exists")
         .isInstanceOfSatisfying(
             FailureAnalyzedException.class,
-            refusal -> assertThat(refusal.analysis().getAction()).contains(newName));
+            refusal -> assertThat(refusal.analysis().getAction()).contains(remedy));
   }
 
   /**
