@@ -403,6 +403,7 @@ final class ArchitectureTest {
                   "storage.rocksdb",
                   "log",
                   "mvcc",
+                  "store",
                   "checkpoint",
                   "backup",
                   "cluster",

@@ -4,6 +4,7 @@ import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.ForceStandalone;
 import io.varve.log.LogReplication;
+import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.store.DataDirectory;
@@ -49,6 +50,9 @@ public record DirectoryPreparation(
       restores = willRestore();
       if (!restores) {
         DataDirectory.requireKnownFormat(dataDirectory);
+        if (replication == null && forceStandalone == null && !mayLeaveCluster) {
+          requireStandalone();
+        }
       }
       checkpoints.clearUnfinished();
       if (replication != null) {
@@ -64,6 +68,20 @@ public record DirectoryPreparation(
       forceStandalone.run(opener, acceptDataLoss);
     } else if (restores && replication != null) {
       opener.apply(null).close(); // only a standalone start records when the lost revisions ended
+    }
+  }
+
+  /**
+   * Refuses the store of a node whose Raft log is missing, because that log can have acknowledged
+   * writes that the store lacks.
+   */
+  private void requireStandalone() {
+    if (DataDirectory.belongsToCluster(dataDirectory)) {
+      throw StoreErrors.unavailable(
+          ("This store belongs to a cluster, but its Raft log is not in %s. Set varve.cluster.dir"
+                  + " to the directory of the Raft log. If the Raft log is lost, start with"
+                  + " varve.recovery.leave-cluster=true; the newest writes may then be missing.")
+              .formatted(raftDirectory));
     }
   }
 

@@ -7,6 +7,7 @@ import io.varve.cluster.raft.RaftLogCheck;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.store.DataDirectory;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,10 +35,12 @@ public final class CheckCommand implements DirectoryCheck {
       List<OfflineVerifier.Result> verified = verifier.verifyAll(checkpoints);
       var intact = verified.stream().filter(result -> result.problems().isEmpty()).toList();
       Path raftLog = directory.resolve("raft");
-      Remedies remedies = new Remedies(intact, database, Files.isDirectory(raftLog));
+      Remedies remedies = new Remedies(intact, database, DataDirectory.belongsToCluster(directory));
       List<Finding> findings = new StoreCheck(directory, database, logs, remedies).run();
-      if (remedies.isOfCluster()) {
+      if (Files.isDirectory(raftLog)) {
         findings.addAll(ofRaftLog(directory, raftLog));
+      } else if (remedies.isOfCluster()) {
+        out.println("The Raft log of this node was not checked, because it is not in " + raftLog);
       }
       findings.addAll(ofCheckpoints(verified));
       intact.forEach(result -> out.println("Intact checkpoint: " + name(result)));

@@ -87,7 +87,7 @@ final class StoreFixture implements AutoCloseable, MvccListener {
             null,
             null,
             directory.resolve("raft"),
-            false,
+            bound.recovery().leaveCluster(),
             bound.recovery().acceptDataLoss())
         .run(_ -> store());
     MvccSettings mvcc =

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.embedded.Options;
+import io.varve.embedded.Varve;
 import io.varve.log.CommitLog;
 import io.varve.log.LogReplication;
 import io.varve.log.Write;
@@ -29,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +58,12 @@ final class StoreOpenerTest {
         RocksDbSettings.defaults(directory.resolve("db")),
         MvccSettings.defaults(directory).with(durability).with(new CommitLogOptions(logs, 1 << 16)),
         InstantSource.system());
+  }
+
+  private StoreOpener opener(Durability durability, LogReplication cluster) {
+    StoreOpener alone = opener(durability);
+    MvccSettings settings = alone.settings().with(alone.settings().logs().with(cluster));
+    return new StoreOpener(alone.engine(), settings, alone.clock());
   }
 
   @Test
@@ -100,9 +109,7 @@ final class StoreOpenerTest {
             return position[0];
           }
         };
-    StoreOpener alone = opener(Durability.SYNC_ON_COMMIT);
-    MvccSettings settings = alone.settings().with(alone.settings().logs().with(cluster));
-    StoreOpener opener = new StoreOpener(alone.engine(), settings, alone.clock());
+    StoreOpener opener = opener(Durability.SYNC_ON_COMMIT, cluster);
     MvccStore node = opener.open(MvccListener.NONE, null);
     Path database = directory.resolve("db");
     Path manifest = database.resolve(Files.readString(database.resolve("CURRENT")).strip());
@@ -125,6 +132,29 @@ final class StoreOpenerTest {
     Files.write(manifest, whole);
     try (MvccStore mended = opener.open(MvccListener.NONE, null)) {
       assertThat(mended.replica().flushed().value()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void nodeWhoseRaftLogIsElsewhere_opensStandaloneOnlyIfToldToLeave() {
+    try (var server = new StoreFixture(directory, InstantSource.system(), List.of())) {
+      StoreCommits.commit(server.start(), WRITE);
+      server.stop();
+      try (MvccStore node = opener(Durability.SYNC_ON_COMMIT, own -> own).open(server, null)) {
+        node.replica().storePosition(new byte[] {1});
+      }
+
+      assertThatExceptionOfType(StoreException.class)
+          .isThrownBy(() -> Varve.open(directory, Options.defaults()).close())
+          .withMessageContaining("belongs to a node of a cluster");
+      assertThatExceptionOfType(StoreException.class)
+          .isThrownBy(server::start)
+          .withMessageContaining("Set varve.cluster.dir");
+
+      server.start("varve.recovery.leave-cluster=true");
+      try (Snapshot snapshot = server.start().snapshot()) {
+        assertThat(snapshot.get(WRITE.key())).extracting(Entry::value).isEqualTo(WRITE.value());
+      }
     }
   }
 

@@ -24,7 +24,6 @@ import io.varve.txn.ReadPoint;
 import io.varve.txn.RevertRequest;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.options.TransactionOptions;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -98,7 +97,6 @@ public final class Varve implements AutoCloseable {
   Varve(StoreOpener opener, TransactionSettings transactions, Options options, JobListener jobs) {
     Path directory = opener.settings().directory();
     DataDirectory.prepare(directory);
-    requireStandalone(directory);
     clock = opener.clock();
     var random = new SecureRandom();
     checkpoints =
@@ -110,6 +108,7 @@ public final class Varve implements AutoCloseable {
             () -> StoreId.of(random.nextLong()));
     try (RocksDbLock _ = RocksDbLock.take(opener.engine().directory())) {
       DataDirectory.requireKnownFormat(directory);
+      requireStandalone(directory);
       checkpoints.clearUnfinished();
     }
     maintenance = new Maintenance(jobs);
@@ -137,6 +136,9 @@ public final class Varve implements AutoCloseable {
    * <p>If commits that were already on disk are damaged or missing, the store opens read-only. Each
    * write then throws {@code STORE_UNAVAILABLE}, with a message that gives the remedy.
    *
+   * <p>This method does not read the settings of a server. In a server's directory, do not write or
+   * revert the keys of the etcd API or of a chain, because the library does not protect those keys.
+   *
    * @param directory the data directory of the store
    * @param options the options, for example {@link Options#defaults()}
    * @return the open store, which the caller must close
@@ -158,7 +160,7 @@ public final class Varve implements AutoCloseable {
   }
 
   private static void requireStandalone(Path directory) {
-    if (Files.exists(directory.resolve("raft"))) {
+    if (DataDirectory.belongsToCluster(directory)) {
       throw StoreErrors.unavailable(
           "The directory belongs to a node of a cluster, so the other nodes would miss these"
               + " writes. To take the store out of its cluster, start the server on it once with"

@@ -8,6 +8,7 @@ import io.varve.checkpoint.CheckpointSettings;
 import io.varve.checkpoint.DataDirectoryRestore;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.rocksdb.OfflineMetaReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,6 +99,17 @@ public final class DataDirectory {
     if (row != null) {
       StoreFormat.require(row);
     }
+  }
+
+  /**
+   * Returns whether the closed store in {@code directory} belongs to a node of a cluster. The Raft
+   * log can be in another directory, so this method also looks for the store's position in that
+   * log. It changes no file.
+   */
+  public static boolean belongsToCluster(Path directory) {
+    Path database = DataDirectoryRestore.nextDatabase(directory);
+    return Files.exists(directory.resolve("raft"))
+        || OfflineMetaReader.find(database, StoreMeta.positionKey()) != null;
   }
 
   /**

@@ -197,6 +197,11 @@ public record StoreMeta(StorageService storage) {
     write(new StorageBatch().delete(ColumnFamily.META, REPLACED_LOG_KEY));
   }
 
+  /** Returns the key of the row that only the store of a cluster node has. */
+  public static byte[] positionKey() {
+    return POSITION_KEY.clone();
+  }
+
   public byte @Nullable [] position() {
     return get(POSITION_KEY);
   }
