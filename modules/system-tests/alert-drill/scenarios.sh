@@ -37,8 +37,9 @@ engine() {
 slow() {
   use slow 8002
   start
-  writes 1 load
   settle
+  # The writes begin only now, because requests are slow while the other servers start, and the alert would fire before its cause.
+  writes 1 load
   cause 'Each sync of the log takes 1.5 s' RequestsSlow.critical
   fault 'delay sync:*/log/*'
   remedy 'The disk is fast again'
