@@ -56,8 +56,19 @@ final class VolatileDisk {
     Subprocesses.run("sync", "--file-system", canary);
   }
 
+  /** Mounts the file system. If a cut has torn the superblock of ext4, repairs it first. */
   void mount() throws IOException {
+    if (fileSystem == FileSystem.EXT4 && isSuperblockTorn()) {
+      // The status 1 means that e2fsck has corrected the errors.
+      Subprocesses.run("sh", "-c", "e2fsck -fy \"$0\"; test $? -eq 1", devicePath);
+    }
     Subprocesses.run("mount", "-o", "loop", devicePath, mountPoint);
+  }
+
+  /** The superblock of ext4 has one checksum but two sectors, and a cut can keep only one. */
+  private boolean isSuperblockTorn() throws IOException {
+    return Subprocesses.outputOf("", "sh", "-c", "LC_ALL=C dumpe2fs -h \"$0\" || true", devicePath)
+        .contains("Superblock checksum does not match");
   }
 
   /**
