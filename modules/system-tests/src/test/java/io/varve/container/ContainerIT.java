@@ -208,7 +208,7 @@ final class ContainerIT {
         HardenedContainer second = HardenedContainer.launch(volume)) {
       assertThat(second.awaitExit()).isEqualTo(1);
       assertThat(second.log())
-          .contains("The store in /var/lib/varve/db is open in another process. Stop that one")
+          .contains("The store in /var/lib/varve/db is open in another process. Stop that process")
           .doesNotContain("\tat ");
       assertThat(first.api().put("/v1/kv/still", "served").status()).isEqualTo(201);
     }
