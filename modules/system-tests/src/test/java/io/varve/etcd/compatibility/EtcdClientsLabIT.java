@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the clients of etcd that need root, minutes or an idle machine. */
+/** Runs the clients of etcd that need root or take minutes. */
 @Tag("lab")
 final class EtcdClientsLabIT {
   private static final String TOKEN = "the-token-of-patroni-in-this-test";
@@ -30,18 +30,25 @@ final class EtcdClientsLabIT {
 
   @TempDir private Path directory;
 
-  /** The check writes 150 keys a second for a minute, and judges throughput and latency. */
+  /**
+   * The check writes 150 keys a second for a minute. Its verdict on throughput and latency depends
+   * on the load of the machine, and is therefore in {@code docs/benchmarks.md}.
+   */
   @Test
-  void etcdctl_checkPerf_passes(TestReporter reporter) throws Exception {
+  void etcdctl_checkPerf_getsNoErrorAndDeletesItsKeys(TestReporter reporter) throws Exception {
     try (Server server = Server.varve(directory);
         Program check = server.etcdctl(directory, "check", "perf")) {
-      int exitCode = check.awaitExit(PATIENCE.multipliedBy(2));
+      var _ = check.awaitExit(PATIENCE.multipliedBy(2));
       // A progress bar comes first, and the last line is the verdict.
       String output = check.output();
       List<String> verdicts = output.substring(output.lastIndexOf('%') + 1).lines().toList();
       reporter.publishEntry(verdicts.toString());
-      assertThat(verdicts).last().as(verdicts.toString()).isEqualTo("PASS");
-      assertThat(exitCode).isZero();
+      assertThat(output)
+          .containsPattern("Throughput (is|too low:) [1-9][0-9]* writes/s")
+          .doesNotContain("too many errors");
+      assertThat(verdicts).last().isIn("PASS", "FAIL");
+      assertThat(server.etcdctl(directory, "get", "--prefix", "/etcdctl-check-perf/").finish())
+          .isBlank();
     }
   }
 
