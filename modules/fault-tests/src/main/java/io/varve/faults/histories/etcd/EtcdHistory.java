@@ -83,11 +83,16 @@ public final class EtcdHistory {
     for (Delivery delivery : deliveries()) {
       delivery.response.getEventsList().stream()
           .collect(groupingBy(event -> event.getKv().getModRevision()))
-          .forEach(
-              (revision, events) ->
-                  commits.merge(revision, events, (a, b) -> a.size() < b.size() ? b : a));
+          .forEach((revision, events) -> commits.merge(revision, events, EtcdHistory::moreExact));
     }
     return commits;
+  }
+
+  /** Prefers the complete events of a revision, and then the events in the order of operations. */
+  private static List<Event> moreExact(List<Event> known, List<Event> other) {
+    return known.size() < other.size() || known.equals(WatchCheck.inKeyOrder(other))
+        ? other
+        : known;
   }
 
   List<Delivery> deliveries() {

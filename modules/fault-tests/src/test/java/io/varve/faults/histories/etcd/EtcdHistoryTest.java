@@ -18,8 +18,13 @@ import io.varve.faults.histories.etcd.EtcdHistory.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Adds one error at a time to a correct history, which each check must find. */
 final class EtcdHistoryTest {
@@ -166,6 +171,27 @@ final class EtcdHistoryTest {
   void revisionInTwoResponses_isFound() {
     watch(watched.get(0), watched.get(1), delivery(leasedKeys().subList(0, 1)));
     assertViolations("watch-gap");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"yzx, xyz,", "xyz, yzx,", "yzx, zyx, watch-events"})
+  void eventsOfOneRevision_haveOneOrderInAllWatches_orKeyOrder(
+      String first, String second, @Nullable String violation) {
+    List<Event> events =
+        respond(txn(calls.put("y", 0), calls.put("z", 0), calls.put("x", 0)), state, 40);
+    Function<String, List<Event>> inOrder =
+        keys -> keys.chars().mapToObj(key -> events.get("yzx".indexOf(key))).toList();
+    deliver(inOrder.apply(first));
+    watch(watched.get(0), watched.get(1), watched.get(2), delivery(inOrder.apply(second)));
+    assertViolations(Stream.ofNullable(violation).toArray(String[]::new));
+  }
+
+  @Test
+  void eventWithoutItsPreviousValue_isFoundAndShown() {
+    Event update = watched.get(1).response().getEvents(0);
+    watch(watched.get(0), delivery(List.of(update.toBuilder().clearPrevKv().build())));
+    assertViolations("watch-events");
+    assertThat(history.check().getFirst()).containsOnlyOnce("prev_kv");
   }
 
   @Test
