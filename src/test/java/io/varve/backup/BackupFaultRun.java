@@ -82,8 +82,12 @@ final class BackupFaultRun implements AutoCloseable {
             ports.stream().map(port -> URI.create("http://127.0.0.1:" + port)).toList());
   }
 
-  /** Injects each fault {@code rounds} times, checks the restores, and returns what happened. */
-  Map<String, Integer> run(int rounds, int restores) throws Exception {
+  /**
+   * Injects each fault {@code rounds} times, checks the restores, and returns what happened.
+   *
+   * @param awaitedRequests kinds of request that the bucket must get before the load ends
+   */
+  Map<String, Integer> run(int rounds, int restores, String... awaitedRequests) throws Exception {
     proxy.onResponse = this::countRequest;
     proxy.plan = cutOneIn(8);
     for (int node = 0; node < ports.size(); node++) {
@@ -107,6 +111,10 @@ final class BackupFaultRun implements AutoCloseable {
         // On a slow machine, the faults would leave no time for a checkpoint.
         int completed = counts.getOrDefault("PUT checkpoints", 0);
         patiently().until(() -> counts.getOrDefault("PUT checkpoints", 0) > completed);
+      }
+      // On a slow machine, the faults can also interrupt every run of the retention.
+      for (String request : awaitedRequests) {
+        patiently().untilAsserted(() -> assertThat(counts).containsKey(request));
       }
       load.finish();
       awaitBackupOf(load.commits.lastKey());

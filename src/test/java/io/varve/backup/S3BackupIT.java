@@ -372,9 +372,9 @@ final class S3BackupIT {
     // Shorter than the run, so that retention deletes beside the faults.
     Duration keepAge = Duration.ofSeconds(15).multipliedBy(rounds);
     try (var run = new BackupFaultRun(s3(), directory, nodes, keepAge, SEED)) {
-      Map<String, Integer> counts = run.run(rounds, 100);
+      Map<String, Integer> counts = run.run(rounds, 100, "DELETE checkpoints", "DELETE files");
       log.info("{} nodes, seed {}: {}", nodes, SEED, counts);
-      assertThat(counts).containsKeys("DELETE checkpoints", "DELETE files");
+      assertThat(counts).containsEntry("restores to a time", 50);
     }
   }
 
