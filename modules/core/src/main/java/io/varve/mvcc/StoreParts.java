@@ -118,7 +118,10 @@ final class StoreParts {
     format = new StoreFormat(meta, settings.logs().replication());
     idempotency =
         new IdempotencyTable(
-            storage, settings.isReplica() ? commitClock : clock, settings.idempotencyLimits());
+            storage,
+            clock,
+            settings.isReplica() ? commitClock : clock,
+            settings.idempotencyLimits());
     mirroredRanges = new MirroredRangeTable(meta, idempotency);
     expiries = new ExpiryTable(storage, clock);
     lost = new LostRevisionTable(storage, clock);

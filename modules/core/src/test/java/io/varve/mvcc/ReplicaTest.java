@@ -9,18 +9,22 @@ import io.varve.log.Write;
 import io.varve.log.file.MemoryLogs;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +44,7 @@ final class ReplicaTest {
   private static final RetentionPolicy SHORT_FOR_KEY =
       new RetentionPolicy(
           null, null, null, List.of(new RetentionPolicy.Rule(KEY, 1, Duration.ofSeconds(10))));
+  private static final IdempotencyLimits ONE_RECORD = new IdempotencyLimits(1, 1 << 20);
 
   @TempDir private Path directory;
 
@@ -79,7 +84,7 @@ final class ReplicaTest {
           MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs).with(policy);
       return MvccStoreFactory.open(
           InMemoryStorageService.over(engine),
-          settings.with(settings.logs().with(cluster)),
+          settings.with(settings.logs().with(cluster)).with(ONE_RECORD),
           () -> now,
           StoreId.of(1),
           MvccListener.NONE);
@@ -220,6 +225,41 @@ final class ReplicaTest {
     try (Snapshot snapshot = store.snapshotAt(new Revision(revision))) {
       return Objects.requireNonNull(snapshot.get(KEY)).value();
     }
+  }
+
+  @Test
+  void timeOfClientIds_isCurrent_beforeTheFirstCommit_whenQuiet_andAfterAReopening() {
+    assertThat(leader.idempotency().timeMs()).isEqualTo(now.toEpochMilli());
+
+    StoreCommits.commit(leader, put("1"));
+    now = now.plus(Duration.ofDays(2));
+    assertThat(leader.idempotency().timeMs()).isEqualTo(now.toEpochMilli());
+
+    leader.flush();
+    leadWith(RetentionPolicy.DEFAULTS);
+    assertThat(leader.idempotency().timeMs()).isEqualTo(now.toEpochMilli());
+  }
+
+  @Test
+  void fullIdempotencyTable_thatRefusesEveryWrite_stillExpiresItsRecords() {
+    IdempotencyId id = IdempotencyId.of("caller", "key");
+    StoreCommits.keep(leader, IdempotencyRecord.of(id, Duration.ofMinutes(1), new byte[0]));
+    leader.flush();
+    assertTableRefuses();
+    assertThat(leader.expiries().expireIdempotencyRecords()).as("before its end").isZero();
+    now = now.plus(Duration.ofMinutes(2));
+    assertThat(leader.expiries().expireIdempotencyRecords()).as("by the clock alone").isZero();
+
+    assertTableRefuses();
+
+    assertThat(leader.expiries().expireIdempotencyRecords()).isOne();
+    assertThat(leader.idempotency().hasCapacity(IdempotencyAccount.DEFAULT)).isTrue();
+  }
+
+  private void assertTableRefuses() {
+    StoreFailure.expect(
+        ErrorCode.STORE_UNAVAILABLE,
+        () -> leader.idempotency().requireCapacity(IdempotencyAccount.DEFAULT));
   }
 
   @Test

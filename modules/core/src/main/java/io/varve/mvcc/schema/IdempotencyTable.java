@@ -73,6 +73,7 @@ public final class IdempotencyTable {
 
   private final StorageService storage;
   private final InstantSource clock;
+  private final InstantSource expiryClock;
   private final IdempotencyLimits limits;
 
   /**
@@ -83,6 +84,12 @@ public final class IdempotencyTable {
   private final AtomicLong recentBytes = new AtomicLong();
   private final AccountTotals recentAccounts = new AccountTotals();
   private final AtomicLong expiredBytes = new AtomicLong();
+
+  /**
+   * When the full table last refused a write, or 0 if the expiry has run since. The expiry treats a
+   * refusal like a commit, because a table that refuses every write would otherwise stay full.
+   */
+  private final AtomicLong refusedAtMs = new AtomicLong();
 
   /**
    * Held while rows are written, because the rows are counted. The maintenance lock is taken before
@@ -117,9 +124,21 @@ public final class IdempotencyTable {
     }
   }
 
-  public IdempotencyTable(StorageService storage, InstantSource clock, IdempotencyLimits limits) {
+  /**
+   * Opens the table.
+   *
+   * @param clock the clock of the store
+   * @param expiryClock the clock by which records expire. In a cluster, this clock shows the time
+   *     of the newest commit since the store was opened, and can therefore be far behind.
+   */
+  public IdempotencyTable(
+      StorageService storage,
+      InstantSource clock,
+      InstantSource expiryClock,
+      IdempotencyLimits limits) {
     this.storage = storage;
     this.clock = clock;
+    this.expiryClock = expiryClock;
     this.limits = limits;
     this.total = readTotal();
     this.accounts = readAccounts(total);
@@ -129,10 +148,11 @@ public final class IdempotencyTable {
 
   /**
    * Returns the time of the table, in milliseconds since 1970. Every record that {@link #find} has
-   * missed because it expired had expired by this time, even if the clock was set back since.
+   * missed because it expired had expired by this time, even if the clock was set back since. The
+   * time is never behind the clock of the store, so client ids can be issued and checked with it.
    */
   public long timeMs() {
-    return Math.max(clock.millis(), expiredUpToMs);
+    return Math.max(clock.millis(), Math.max(expiryClock.millis(), expiredUpToMs));
   }
 
   private Total readTotal() {
@@ -178,7 +198,7 @@ public final class IdempotencyTable {
     if (found == null) {
       found = findRow(id);
     }
-    return found == null || found.keptUntilMs() <= clock.millis() ? null : found;
+    return found == null || found.keptUntilMs() <= expiryClock.millis() ? null : found;
   }
 
   private @Nullable CommittedIdempotencyRecord findRow(IdempotencyId id) {
@@ -257,6 +277,7 @@ public final class IdempotencyTable {
   }
 
   private StoreException full(IdempotencyAccount account) {
+    refusedAtMs.set(clock.millis());
     Total used = used(account.isOfSlots());
     long retryAfterMs = Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS);
     return account.isOfSlots()
@@ -416,7 +437,7 @@ public final class IdempotencyTable {
 
   /** Removes expired idempotency records and returns how many. */
   public int expireOverdue() {
-    long now = clock.millis();
+    long now = Math.max(expiryClock.millis(), refusedAtMs.getAndSet(0));
     int removed = 0;
     Step step;
     do {
