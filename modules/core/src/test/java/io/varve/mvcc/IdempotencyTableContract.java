@@ -414,11 +414,9 @@ abstract class IdempotencyTableContract extends CrashFixture {
     clock.advance(HOUR);
     assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
 
+    InstantSource setBack = InstantSource.fixed(Instant.ofEpochMilli(START));
     var restarted =
-        new IdempotencyTable(
-            store().storage(),
-            InstantSource.fixed(Instant.ofEpochMilli(START)),
-            IdempotencyLimits.DEFAULTS);
+        new IdempotencyTable(store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS);
 
     assertThat(restarted.timeMs()).isEqualTo(START + SECOND.toMillis());
   }

@@ -36,7 +36,8 @@ final class IdempotencyExpiryTest {
             super.write(rows);
           }
         };
-    var table = new IdempotencyTable(counting, new ManualClock(END_MS), IdempotencyLimits.DEFAULTS);
+    var clock = new ManualClock(END_MS);
+    var table = new IdempotencyTable(counting, clock, clock, IdempotencyLimits.DEFAULTS);
 
     assertThat(table.expireOverdue()).isEqualTo(RECORDS);
 
