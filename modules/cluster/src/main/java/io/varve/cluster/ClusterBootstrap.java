@@ -340,14 +340,14 @@ final class ClusterBootstrap {
     }
   }
 
-  /** Removes members in one step; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
-  synchronized void remove(List<String> ids) {
+  /** Removes a member; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
+  synchronized void remove(String id) {
     List<RaftPeer> rest = new ArrayList<>(node.members());
-    if (!rest.removeIf(peer -> ids.contains(Member.idOf(peer.getId())))) {
+    if (!rest.removeIf(peer -> Member.idOf(peer.getId()).equals(id))) {
       throw noSuchMember();
     }
     node.setMembers(rest);
-    ids.forEach(id -> log.info("Removed node {} from the cluster", id));
+    log.info("Removed node {} from the cluster", id);
   }
 
   static StoreException noSuchMember() {

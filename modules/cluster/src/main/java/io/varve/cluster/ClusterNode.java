@@ -658,7 +658,7 @@ public final class ClusterNode implements AutoCloseable {
                   + " cluster could commit no writes. Start those members first.")
               .formatted(id));
     }
-    running().bootstrap.remove(List.of(id));
+    running().bootstrap.remove(id);
   }
 
   /**
@@ -678,7 +678,8 @@ public final class ClusterNode implements AutoCloseable {
   /**
    * Announces that this node stops, and waits at most {@code timeout} until the other nodes have a
    * majority without this node. Does not wait for a cluster that has no leader, or whose nodes all
-   * stop.
+   * stop. A node that the members file no longer lists may wait for a minute even if {@code timeout} is
+   * shorter.
    */
   public void awaitQuorumOfOthers(Duration timeout) throws InterruptedException {
     running().guard.await(timeout);

@@ -14,11 +14,11 @@ import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.model.StoreErrors;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,13 +111,15 @@ final class MemberReconciler implements AutoCloseable {
     }
   }
 
-  /** The ids of the members that are not listed, and that are stopping or gone. */
-  private List<String> leaving(List<Member> listed) {
+  /** The members that are not listed, and that are stopping or gone. */
+  private List<RaftPeer> leaving(List<Member> listed) {
     return node.members().stream()
-        .filter(member -> !stays(member))
-        .map(member -> Member.idOf(member.getId()))
-        .filter(id -> listed.stream().noneMatch(each -> each.id().equals(id)))
+        .filter(member -> !stays(member) && !isListed(member, listed))
         .toList();
+  }
+
+  private static boolean isListed(RaftPeer member, List<Member> listed) {
+    return listed.stream().anyMatch(each -> each.id().equals(Member.idOf(member.getId())));
   }
 
   private boolean stays(RaftPeer member) {
@@ -125,25 +127,41 @@ final class MemberReconciler implements AutoCloseable {
     return peer == null || (peer.isReachable() && !peer.isStopping());
   }
 
-  /**
-   * Removes the unlisted members. No step may leave a configuration whose majority depends on a
-   * stopping node, because that node may be permanently gone a moment later. To go from three
-   * members to one member, two members are therefore removed in the same step.
-   */
+  private boolean isGone(RaftPeer member) {
+    PeerConnection peer = peers.get(member.getId());
+    return peer != null && !peer.isReachable();
+  }
+
+  /** Whether the member delays its stop, because the cluster has no majority without it. */
+  private boolean isWaiting(RaftPeer member) {
+    PeerConnection peer = peers.get(member.getId());
+    Handshake handshake = peer == null ? null : peer.handshake();
+    return handshake != null && handshake.shutdownPhase() == ShutdownPhase.WAITING;
+  }
+
   private void removeUnlisted(List<Member> listed) {
-    List<String> leaving = leaving(listed);
-    Collection<RaftPeer> members = node.members();
-    long staying = members.stream().filter(this::stays).count();
-    for (int count = 1; count <= leaving.size(); count++) {
-      if (staying > (members.size() - count) / 2) {
-        bootstrap.remove(leaving.subList(0, count));
-        return;
-      }
-    }
+    leaving(listed).stream()
+        .filter(member -> hasMajorityWithout(member, listed))
+        .findFirst()
+        .ifPresent(member -> bootstrap.remove(Member.idOf(member.getId())));
+  }
+
+  /**
+   * Whether the other members keep a majority when {@code removed} is removed. Waiting and unlisted
+   * members count only if {@code removed} is gone. As long as {@code removed} runs, such a member
+   * may rely on it, and stop at any moment.
+   */
+  private boolean hasMajorityWithout(RaftPeer removed, List<Member> listed) {
+    Predicate<RaftPeer> counts =
+        isGone(removed)
+            ? member -> stays(member) || isWaiting(member)
+            : member -> stays(member) && isListed(member, listed);
+    List<RaftPeer> others = node.members().stream().filter(each -> !each.equals(removed)).toList();
+    return others.stream().filter(counts).count() > others.size() / 2;
   }
 
   private void requireNoneLeaving(List<Member> listed) {
-    List<String> leaving = leaving(listed);
+    List<String> leaving = leaving(listed).stream().map(RaftPeer::getId).map(Member::idOf).toList();
     if (!leaving.isEmpty()) {
       throw StoreErrors.unavailable(
           ("The nodes %s stopped before they were removed, and the cluster has no leader."

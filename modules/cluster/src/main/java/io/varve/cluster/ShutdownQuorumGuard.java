@@ -1,6 +1,7 @@
 package io.varve.cluster;
 
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberLifecycle;
 import io.varve.cluster.model.MemberState;
@@ -45,6 +46,13 @@ final class ShutdownQuorumGuard {
    */
   private static final int GIVE_UP_TIMEOUTS = 6;
 
+  /**
+   * The shortest timeout of a node that the members file no longer lists. The leader may need the
+   * vote of such a node to remove the node, and the node will not come back. Two other unlisted nodes may
+   * have to finish their requests and stop first.
+   */
+  private static final Duration MIN_UNLISTED_TIMEOUT = Duration.ofMinutes(1);
+
   private final ClusterSettings settings;
   private final LocalRaftServer node;
   private final PeerRegistry peers;
@@ -80,12 +88,23 @@ final class ShutdownQuorumGuard {
       return;
     }
     try {
-      if (!timeout.isZero()) {
+      if (timeout.compareTo(MIN_UNLISTED_TIMEOUT) < 0 && isUnlisted()) {
+        awaitDispensable(MIN_UNLISTED_TIMEOUT);
+      } else if (!timeout.isZero()) {
         awaitDispensable(timeout);
       }
     } finally {
       lifecycle.enter(ShutdownPhase.STOPPING);
     }
+  }
+
+  private boolean isUnlisted() {
+    DesiredMembersFile file = settings.membersFile();
+    if (file == null) {
+      return false;
+    }
+    file.reload();
+    return file.members().stream().noneMatch(each -> each.id().equals(settings.nodeId()));
   }
 
   private void awaitDispensable(Duration timeout) throws InterruptedException {

@@ -26,10 +26,10 @@ final class MemberReconcilerTest {
   @TempDir Path temp;
 
   /** Stops the nodes at once, as a StatefulSet does that is scaled down. */
-  private static CompletableFuture<?> stop(List<Node> nodes) {
+  private static CompletableFuture<?> stop(List<Node> nodes, Duration stopTimeout) {
     return CompletableFuture.allOf(
         nodes.stream()
-            .map(node -> node.stopWithin(Duration.ofDays(1)))
+            .map(node -> node.stopWithin(stopTimeout))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -52,12 +52,40 @@ final class MemberReconcilerTest {
       for (int next : List.of(3, 5, 3, 5, 1)) {
         // The nodes start or stop first, and the others see the list later.
         nodes.subList(Math.min(size, next), next).forEach(Node::start);
-        var stopped = stop(nodes.subList(next, Math.max(size, next)));
+        var stopped = stop(nodes.subList(next, Math.max(size, next)), Duration.ofDays(1));
         cluster.list(next);
         await().atMost(TestCluster.TIMEOUT).until(stopped::isDone);
         assertServe(nodes.subList(0, next), cluster, size + " to " + next);
         size = next;
       }
+    }
+  }
+
+  @Test
+  void unlistedMajority_thatStopsWithoutAStopTimeout_isRemoved() {
+    try (TestCluster cluster = TestCluster.startListed(temp, 3, 3)) {
+      cluster.leader().put("first", "kept");
+      cluster.list(1);
+
+      var stopped = stop(cluster.nodes().subList(1, 3), Duration.ZERO);
+
+      assertThat(stopped).succeedsWithin(TestCluster.TIMEOUT);
+      assertServe(cluster.nodes().subList(0, 1), cluster, "after");
+    }
+  }
+
+  /** After an election during that change, the two removed members could elect a second leader. */
+  @Test
+  void setMembers_thatRemovesTwoMembers_isRefused() {
+    try (TestCluster cluster = TestCluster.startListed(temp, 3, 3)) {
+      var leader = cluster.leader().member().raftServer();
+      List<RaftPeer> onlyLeader =
+          leader.members().stream().filter(each -> each.getId().equals(leader.id())).toList();
+
+      assertThatThrownBy(() -> leader.setMembers(onlyLeader))
+          .hasMessageContaining("2 members would change at once");
+
+      assertThat(leader.members()).hasSize(3);
     }
   }
 

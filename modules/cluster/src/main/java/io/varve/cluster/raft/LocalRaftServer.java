@@ -424,10 +424,11 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /**
    * Changes the members; this node must lead. Returns once a majority of the new members have
-   * agreed. Throws {@code STORE_UNAVAILABLE} if the change fails, or has made no progress for a
-   * minute.
+   * agreed. Throws {@code STORE_UNAVAILABLE} if the change adds or removes more than one member,
+   * fails, or has made no progress for a minute.
    */
   public void setMembers(List<RaftPeer> members) {
+    requireSingleChange(members(), members);
     SetConfigurationRequest.Arguments changed =
         SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(members).build();
     reconfigure(
@@ -435,6 +436,20 @@ public final class LocalRaftServer implements AutoCloseable {
         () ->
             server.setConfiguration(
                 new SetConfigurationRequest(clientId, id, groupId, nextCallId(), changed)));
+  }
+
+  /**
+   * Ratis does not keep to joint consensus after an election: the new leader drops the old members
+   * from a joint configuration that may not be committed. That is safe only if every majority of
+   * the old members overlaps every majority of the new members (Ongaro's dissertation, 4.1).
+   */
+  private static void requireSingleChange(Collection<RaftPeer> from, Collection<RaftPeer> to) {
+    long kept = to.stream().filter(from::contains).count();
+    long changes = (from.size() - kept) + (to.size() - kept);
+    if (changes > 1) {
+      throw refused(
+          "change the members", changes + " members would change at once, but only one may");
+    }
   }
 
   /**
