@@ -678,8 +678,8 @@ public final class ClusterNode implements AutoCloseable {
   /**
    * Announces that this node stops, and waits at most {@code timeout} until the other nodes have a
    * majority without this node. Does not wait for a cluster that has no leader, or whose nodes all
-   * stop. A node that the members file no longer lists may wait for a minute even if {@code timeout} is
-   * shorter.
+   * stop. A node that the members file no longer lists may wait for a minute even if {@code
+   * timeout} is shorter.
    */
   public void awaitQuorumOfOthers(Duration timeout) throws InterruptedException {
     running().guard.await(timeout);

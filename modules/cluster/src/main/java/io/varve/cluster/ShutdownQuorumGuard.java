@@ -48,8 +48,8 @@ final class ShutdownQuorumGuard {
 
   /**
    * The shortest timeout of a node that the members file no longer lists. The leader may need the
-   * vote of such a node to remove the node, and the node will not come back. Two other unlisted nodes may
-   * have to finish their requests and stop first.
+   * vote of such a node to remove the node, and the node will not come back. Two other unlisted
+   * nodes may have to finish their requests and stop first.
    */
   private static final Duration MIN_UNLISTED_TIMEOUT = Duration.ofMinutes(1);
 
