@@ -44,7 +44,8 @@ import org.springframework.boot.ssl.SslBundles;
  * @param leaderLease whether the leader may serve reads for 100 ms after a majority has confirmed
  *     its leadership, without asking the majority again
  * @param stopTimeout how long a node that was told to stop keeps working while the other nodes
- *     would have no majority without it
+ *     would have no majority without it. A node that the members file no longer lists waits for its
+ *     removal for this time or for one minute, whichever is longer
  * @param sslBundle name of the SSL bundle with which the nodes authenticate each other. It is
  *     required if a member has an address other than loopback, unless
  *     varve.cluster.allow-unencrypted is set
