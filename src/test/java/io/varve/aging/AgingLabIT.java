@@ -114,6 +114,7 @@ final class AgingLabIT {
         if (restartsOn(day)) {
           reopenMsByDay.put(day, source.restart().toMillis());
           etcd.reconnect();
+          etcd.awaitExpiry();
           http.awaitQuietWatch(source.store().visible().value());
           awaitMirror();
         }

@@ -2,7 +2,9 @@ package io.varve.aging;
 
 import static io.varve.web.etcd.EtcdClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.varve.ServerProcess;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchResponse;
 import io.varve.web.etcd.EtcdClient;
@@ -62,6 +64,17 @@ final class EtcdTeam implements AutoCloseable {
     close();
     etcd = EtcdClient.plain(port);
     standby = watchLeader();
+  }
+
+  /**
+   * Waits until the leases of the dead services have expired. A restart gives each lease its full
+   * TTL again, and a simulated day can be shorter than that TTL. Without this wait, daily restarts
+   * would keep these leases alive.
+   */
+  void awaitExpiry() {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(etcd.leaseIds()).containsOnly(leaderLease, serviceLease));
   }
 
   void assertIntact() {

@@ -8,8 +8,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.etcd.api.LeaseGrpc;
 import io.varve.etcd.api.LeaseKeepAliveRequest;
-import io.varve.etcd.api.LeaseLeasesRequest;
-import io.varve.etcd.api.LeaseStatus;
 import io.varve.etcd.api.LeaseTimeToLiveRequest;
 import io.varve.etcd.api.LockGrpc;
 import io.varve.etcd.api.LockRequest;
@@ -289,13 +287,7 @@ final class CallerIsolationIT {
   }
 
   private List<Long> leasesOf(String token) {
-    return etcd(token)
-        .leases()
-        .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
-        .getLeasesList()
-        .stream()
-        .map(LeaseStatus::getID)
-        .toList();
+    return etcd(token).leaseIds();
   }
 
   @Test

@@ -18,7 +18,9 @@ import io.varve.etcd.api.KVGrpc;
 import io.varve.etcd.api.LeaseGrantRequest;
 import io.varve.etcd.api.LeaseGrpc;
 import io.varve.etcd.api.LeaseKeepAliveRequest;
+import io.varve.etcd.api.LeaseLeasesRequest;
 import io.varve.etcd.api.LeaseRevokeRequest;
+import io.varve.etcd.api.LeaseStatus;
 import io.varve.etcd.api.LeaseTimeToLiveRequest;
 import io.varve.etcd.api.LeaseTimeToLiveResponse;
 import io.varve.etcd.api.PutRequest;
@@ -149,6 +151,11 @@ public final class EtcdClient implements AutoCloseable {
   public long revoke(long lease) {
     var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
     return leases().leaseRevoke(request).getHeader().getRevision();
+  }
+
+  public List<Long> leaseIds() {
+    var response = leases().leaseLeases(LeaseLeasesRequest.getDefaultInstance());
+    return response.getLeasesList().stream().map(LeaseStatus::getID).toList();
   }
 
   LeaseTimeToLiveResponse timeToLive(long lease) {
