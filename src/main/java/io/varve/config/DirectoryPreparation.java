@@ -3,6 +3,7 @@ package io.varve.config;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.ForceStandalone;
+import io.varve.cluster.replica.SnapshotRecovery;
 import io.varve.log.LogReplication;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccStore;
@@ -57,6 +58,8 @@ public record DirectoryPreparation(
       checkpoints.clearUnfinished();
       if (replication != null) {
         replication.prepare();
+      } else {
+        SnapshotRecovery.run(dataDirectory);
       }
       if (checkpointToRestore != null) {
         checkpoints.restoreAtStart(checkpointToRestore);

@@ -68,6 +68,11 @@ final class AgingLabIT {
           Allowance.bounded(".* heap AuditLog.recent", 200),
           Allowance.bounded(".* heap AuditLine.parameters", 200 * 16), // of those lines
           Allowance.bounded(".* block cache bytes", 128 * MIB),
+          // One reading a second for a minute of real time, which outlasts some runs of the source.
+          Allowance.bounded(".* heap TransactionRateWindow.readings", 64),
+          Allowance.bounded(".* heap TransactionCounts.byOutcome", 64 * 5), // of those readings
+          // One task for each file, if a census meets a scrub.
+          Allowance.bounded(".* heap ScrubJob.remaining", 64),
           // These depend on whether a census meets a compaction or an upload.
           Allowance.bounded(".* file (db/#.sst|.*tmp/.*) count", 32),
           Allowance.bounded(".* file (db/ingest|.*tmp)/.* bytes", 4 * MIB),

@@ -23,6 +23,7 @@ import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
+import io.varve.testing.SyncRecording;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -537,6 +538,19 @@ final class CommandsIT {
     Ended ended = shell.run("put", "cron/M\uFFFD\uFFFDller", "a");
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err()).contains("LC_ALL=C.UTF-8");
+  }
+
+  @Test
+  void export_syncsItsFileAndThenTheDirectory() throws IOException {
+    try (SyncRecording syncs = new SyncRecording()) {
+      assertThat(shell.run("export", temp.resolve("synced.ndjson").toString()).code()).isZero();
+
+      assertThat(syncs.paths())
+          .filteredOn(path -> path.startsWith(temp))
+          .satisfiesExactly(
+              file -> assertThat(file.toString()).endsWith(".part"),
+              directory -> assertThat(directory).isEqualTo(temp));
+    }
   }
 
   @Test

@@ -298,9 +298,7 @@ final class RepairTest {
     try (TestCluster cluster = TestCluster.start(directory, 1, ELECTION_TIMEOUT)) {
       write(cluster, RepairTest::putNoise);
       Node only = cluster.leader();
-      Path arrived =
-          database(only).resolveSibling(ReplicaTestAccess.SNAPSHOT_DIRECTORY).resolve("sent");
-      Files.createDirectories(arrived.getParent());
+      Path arrived = database(only).resolveSibling(ReplicaTestAccess.ARRIVED_DIRECTORY);
       var _ = only.replicated().copyTo(arrived);
       flipByteOfLargestFile(arrived);
 

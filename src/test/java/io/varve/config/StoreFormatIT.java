@@ -113,6 +113,18 @@ final class StoreFormatIT {
     }
   }
 
+  /** Left in place, the snapshot would replace the store when it forms its next cluster. */
+  @Test
+  void store_thatLeavesItsCluster_installsTheSnapshotThatHasArrived() throws IOException {
+    var _ = checkpoint();
+    Path arrived = Files.move(data.resolve("db"), data.resolve("group-copy.ready"));
+
+    try (var context = start("--varve.recovery.leave-cluster=true")) {
+      assertThat(api(context).get("/v1/kv/k").body()).isEqualTo("first");
+      assertThat(arrived).doesNotExist();
+    }
+  }
+
   /** Varve 0.2.0 leaves it after a crash at the end of an upgrade, and on every cluster node. */
   @Test
   void store_withTheColumnFamilyOfFormat2_works() throws IOException {

@@ -18,7 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,8 +128,7 @@ final class BackupCommands {
       download(context, partial);
       JsonNode manifest = verify(context, partial);
       requireWritable(file, force);
-      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-      syncEntries(directory);
+      DurableRename.replace(partial, file);
       return manifest;
     } finally {
       Files.deleteIfExists(partial);
@@ -161,15 +159,6 @@ final class BackupCommands {
       throw usage(
           "Cannot write to %s (%s). Free disk space there, or name a file on another disk."
               .formatted(partial.getParent(), e.getMessage()));
-    }
-  }
-
-  private static void syncEntries(Path directory) throws IOException {
-    // Windows cannot open a directory.
-    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel entries = FileChannel.open(directory)) {
-        entries.force(true);
-      }
     }
   }
 

@@ -195,14 +195,7 @@ final class ClusterBootstrap {
   }
 
   private void bootstrap() {
-    try {
-      Files.createDirectories(settings.directory());
-      if (!Files.exists(formingFile)) {
-        Files.createFile(formingFile);
-      }
-    } catch (IOException e) {
-      throw StoreErrors.io("bootstrap the cluster", String.valueOf(e.getMessage()), e);
-    }
+    DurableFiles.write(formingFile, new byte[0]);
     store.position().resetForBootstrap();
     node.bootstrap();
     log.info("Node {} has bootstrapped the cluster {}", settings.nodeId(), settings.clusterName());
@@ -272,12 +265,7 @@ final class ClusterBootstrap {
     }
     // From now on the store is known to be that of a cluster.
     var _ = store.position().flushAndPersist();
-    try {
-      Files.delete(formingFile);
-    } catch (IOException e) {
-      throw StoreErrors.io(
-          "complete the bootstrap of the cluster", String.valueOf(e.getMessage()), e);
-    }
+    DurableFiles.delete(formingFile);
   }
 
   /**

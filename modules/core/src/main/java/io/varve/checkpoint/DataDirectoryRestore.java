@@ -34,11 +34,14 @@ public final class DataDirectoryRestore {
 
   /**
    * Schedules {@code database}, which is a RocksDB directory on the same disk, to replace the store
-   * the next time the store is opened. The decision is durable when this method returns.
+   * the next time the store is opened. The files of {@code database} must already be synced. The
+   * decision is durable when this method returns.
    */
   public static void replace(Path dataDirectory, Path database) {
     Path ready = dataDirectory.resolve(READY);
-    FileOperations.REAL.deleteTree(ready);
+    if (FileOperations.exists(ready)) {
+      finish(dataDirectory); // a crash while deleting it would leave half a store to be installed
+    }
     FileOperations.REAL.rename(database, ready);
     FileOperations.REAL.sync(dataDirectory);
   }

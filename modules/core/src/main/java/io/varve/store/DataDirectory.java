@@ -42,6 +42,7 @@ public final class DataDirectory {
           "restore.tmp",
           "upload.tmp",
           "group-copy",
+          "group-copy.ready",
           "group-copy.tmp",
           "repair");
 

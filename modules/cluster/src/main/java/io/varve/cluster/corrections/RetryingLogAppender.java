@@ -56,6 +56,8 @@ final class RetryingLogAppender extends LogAppenderBase {
   /** The chunks of the first {@link #MAX_COUNTED_TRANSFERS} transfers of a snapshot. */
   private final AtomicLong sentChunks = new AtomicLong();
 
+  private final RetainedSignal wakeUp;
+
   private volatile boolean isAdditionAbandoned;
 
   /** Whether an entry for the follower could not be read. Used by the thread of the appender. */
@@ -66,6 +68,12 @@ final class RetryingLogAppender extends LogAppenderBase {
 
   RetryingLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
     super(leader, state, follower);
+    wakeUp = new RetainedSignal(follower.getName());
+  }
+
+  @Override
+  public AwaitForSignal getEventAwaitForSignal() {
+    return wakeUp;
   }
 
   @Override

@@ -285,7 +285,24 @@ final class SerialRequestHandler implements RaftServerProtocol {
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
     Division division = divisionOf(request.getServerRequest());
-    return serially(division, request.getLeaderTerm(), () -> installChunk(division, request));
+    return serially(division, request.getLeaderTerm(), () -> receiveChunk(division, request));
+  }
+
+  private InstallSnapshotReplyProto receiveChunk(
+      Division division, InstallSnapshotRequestProto request) throws IOException {
+    if (!(division.getStateMachine().getStateMachineStorage()
+        instanceof SnapshotChunkListener storage)) {
+      return installChunk(division, request);
+    }
+    storage.beforeChunk(request.getSnapshotChunk());
+    try {
+      return installChunk(division, request);
+    } catch (IOException | RuntimeException e) {
+      if (request.getSnapshotChunk().getDone() && storage.isReady()) {
+        throw fail("a snapshot has arrived but is not installed (" + e.getMessage() + ")");
+      }
+      throw e;
+    }
   }
 
   private InstallSnapshotReplyProto installChunk(

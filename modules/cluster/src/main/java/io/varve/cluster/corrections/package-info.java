@@ -56,6 +56,9 @@
  *       replaces-an-appender-as-for-a-new-node}; {@code LogAppendersTest.followerWhoseAppender*}.
  *   <li>A follower learns of a commit only with the next entry or regular heartbeat. Script {@code
  *       heartbeats-acknowledge-nothing}; {@code LogAppendersTest.followerThatSyncsLate*}.
+ *   <li>An appender misses a signal that comes just before it waits ({@code RetainedSignal}). No
+ *       script; {@code LogAppendersTest.signal_*}. The class can be removed when that test passes
+ *       with {@code AwaitForSignal}.
  *   <li>The addition of a node has no deadline. Script {@code checks-an-addition-only-when-idle};
  *       {@code LogAppendersTest.addition_*}.
  *   <li>After a snapshot has broken, a new node gets the log alone. Script {@code
@@ -63,6 +66,13 @@
  *   <li>A snapshot names members that are newer than the snapshot, which the follower then discards
  *       ({@code SnapshotMembers}). Script {@code rolls-back-its-members}; {@code
  *       SnapshotMembersTest}.
+ * </ul>
+ *
+ * <h2>{@code SnapshotChunkListener}</h2>
+ *
+ * <ul>
+ *   <li>A follower acknowledges a snapshot whose files it has not synced. Script {@code
+ *       installs-a-snapshot-without-a-sync}; {@code SnapshotDurabilityTest}.
  * </ul>
  *
  * <h2>{@code JointConsensusWorkaround}</h2>

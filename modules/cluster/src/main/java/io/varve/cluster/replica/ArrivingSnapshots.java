@@ -16,17 +16,24 @@ import java.util.stream.Stream;
 /**
  * The directory in which Ratis collects snapshots, each transfer in a subdirectory of its own.
  * Ratis never deletes the files of a transfer that broke. Those files would take disk space, and
- * keep erased values. Thread-safe.
+ * keep erased values. Ratis also syncs none of the files. Thread-safe.
  */
 final class ArrivingSnapshots {
   /** A transfer that has received no byte for this long is considered broken. */
   static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
+  /** Ratis writes a checksum file beside each file that has arrived completely. */
+  private static final String CHECKSUM_SUFFIX = ".md5";
 
   private final Path directory;
   private final LongSupplier nanoTime;
 
   @GuardedBy("this")
   private List<Path> ended = List.of();
+
+  /** The id of the transfer whose chunk Ratis is handling. */
+  @GuardedBy("this")
+  private String requestId = "";
 
   /** The sizes of the files when {@link #hasFiles} last saw them change. */
   @GuardedBy("this")
@@ -42,6 +49,31 @@ final class ArrivingSnapshots {
 
   Path directory() {
     return directory;
+  }
+
+  /** Notes the transfer to which the next chunk belongs. */
+  synchronized void noteChunkOf(String transferId) {
+    requestId = transferId;
+  }
+
+  /** Returns the subdirectory in which Ratis collects the transfer of the last chunk. */
+  synchronized Path currentTransfer() {
+    return directory.resolve("snapshot-" + requestId);
+  }
+
+  /**
+   * Syncs the complete files in a directory, which need not exist. Deletes their checksum files, so
+   * that each file is synced once.
+   */
+  static void syncCompleteFiles(Path database) throws IOException {
+    try (Stream<Path> files = Files.exists(database) ? Files.list(database) : Stream.empty()) {
+      for (String name : files.map(Path::toString).toList()) {
+        if (name.endsWith(CHECKSUM_SUFFIX)) {
+          DurableFiles.sync(Path.of(name.substring(0, name.length() - CHECKSUM_SUFFIX.length())));
+          Files.delete(Path.of(name));
+        }
+      }
+    }
   }
 
   /**

@@ -4,6 +4,7 @@ import io.varve.cluster.corrections.TornWriteRepair;
 import io.varve.cluster.model.StartRefusedException;
 import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.read.LeaseExpiryWait;
+import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,6 +90,9 @@ public final class RaftStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId cluster, RaftStorage storage)
       throws IOException {
     super.initialize(server, cluster, storage);
+    if (store.snapshots().isReady()) {
+      reinitialize(); // the last Raft server stopped between the arrival and the installation
+    }
     if (store.position().hasStandaloneData() && !isFirst.getAsBoolean()) {
       throw new StartRefusedException(
           "This node has a store of its own, which joining the cluster would overwrite. Start it"
@@ -130,12 +134,16 @@ public final class RaftStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Records that a snapshot has arrived; {@link #reinitialize} follows when the last entry is
-   * applied.
+   * Persists the snapshot that has arrived, before Ratis deletes the log that it covers; {@link
+   * #reinitialize} follows when the last entry is applied.
    */
   @Override
   public void pause() {
-    store.snapshots().noteArrival();
+    if (isPaused) { // Ratis would acknowledge this snapshot, but forget to install it
+      throw StoreErrors.unavailable(
+          "This node still installs an earlier snapshot. Try again later.");
+    }
+    store.snapshots().persistArrived();
     isPaused = true;
   }
 

@@ -2,17 +2,20 @@ package io.varve.cluster.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.checkpoint.DataDirectoryRestore;
+import io.varve.cluster.corrections.SnapshotChunkListener;
 import io.varve.cluster.raft.DurableFiles;
 import io.varve.model.StoreErrors;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -25,32 +28,29 @@ import org.jspecify.annotations.Nullable;
  * Stores Raft snapshots: copies of the store that the leader sends to members that are too far
  * behind for the Raft log. Thread-safe.
  */
-final class SnapshotTransfer implements StateMachineStorage {
+final class SnapshotTransfer implements StateMachineStorage, SnapshotChunkListener {
   /*
-   * Ratis sends the files of a snapshot. At the other end it puts them in the same place, all at
-   * once when they have arrived and their checksums match. They must be on the disk of the store,
-   * where hard links and a rename do the rest:
+   * Snapshots are on the disk of the store, where hard links and renames replace copying:
    *
-   *   group-copy/sent/db    a snapshot that is sent
-   *   group-copy.tmp/       a snapshot that is arriving
-   *   group-copy/sent/db    a snapshot that has arrived; it has no file "own" beside it
+   *   group-copy/sent                   a snapshot that is sent
+   *   group-copy.tmp/snapshot-ID/sent   a snapshot that is arriving
+   *   group-copy.ready                  a snapshot that has arrived, and is on stable storage
    *
-   * A process that is killed in between leaves a snapshot that has arrived: the next start installs
-   * it.
+   * After the last chunk, Ratis deletes the Raft log that the snapshot covers, and acknowledges the
+   * snapshot. The snapshot must be in group-copy.ready by then. A start installs that directory,
+   * and deletes the other two, which a crash can leave incomplete.
    */
   static final String DIRECTORY = "group-copy";
+  static final String READY = "group-copy.ready";
   private static final String ARRIVING = "group-copy.tmp";
   private static final String SENT = "sent";
-  private static final String OWN = "own";
-
-  /** The checksums that Ratis leaves beside each file. */
-  private static final String CHECKSUM_SUFFIX = ".md5";
 
   /** A snapshot that was not read for this long is no longer needed. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private final Path dataDirectory;
   private final Path directory;
+  private final Path ready;
   private final ArrivingSnapshots arriving;
   private final Function<Path, AppliedIndex> creator;
 
@@ -59,6 +59,9 @@ final class SnapshotTransfer implements StateMachineStorage {
 
   @GuardedBy("changing")
   private @Nullable Snapshot outgoing;
+
+  /** The size of the snapshot that is arriving, according to its last chunk. */
+  private volatile long announcedBytes;
 
   /** A snapshot with its files; {@code usedNanos} is when they were last asked for. */
   private static final class Snapshot {
@@ -86,6 +89,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     // Ratis 3.3.0 sends files under a relative path in a way that the receiver refuses.
     this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
     this.directory = this.dataDirectory.resolve(DIRECTORY);
+    this.ready = this.dataDirectory.resolve(READY);
     this.arriving = new ArrivingSnapshots(this.dataDirectory.resolve(ARRIVING), System::nanoTime);
     this.creator = creator;
   }
@@ -95,16 +99,49 @@ final class SnapshotTransfer implements StateMachineStorage {
    * leftover files. Must be called before the store is opened.
    */
   void recover() {
-    if (Files.exists(directory.resolve(SENT)) && !Files.exists(directory.resolve(OWN))) {
-      install();
-    }
-    DurableFiles.deleteTree(directory);
-    DurableFiles.deleteTree(arriving.directory());
+    SnapshotRecovery.run(dataDirectory);
   }
 
-  /** Notes that the last chunk of a snapshot has arrived; {@link #install} follows. */
-  void noteArrival() {
+  /** Syncs each file when the next one begins, so that no chunk waits for the whole store. */
+  @Override
+  public void beforeChunk(SnapshotChunkProto chunk) throws IOException {
+    arriving.noteChunkOf(chunk.getRequestId());
+    announcedBytes = chunk.getTotalSize();
+    if (chunk.getFileChunksList().stream().anyMatch(file -> file.getOffset() == 0)) {
+      ArrivingSnapshots.syncCompleteFiles(arriving.currentTransfer().resolve(SENT));
+    }
+  }
+
+  /**
+   * Puts the snapshot whose last chunk has just arrived on stable storage; {@link #install}
+   * follows.
+   */
+  void persistArrived() {
+    Path database = arriving.currentTransfer().resolve(SENT);
+    try {
+      ArrivingSnapshots.syncCompleteFiles(database);
+      requireComplete(database);
+      DurableFiles.sync(database);
+      Files.move(database, ready, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.sync(dataDirectory);
+    } catch (IOException e) {
+      throw StoreErrors.io("store the snapshot from the leader", String.valueOf(e.getMessage()), e);
+    }
     arriving.noteCompletion();
+  }
+
+  /** Ratis checks each file, but would not notice that a stalled transfer was deleted meanwhile. */
+  private void requireComplete(Path database) throws IOException {
+    long bytes = list(database).stream().mapToLong(FileInfo::getFileSize).sum();
+    if (bytes != announcedBytes) {
+      throw new IOException(
+          "Its files have %s bytes instead of %s.".formatted(bytes, announcedBytes));
+    }
+  }
+
+  @Override
+  public boolean isReady() {
+    return Files.exists(ready);
   }
 
   /**
@@ -113,16 +150,7 @@ final class SnapshotTransfer implements StateMachineStorage {
    */
   void install() {
     arriving.deleteEnded();
-    Path database = directory.resolve(SENT);
-    try (Stream<Path> files = Files.list(database)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(CHECKSUM_SUFFIX)).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw StoreErrors.io(
-          "install the snapshot from the leader", String.valueOf(e.getMessage()), e);
-    }
-    DataDirectoryRestore.replace(dataDirectory, database);
+    DataDirectoryRestore.replace(dataDirectory, ready);
   }
 
   /**
@@ -156,7 +184,6 @@ final class SnapshotTransfer implements StateMachineStorage {
       if (outgoing == null || !outgoing.isUsed()) {
         DurableFiles.deleteTree(directory);
         Files.createDirectories(directory);
-        Files.createFile(directory.resolve(OWN));
         Path files = directory.resolve(SENT);
         AppliedIndex position = creator.apply(files);
         outgoing = new Snapshot(position, list(files));
@@ -198,7 +225,7 @@ final class SnapshotTransfer implements StateMachineStorage {
 
   /** Whether files of a snapshot are on the disk, to be sent or received. */
   boolean hasFiles() {
-    return isSending() || DurableFiles.hasFiles(directory) || arriving.hasFiles();
+    return isSending() || isReady() || DurableFiles.hasFiles(directory) || arriving.hasFiles();
   }
 
   /** Whether a snapshot is being created or deleted. Never waits. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.conf.RaftProperties;
@@ -76,10 +77,18 @@ final class LogAppendersTest {
   @Test
   void followerThatSyncsLate_isToldOfTheCommitAfterwards() throws Exception {
     try (ScriptedNode leader = ScriptedNode.leader(directory, _ -> {})) {
-      eventually(() -> hasHeardOfCommit(leader, "c", 1));
+      eventually(
+          () ->
+              Arrays.equals(
+                  leader.division.getInfo().getFollowerMatchIndices(), new long[] {1, 1, 1}));
       CompletableFuture<Long> sync = new CompletableFuture<>();
-      leader.peers.syncedIndex = id -> id.equals("c") ? sync.join() : Long.MAX_VALUE;
-      long index = leader.propose().get().getLogIndex();
+      CompletableFuture<Long> othersSync = new CompletableFuture<>();
+      leader.peers.syncedIndex = id -> (id.equals("c") ? sync : othersSync).join();
+      CompletableFuture<RaftClientReply> proposal = leader.propose();
+      // An entry that is sent after its commit carries the commit index itself.
+      eventually(() -> hasReceived(leader, "c", 2));
+      othersSync.complete(Long.MAX_VALUE);
+      long index = proposal.get().getLogIndex();
       leader.server.announceCommit(index);
       eventually(
           () -> hasHeardOfCommit(leader, "a", index) && hasHeardOfCommit(leader, "b", index));
@@ -88,6 +97,24 @@ final class LogAppendersTest {
       sync.complete(index);
       eventually(() -> hasHeardOfCommit(leader, "c", index));
     }
+  }
+
+  private static boolean hasReceived(ScriptedNode leader, String follower, long index) {
+    return leader.peers.appends.stream()
+        .filter(request -> recipientOf(request).equals(follower))
+        .flatMap(request -> request.getEntriesList().stream())
+        .anyMatch(entry -> entry.getIndex() == index);
+  }
+
+  @Test
+  void signal_beforeTheAppenderWaits_endsOneWait() throws InterruptedException {
+    RetainedSignal wakeUp = new RetainedSignal("a");
+
+    wakeUp.signal();
+    wakeUp.signal();
+
+    assertThat(wakeUp.await(1, TimeUnit.MILLISECONDS)).isTrue();
+    assertThat(wakeUp.await(1, TimeUnit.MILLISECONDS)).isFalse();
   }
 
   private static boolean hasHeardOfCommit(ScriptedNode leader, String follower, long index) {

@@ -3,6 +3,7 @@ package io.varve.cluster.corrections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.testing.SyncRecording;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -12,8 +13,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
@@ -97,17 +96,11 @@ final class TornWriteRepairTest {
   /** A killed process leaves its last entries in the page cache. */
   @Test
   void recover_syncsTheOpenSegment() throws IOException {
-    Path events = directory.resolve("events.jfr");
-    try (Recording recording = new Recording()) {
-      recording.enable("jdk.FileForce").withoutThreshold();
-      recording.start();
+    try (SyncRecording syncs = new SyncRecording()) {
       TornWriteRepair.recover(LogSegmentPath.matchLogSegment(file));
-      recording.dump(events);
-    }
 
-    assertThat(RecordingFile.readAllEvents(events))
-        .extracting(event -> event.getString("path"))
-        .contains(file.toString());
+      assertThat(syncs.paths()).contains(file);
+    }
   }
 
   /** The power failed while the last two entries were written: a sector of the first is missing. */

@@ -8,6 +8,10 @@ import org.apache.ratis.server.storage.FileInfo;
 /** Gives the tests of whole clusters access to the internals of this package. */
 public final class ReplicaTestAccess {
   public static final String SNAPSHOT_DIRECTORY = SnapshotTransfer.DIRECTORY;
+
+  /** The directory of a snapshot that has arrived, in the data directory. */
+  public static final String ARRIVED_DIRECTORY = SnapshotTransfer.READY;
+
   public static final String QUARANTINE_REFUSAL = Quarantine.REFUSAL;
 
   private ReplicaTestAccess() {}

@@ -21,14 +21,17 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
 import io.varve.store.TestSessions;
 import io.varve.txn.options.TransactionOptions;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +87,36 @@ final class ReplicatedStoreTest {
   void close() {
     store.close();
     sessions.close();
+  }
+
+  @Test
+  void snapshot_thatLacksAFile_isRefused() throws IOException {
+    receiveFourBytes("stalled", 5);
+
+    assertThatThrownBy(store.snapshots()::persistArrived)
+        .hasMessageContaining("4 bytes instead of 5");
+    assertThat(store.snapshots().isReady()).isFalse();
+  }
+
+  @Test
+  void snapshot_thatArrivesBeforeTheLastOneIsInstalled_isRefused() throws IOException {
+    var machine = new RaftStateMachine(store, (_, _) -> {}, () -> {}, () -> false);
+    receiveFourBytes("first", 4);
+    machine.pause();
+    store.snapshots().install();
+    receiveFourBytes("second", 4);
+
+    assertThatThrownBy(machine::pause).hasMessageContaining("installs an earlier snapshot");
+    assertThat(store.snapshots().isReady()).isFalse();
+  }
+
+  private void receiveFourBytes(String requestId, long announcedBytes) throws IOException {
+    var chunk =
+        SnapshotChunkProto.newBuilder().setRequestId(requestId).setTotalSize(announcedBytes);
+    store.snapshots().beforeChunk(chunk.build());
+    Path transfer = store.snapshots().getTmpDir().toPath().resolve("snapshot-" + requestId);
+    Files.write(
+        Files.createDirectories(transfer.resolve("sent")).resolve("000009.sst"), new byte[4]);
   }
 
   /**

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -78,11 +79,19 @@ final class Machines implements AutoCloseable {
   /** Waits until all nodes are ready or the power is off; throws if a node fails to start. */
   void awaitReady() {
     for (Node node : nodes) {
-      boolean isDecided = Waits.holdsWithin(Waits.PATIENCE, () -> !node.isAlive() || isReady(node));
-      if (!(isDecided && node.isAlive()) && !power.isOff()) {
-        throw new GuaranteeViolation("Node " + node.id() + " does not start; see its log.");
+      boolean isDecided =
+          Waits.holdsWithin(Waits.PATIENCE, () -> endedNode().isPresent() || isReady(node));
+      Optional<Node> ended = endedNode();
+      if ((!isDecided || ended.isPresent()) && !power.isOff()) {
+        throw new GuaranteeViolation(
+            "Node " + ended.orElse(node).id() + " does not start; see its log.");
       }
     }
+  }
+
+  /** A node whose process has ended, which can keep the other nodes from becoming ready. */
+  private Optional<Node> endedNode() {
+    return nodes.stream().filter(node -> !node.isAlive()).findFirst();
   }
 
   private boolean isReady(Node node) {

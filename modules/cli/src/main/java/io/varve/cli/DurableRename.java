@@ -1,0 +1,29 @@
+package io.varve.cli;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+
+/** Gives a finished file its name, so that a power failure leaves the old or the whole new file. */
+final class DurableRename {
+  private DurableRename() {}
+
+  /** Syncs {@code finished}, renames it to {@code target} in the same directory, and syncs that. */
+  static void replace(Path finished, Path target) throws IOException {
+    try (FileChannel content = FileChannel.open(finished, StandardOpenOption.WRITE)) {
+      content.force(true);
+    }
+    Files.move(finished, target, StandardCopyOption.ATOMIC_MOVE);
+    Path directory = Objects.requireNonNull(target.toAbsolutePath().getParent());
+    // Windows cannot open a directory.
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      try (FileChannel entries = FileChannel.open(directory)) {
+        entries.force(true);
+      }
+    }
+  }
+}
