@@ -3,6 +3,7 @@ package io.varve.cli;
 import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;

@@ -10,6 +10,7 @@ import io.varve.cli.formats.ImportResumeFile;
 import io.varve.cli.formats.SkippedEntries;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.BulkLoadException;
 import io.varve.client.NodeLimits;

@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.output;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -9,11 +9,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /** Gives a finished file its name, so that a power failure leaves the old or the whole new file. */
-final class DurableRename {
+public final class DurableRename {
   private DurableRename() {}
 
   /** Syncs {@code finished}, renames it to {@code target} in the same directory, and syncs that. */
-  static void replace(Path finished, Path target) throws IOException {
+  public static void replace(Path finished, Path target) throws IOException {
     try (FileChannel content = FileChannel.open(finished, StandardOpenOption.WRITE)) {
       content.force(true);
     }
