@@ -52,16 +52,15 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KubernetesLabIT {
+  /**
+   * Less than the restart of a pod takes, for which writes would wait if the majority were lost.
+   */
+  private static final Duration OUTAGE = Duration.ofSeconds(5);
+
   private final Kubernetes kubernetes = Kubernetes.open();
   private final Namespace trial = new Namespace(kubernetes, "varve-lab-trial", "restricted");
   private final Namespace namespace = new Namespace(kubernetes, "varve-lab", "restricted");
   private final Production production = new Production(namespace);
-
-  /**
-   * Less than the restart of a pod takes, for which writes would wait if the majority were lost.
-   * Pods are about half as fast when three more Varve nodes share the machine.
-   */
-  private final Duration outage = Duration.ofSeconds(kubernetes.runsOnVarve() ? 10 : 5);
 
   private volatile String scenario = "";
   private @Nullable ControlPlane controlPlane;
@@ -214,7 +213,7 @@ final class KubernetesLabIT {
             });
 
     assertThat(uids()).filteredOn(before::contains).hasSize(2);
-    assertThat(wait).isLessThan(outage);
+    assertThat(wait).isLessThan(OUTAGE);
   }
 
   private void drainUntilRefused() {
@@ -246,7 +245,7 @@ final class KubernetesLabIT {
             });
 
     assertThat(namespace.run(identity)).isNotEmpty().isNotEqualTo(before);
-    assertThat(wait).isLessThan(outage);
+    assertThat(wait).isLessThan(OUTAGE);
   }
 
   @Test
@@ -284,7 +283,7 @@ final class KubernetesLabIT {
               production.awaitMembers(3);
             });
 
-    assertThat(wait).isLessThan(outage);
+    assertThat(wait).isLessThan(OUTAGE);
   }
 
   private void stopFirstAndLastPod() {
@@ -314,7 +313,7 @@ final class KubernetesLabIT {
               production.awaitMembers(3);
             });
 
-    assertThat(wait).isLessThan(outage);
+    assertThat(wait).isLessThan(OUTAGE);
   }
 
   private void restartWithoutFirstPod() {
@@ -361,7 +360,7 @@ final class KubernetesLabIT {
             });
 
     assertThat(uids()).contains(before.get(0), before.get(2));
-    assertThat(wait).isLessThan(outage);
+    assertThat(wait).isLessThan(OUTAGE);
   }
 
   @Test
@@ -410,7 +409,7 @@ final class KubernetesLabIT {
               production.awaitMembers(1);
             });
 
-    assertThat(wait).isLessThan(outage);
+    assertThat(wait).isLessThan(OUTAGE);
   }
 
   /** Pod 0 restarts its container to begin the cluster, and writes wait for that. */
@@ -423,19 +422,19 @@ final class KubernetesLabIT {
   @Test
   @Order(22)
   void scale_threeToFive_causesNoOutage() {
-    assertThat(longestWaitOfScaling(3, 5)).isLessThan(outage);
+    assertThat(longestWaitOfScaling(3, 5)).isLessThan(OUTAGE);
   }
 
   @Test
   @Order(23)
   void scale_fiveToThree_causesNoOutage() {
-    assertThat(longestWaitOfScaling(5, 3)).isLessThan(outage);
+    assertThat(longestWaitOfScaling(5, 3)).isLessThan(OUTAGE);
   }
 
   @Test
   @Order(24)
   void scale_threeToOne_causesNoOutage() {
-    assertThat(longestWaitOfScaling(3, 1)).isLessThan(outage);
+    assertThat(longestWaitOfScaling(3, 1)).isLessThan(OUTAGE);
   }
 
   /** Each release keeps the values of its restore, which must not act a second time. */
@@ -502,7 +501,7 @@ final class KubernetesLabIT {
     record("ready after " + delays.stream().map(KubernetesLabIT::seconds).toList());
     assertThat(uids()).as("each pod is replaced").doesNotContainAnyElementsOf(before);
     assertThat(namespace.pods()).allMatch(pod -> pod.restarts() == 0);
-    assertThat(wait).as("the longest wait of a write").isLessThan(outage);
+    assertThat(wait).as("the longest wait of a write").isLessThan(OUTAGE);
   }
 
   private static void assertNotesWork(Namespace release) {
