@@ -87,6 +87,7 @@ final class AgingLabIT {
   private final AgingServer mirror;
   private final HttpTeam http;
   private final EtcdTeam etcd;
+  private long fewestNativeHandles = Long.MAX_VALUE;
 
   AgingLabIT(@TempDir Path directory) {
     int etcdPort = FreePorts.find(1).getFirst();
@@ -178,6 +179,7 @@ final class AgingLabIT {
       var _ = server.store().flush(); // the mirror may have been behind at its last flush
       server.runJobs();
     }
+    awaitNoLeakedNativeHandles();
     Census census = new Census();
     census.addServer("source", source);
     census.addServer("mirror", mirror);
@@ -187,6 +189,19 @@ final class AgingLabIT {
       census.add("process open files", system.getOpenFileDescriptorCount());
     }
     return census;
+  }
+
+  /**
+   * The count covers the whole process, and is higher while a background job has a checkpoint open.
+   * Afterward, the count must return to its lowest value of all earlier days.
+   */
+  private void awaitNoLeakedNativeHandles() {
+    fewestNativeHandles =
+        await("at most " + fewestNativeHandles + " native handles")
+            .atMost(ServerProcess.PATIENCE)
+            .until(
+                () -> source.store().storage().stats().openHandles(),
+                open -> open <= fewestNativeHandles);
   }
 
   /** An upload takes hours of the store's time, and the next one is due only as that passes. */

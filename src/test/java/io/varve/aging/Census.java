@@ -50,7 +50,6 @@ final class Census {
     addFiles(name, server.directory());
     new HeapWalk((field, size) -> add(name + " heap " + field, size)).walk(server.beans());
     add(name + " block cache bytes", server.store().storage().stats().blockCacheBytes());
-    add(name + " native handles", server.store().storage().stats().openHandles());
   }
 
   private void addRows(String server, AgingServer of, ColumnFamily family) {
