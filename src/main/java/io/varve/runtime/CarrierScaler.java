@@ -28,7 +28,7 @@ public final class CarrierScaler {
 
   private static final Duration TICK = Duration.ofMillis(10);
 
-  /** A lone commit syncs on its carrier, so with one carrier no commits could share a sync. */
+  /** With a single carrier, one call that reads the disk would hold up all other calls. */
   private static final int MIN_FEW = 2;
 
   private static final int MIN_MANY = 16;

@@ -105,7 +105,6 @@ final class TrainingRun {
   }
 
   private void sendRounds(int rounds) throws IOException, InterruptedException, ExecutionException {
-    sendUntil(rounds / 20, 1); // a lone commit takes another path than a group
     sendUntil(rounds / 2, CLIENTS);
     send("POST", "/v1/admin/flush", "");
     sendUntil(rounds, CLIENTS);

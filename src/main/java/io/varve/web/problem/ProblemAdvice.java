@@ -58,9 +58,6 @@ public final class ProblemAdvice {
       if (response.getStatus() >= BAD_REQUEST && isConnectionFailure(e)) {
         return; // the server itself refuses a body that it cannot read, and closes the connection
       }
-      if (response.getStatus() >= BAD_REQUEST && e instanceof StoreException) {
-        return; // ProblemWriter.sendUnknownOutcome has responded
-      }
       abortResponse(e);
     }
     if (e instanceof ErrorResponse framework) {

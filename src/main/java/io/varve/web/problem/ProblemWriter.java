@@ -3,7 +3,6 @@ package io.varve.web.problem;
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
-import io.varve.model.TransactionErrors;
 import io.varve.store.StoreManager;
 import io.varve.tracing.RequestTraceId;
 import io.varve.web.auth.AuditLog;
@@ -95,21 +94,6 @@ public final class ProblemWriter {
     response.setContentLength(bytes.length);
     setHeaders(response, body);
     response.getOutputStream().write(bytes);
-  }
-
-  /**
-   * Sends the response on behalf of a request thread that is blocked on the disk; see
-   * docs/adr/0025. Tells the client to close the connection, whose next request would wait for that
-   * thread too.
-   */
-  public void sendUnknownOutcome(HttpServletRequest request, HttpServletResponse response) {
-    try {
-      response.setHeader(HttpHeaders.CONNECTION, "close");
-      write(request, response, TransactionErrors.unknownOutcome(null));
-      response.getOutputStream().close();
-    } catch (IOException e) {
-      log.debug("Cannot send an unknown outcome, since the client is gone: {}", e.toString());
-    }
   }
 
   /** Returns the body of a problem, and logs a server fault; {@code line} is for bulk loads. */

@@ -45,8 +45,7 @@ record CommitCommand(
             attribution,
             keys -> caller.require(Action.WRITE, keys),
             pending -> requester.records(executed(pending)),
-            isInSlot,
-            isInSlot ? requester.standIn() : null);
+            isInSlot);
     return executed(session.registry().commit(transaction, commit));
   }
 

@@ -20,7 +20,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Import;
 
-/** A request whose own thread waits for the disk still gets its response. */
+/** A request whose commit waits for the disk still gets its response. */
 @VarveServer
 @Import(HangingDiskIT.ControlledDisk.class)
 @Timeout(60)
@@ -44,13 +44,12 @@ final class HangingDiskIT {
   @Test
   void loneWrite_getsAnUnknownOutcome_whileReadsAndProbesGoOn() throws Exception {
     Api api = new Api(port);
-    await().until(() -> api.put("/v1/kv/a", "before").status() == 200 && isWrittenByARequest());
+    assertThat(api.put("/v1/kv/a", "before").status()).isEqualTo(201);
     ControlledLogs.Hold hold = disk.logs.holdNextSync();
     FutureTask<Response> put = new FutureTask<>(() -> putOnce(api));
     try {
       Thread.ofVirtual().start(put);
       hold.awaitEntered();
-      assertThat(isWrittenByARequest()).isTrue();
 
       for (int i = 0; i <= CommitPipeline.ROUNDS_TO_WAIT; i++) {
         stores.current().store().commits().endRound();
@@ -59,10 +58,8 @@ final class HangingDiskIT {
       Response unknown = put.get();
       assertThat(unknown.status()).isEqualTo(503);
       assertThat(unknown.json().get("outcome").asString()).isEqualTo("unknown");
-      assertThat(unknown.header("Connection")).isEqualTo("close");
       assertThat(api.get("/v1/kv/a").body()).isEqualTo("before");
       assertThat(api.get("/livez").status()).isEqualTo(200);
-      assertThat(putOnce(api).json().get("code").asString()).isEqualTo("IDEMPOTENCY_IN_PROGRESS");
     } finally {
       hold.release();
     }
@@ -73,10 +70,5 @@ final class HangingDiskIT {
 
   private static Response putOnce(Api api) {
     return api.put("/v1/kv/a", "late", "Idempotency-Key", "a-late-write");
-  }
-
-  private boolean isWrittenByARequest() {
-    Thread writer = disk.logs.lastWriter();
-    return writer != null && !writer.getName().equals("varve-log");
   }
 }

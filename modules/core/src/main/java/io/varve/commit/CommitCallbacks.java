@@ -1,7 +1,6 @@
 package io.varve.commit;
 
 import io.varve.memtable.PreparedWrites;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The callbacks of one commit: a last check before it is ordered, and a notice when it is settled.
@@ -31,14 +30,4 @@ public interface CommitCallbacks {
    * and not throw.
    */
   default void settled() {}
-
-  /**
-   * Returns the stand-in, or null. A stand-in is a task that reports an unknown outcome to the
-   * client if the committing thread is blocked on the disk. If there is a stand-in, the committing
-   * thread may write and sync the log itself, so that thread must call {@link CommitTicket#await}
-   * next. See {@link DeferredWrite}.
-   */
-  default @Nullable Runnable standIn() {
-    return null;
-  }
 }

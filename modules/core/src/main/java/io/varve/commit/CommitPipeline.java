@@ -38,8 +38,7 @@ public final class CommitPipeline {
    * A commit is ordered and handed to the log under the commit lock. A log that writes without a
    * sync, or that writes later, calls back before the append returns, and the commit is visible
    * when the lock is free again. A log that syncs calls back from a thread of its own, with one
-   * write and one sync for all queued records (group commit). A lone commit with a stand-in is
-   * written and synced by its own thread instead, after the lock is free: see DeferredWrite.
+   * write and one sync for all queued records (group commit).
    *
    * The visible commits are therefore a prefix of the ordered commits, and the commits that survive
    * a crash are a prefix too. Two commits to one key may be in one batch: the second is checked
@@ -320,15 +319,7 @@ public final class CommitPipeline {
     requestFlushIfDue();
     CommitTicket ticket = new CommitTicket(logged, round, attempt);
     pending.add(ticket);
-    Runnable standIn = attempt.standIn();
-    if (standIn == null) {
-      log.append(List.of(logged), new LogCompletion(ticket));
-    } else {
-      Runnable write = log.appendOrDefer(List.of(logged), new LogCompletion(ticket));
-      if (write != null) {
-        ticket.defer(new DeferredWrite(write, standIn));
-      }
-    }
+    log.append(List.of(logged), new LogCompletion(ticket));
     return ticket;
   }
 

@@ -32,9 +32,6 @@ public final class CommitTicket {
   private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
   private volatile @Nullable Throwable cause;
 
-  /** The write that the log has left to the waiting thread, or null. */
-  private volatile @Nullable DeferredWrite deferred;
-
   /**
    * Creates a ticket. {@code orderedInRound} is the round of {@link CommitPipeline#endRound} in
    * which the record was ordered.
@@ -54,14 +51,6 @@ public final class CommitTicket {
     return orderedInRound;
   }
 
-  /** Leaves the write to {@link #await}. */
-  void defer(DeferredWrite write) {
-    deferred = write;
-    if (state.get() == State.OVERDUE) { // giveUp may have missed it
-      write.giveUp();
-    }
-  }
-
   void complete() {
     attempt.settled();
     settle(State.DONE);
@@ -76,10 +65,6 @@ public final class CommitTicket {
   /** Ends the wait, while the commit continues. */
   void giveUp() {
     settle(State.OVERDUE);
-    DeferredWrite write = deferred;
-    if (write != null && state.get() == State.OVERDUE) {
-      write.giveUp();
-    }
   }
 
   private void settle(State end) {
@@ -95,14 +80,10 @@ public final class CommitTicket {
    * Waits for the commit. An interrupt does not end the wait, because the commit continues in any
    * case and the caller must learn its outcome. Returns true if the commit is logged and visible,
    * and false if the outcome was not known in time or will never be known. Any thread may wait, but
-   * only one thread at a time. If there is a {@link DeferredWrite}, this method first runs that
-   * write, which takes as long as the disk needs.
+   * only one thread at a time.
    */
   public boolean await() {
-    DeferredWrite write = deferred;
-    if (write != null) {
-      write.run();
-    }
+
     if (waiter != Thread.currentThread()) {
       waiter = Thread.currentThread();
     }

@@ -25,16 +25,6 @@ public interface CommitLog extends AutoCloseable {
   void append(List<? extends LogRecord> batch, AppendCallback done);
 
   /**
-   * Adds records as {@link #append} does, but may defer their write and sync to the caller. Returns
-   * null, or a task that the caller must run next, once it holds no lock. The task takes as long as
-   * the disk needs, even if its thread is interrupted, and writes no other records.
-   */
-  default @Nullable Runnable appendOrDefer(List<? extends LogRecord> batch, AppendCallback done) {
-    append(batch, done);
-    return null;
-  }
-
-  /**
    * Adds records as {@link #append} does and waits until the log has them. Returns the newest
    * revision that is on stable storage. Throws {@code STORAGE_IO} if the disk fails.
    */

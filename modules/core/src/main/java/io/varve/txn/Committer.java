@@ -157,15 +157,7 @@ final class Committer implements AutoCloseable {
 
   /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
   PendingCommit commit(CommitRequest request) {
-    return commit(request, null);
-  }
-
-  /**
-   * Commits with an optional {@linkplain CommitCallbacks#standIn stand-in}. If there is a stand-in,
-   * the caller must wait for the commit immediately.
-   */
-  PendingCommit commit(CommitRequest request, @Nullable Runnable standIn) {
-    Attempt attempt = new Attempt(request, standIn);
+    Attempt attempt = new Attempt(request);
     try {
       attempt.checkOwners();
       admit(request.writes());
@@ -198,7 +190,6 @@ final class Committer implements AutoCloseable {
    */
   private final class Attempt implements CommitCallbacks, PendingCommit {
     private final CommitRequest request;
-    private final @Nullable Runnable standIn;
 
     /** The revision that was read; 0 if the writes depend on no read. */
     private final long snapshot;
@@ -233,10 +224,9 @@ final class Committer implements AutoCloseable {
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
     private long loggedNanos;
 
-    Attempt(CommitRequest request, @Nullable Runnable standIn) {
+    Attempt(CommitRequest request) {
       Snapshot read = request.snapshot();
       this.request = request;
-      this.standIn = standIn;
       this.snapshot = read == null ? 0 : read.revision().value();
       this.checked = snapshot;
     }
@@ -379,11 +369,6 @@ final class Committer implements AutoCloseable {
         loggedNanos = nanoTime.getAsLong();
       }
       leave();
-    }
-
-    @Override
-    public @Nullable Runnable standIn() {
-      return standIn;
     }
 
     void leaveUnlessOrdered() {

@@ -179,7 +179,6 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       for (int attempt = 1; ; attempt++) {
         try (Transaction transaction = begin(running, options, ordered, _ -> {})) {
           transaction.commitWith(reservation);
-          transaction.useStandIn(requester.standIn());
           T result = apply(() -> work.apply(transaction), transaction);
           boolean writes = transaction.hasWrites();
           Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);

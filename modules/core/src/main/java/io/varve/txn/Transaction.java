@@ -73,12 +73,6 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** The priority of a closure that has conflicted too often, or null. */
   private @Nullable Reservation reservation;
 
-  /**
-   * Reports an unknown outcome while the thread of this transaction is blocked in a write of the
-   * log; or null.
-   */
-  private @Nullable Runnable standIn;
-
   /** The author and the message of the commit, or null. */
   private @Nullable Attribution attribution;
 
@@ -431,7 +425,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       if (ownedWrites != null && ownedWrites.writes().equals(writes)) {
         request = request.byOwner(ownedWrites.owner(), null);
       }
-      return committer.commit(request, standIn).await();
+      return committer.commit(request).await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
       List<Conflict> found = committer.conflicts(buffer, read);
@@ -504,14 +498,6 @@ public final class Transaction implements WriteView, AutoCloseable {
    */
   void commitWith(@Nullable Reservation own) {
     reservation = own;
-  }
-
-  /**
-   * Lets the commit write and sync the log on the thread of this transaction, unless {@code
-   * reporter} is null.
-   */
-  public void useStandIn(@Nullable Runnable reporter) {
-    standIn = reporter;
   }
 
   /** Replaces the attribution of the options, for a caller that knows it only at the commit. */

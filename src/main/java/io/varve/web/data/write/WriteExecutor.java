@@ -222,12 +222,6 @@ public final class WriteExecutor {
       return recorder == null ? List.of() : recorder.toRecords(pending);
     }
 
-    /** Returns the task that responds if this thread hangs in a sync. A pooled write needs none. */
-    @Override
-    public @Nullable Runnable standIn() {
-      return command.isLarge() ? null : () -> responder.sendUnknownOutcome(request, response);
-    }
-
     /**
      * Stores the response to a write that was done before, in a commit of its own, so that the key
      * cannot be used for another request. If the store accepts no writes, the response is still

@@ -10,7 +10,6 @@ import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
-import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -28,29 +27,19 @@ final class WriteResponder {
   private final StoreManager stores;
   private final WorkPools pools;
   private final RevisionHeaders headers;
-  private final ProblemWriter problems;
   private final ObjectWriter writer;
 
-  WriteResponder(
-      StoreManager stores,
-      WorkPools pools,
-      RevisionHeaders headers,
-      ProblemWriter problems,
-      JsonMapper json) {
+  WriteResponder(StoreManager stores, WorkPools pools, RevisionHeaders headers, JsonMapper json) {
+
     this.stores = stores;
     this.pools = pools;
     this.headers = headers;
-    this.problems = problems;
     this.writer = NdjsonOutput.writer(json);
   }
 
   /** Sets the header with the revision that a transaction reads, so errors include it too. */
   void setReadRevision(HttpServletResponse response, Revision revision) {
     headers.set(response, revision);
-  }
-
-  void sendUnknownOutcome(ApiRequest request, HttpServletResponse response) {
-    problems.sendUnknownOutcome(request, response);
   }
 
   /**

@@ -7,18 +7,16 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A log file in the file system. If a thread is interrupted while it uses a channel, the channel is
  * closed for all threads. A file that is open for reading is therefore reopened after an interrupt.
- * Short writes and syncs, which any thread may perform, do not use the channel. Long writes are
+ * Short writes, which any thread may perform, do not use the channel. Long writes and syncs are
  * left to the log's own threads.
  *
  * <p>Nothing is mapped into memory, because a thread that waits for the disk in a page fault cannot
@@ -34,14 +32,6 @@ final class DiskLogFile implements LogFile {
   /** A second handle of the file, for short writes; null if the file is open only for reading. */
   private final @Nullable RandomAccessFile writable;
 
-  /**
-   * A further handle of the file, for syncs; null if the file is open only for reading. The {@code
-   * force} method of this handle runs on the calling thread and ignores interrupts. {@link
-   * java.io.FileDescriptor#sync} is not used, because it would also write the timestamps of the
-   * file.
-   */
-  private final @Nullable AsynchronousFileChannel syncable;
-
   private byte[] scratch = new byte[0];
 
   /** The file pointer of {@link #writable}; -1 if it is not known. */
@@ -52,30 +42,23 @@ final class DiskLogFile implements LogFile {
   // Guarded by this.
   private boolean isClosed;
 
-  private DiskLogFile(
-      Path path,
-      FileChannel channel,
-      @Nullable RandomAccessFile writable,
-      @Nullable AsynchronousFileChannel syncable) {
+  private DiskLogFile(Path path, FileChannel channel, @Nullable RandomAccessFile writable) {
     this.path = path;
     this.channel = channel;
     this.writable = writable;
-    this.syncable = syncable;
   }
 
   static DiskLogFile openToRead(Path path) throws IOException {
-    return new DiskLogFile(path, FileChannel.open(path, READ), null, null);
+    return new DiskLogFile(path, FileChannel.open(path, READ), null);
   }
 
   /** Opens a file for reading and writing, and creates it if it is missing. */
   static DiskLogFile open(Path path) throws IOException {
     FileChannel channel = FileChannel.open(path, CREATE, READ, WRITE);
-    RandomAccessFile writable = null;
     try {
-      writable = new RandomAccessFile(path.toFile(), "rw");
-      return new DiskLogFile(path, channel, writable, AsynchronousFileChannel.open(path, WRITE));
+      return new DiskLogFile(path, channel, new RandomAccessFile(path.toFile(), "rw"));
     } catch (IOException e) {
-      new DiskLogFile(path, channel, writable, null).close();
+      channel.close();
       throw e;
     }
   }
@@ -173,17 +156,13 @@ final class DiskLogFile implements LogFile {
 
   @Override
   public void force() throws IOException {
-    if (syncable == null) {
-      throw new NonWritableChannelException();
-    }
-    syncable.force(false);
+    channel.force(false);
   }
 
   @Override
   public synchronized void close() throws IOException {
     isClosed = true;
-    try (RandomAccessFile _ = writable;
-        AsynchronousFileChannel _ = syncable) {
+    try (RandomAccessFile _ = writable) {
       channel.close();
     }
   }

@@ -33,7 +33,7 @@ public interface LogFile extends Closeable {
 
   /**
    * Syncs the written bytes to stable storage, including the size of the file if the size is needed
-   * to read those bytes. An interrupt does not affect this call.
+   * to read those bytes.
    */
   void force() throws IOException;
 

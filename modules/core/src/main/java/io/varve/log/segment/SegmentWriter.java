@@ -71,7 +71,7 @@ final class SegmentWriter {
   }
 
   /** Whether any thread may write the records: they are short, and fit the current segment. */
-  synchronized boolean isShort(List<? extends LogRecord> records) {
+  private synchronized boolean isShort(List<? extends LogRecord> records) {
     return BatchCodec.batchBytes(bytes(records)) <= LogFile.MAX_UNINTERRUPTIBLE_BYTES
         && fitting(records, 0) == records.size();
   }

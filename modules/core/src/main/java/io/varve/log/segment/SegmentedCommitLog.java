@@ -30,8 +30,8 @@ public final class SegmentedCommitLog implements CommitLog {
    * on the log accepts new records. Every record that recovery has found is thus on stable storage
    * before the store relies on it.
    *
-   * Only the thread of the writer switches files. AppendQueue decides which thread writes and
-   * syncs a batch. Readers have files of their own.
+   * Only the thread of the writer syncs and switches files. AppendQueue decides which thread writes
+   * a batch. Readers have files of their own.
    */
   private final LogFiles files;
   private final LogSettings settings;
@@ -200,11 +200,6 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   @Override
-  public @Nullable Runnable appendOrDefer(List<? extends LogRecord> batch, AppendCallback done) {
-    return writing().queue.addOrDefer(batch, done);
-  }
-
-  @Override
   public long sync(long upTo) {
     SegmentWriter writer = writing().writer;
     if (upTo <= writer.durable() && writer.failure() == null) {
@@ -227,9 +222,9 @@ public final class SegmentedCommitLog implements CommitLog {
   /** Runs a task on the thread of the writer; an interrupt does not end the wait. */
   private long onWriter(Task task, String operation) {
     CompletableFuture<Long> result = new CompletableFuture<>();
-    writing()
-        .queue
-        .runOnWriter(
+    settings
+        .writer()
+        .execute(
             () -> {
               try {
                 result.complete(task.run());

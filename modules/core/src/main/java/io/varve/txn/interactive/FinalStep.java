@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  *     commit will have
  * @param isInSlot whether {@code records} returns the record of a client's slot, which then is the
  *     only stored outcome
- * @param standIn lets a lone commit sync the log on its own thread (ADR 25), or null
  */
 public record FinalStep(
     long step,
@@ -29,14 +28,4 @@ public record FinalStep(
     @Nullable Attribution attribution,
     Consumer<KeyRange> guard,
     Function<CommittedTransaction, List<IdempotencyRecord>> records,
-    boolean isInSlot,
-    @Nullable Runnable standIn) {
-  /**
-   * Returns a commit without further writes or an attribution, whose outcome has its own record.
-   */
-  public static FinalStep unnumbered(
-      Consumer<KeyRange> guard, Function<CommittedTransaction, List<IdempotencyRecord>> records) {
-    return new FinalStep(
-        TransactionRegistry.UNNUMBERED, _ -> {}, null, guard, records, false, null);
-  }
-}
+    boolean isInSlot) {}

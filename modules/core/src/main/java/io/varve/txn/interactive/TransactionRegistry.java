@@ -342,7 +342,6 @@ public final class TransactionRegistry {
     last.writes().accept(transaction);
     transaction.forEachWritten(last.guard());
     transaction.attributeTo(last.attribution());
-    transaction.useStandIn(last.standIn());
     called.keepOutcomeInSlot(last.isInSlot());
     boolean wrote = transaction.hasWrites();
     boolean durableWithCommit = store.durability() == Durability.SYNC_ON_COMMIT;

@@ -22,12 +22,11 @@ final class DiskLogFilesTest {
   }
 
   @Test
-  void shortWriteAndSync_ofAnInterruptedThread_leavesTheFileOpen() throws Exception {
+  void shortWrite_ofAnInterruptedThread_leavesTheFileOpen() throws Exception {
     try (LogFile file = new DiskLogFiles(temp).open("a")) {
       Thread.currentThread().interrupt();
       try {
         file.write(ByteBuffer.wrap(new byte[] {1}), 0);
-        file.force();
       } finally {
         assertThat(Thread.interrupted()).isTrue();
       }

@@ -30,14 +30,6 @@ final class LogSimulation {
   private SegmentedCommitLog log;
   private long promised;
 
-  /** Writes that the log has left to their callers, who may be late. */
-  private final List<Runnable> deferred = new ArrayList<>();
-
-  /** Batches that were appended, and whose outcome was not checked yet. */
-  private final List<Appended> unchecked = new ArrayList<>();
-
-  private record Appended(long last, TestLog.RecordingCallback outcome) {}
-
   private long flushed;
   private long settled;
   private boolean isFull;
@@ -55,9 +47,6 @@ final class LogSimulation {
   void run() {
     for (int step = 0; step < STEPS; step++) {
       step();
-      if (random.nextInt(3) > 0) {
-        runDeferred();
-      }
       if (hasFailed) {
         log.append(List.of(next(last())), new TestLog.RecordingCallback());
         assertThatThrownBy(() -> log.sync(last() + 1)).isInstanceOf(StoreException.class);
@@ -79,10 +68,7 @@ final class LogSimulation {
     } else if (dice < 82) {
       trim();
     } else if (dice < 88) {
-      runDeferred();
-      if (!hasFailed) {
-        compare(log);
-      }
+      compare(log);
     } else if (dice < 90) {
       closeAndReopen();
     } else if (dice < 94) {
@@ -129,44 +115,15 @@ final class LogSimulation {
     if (!log.hasCapacity(SegmentedCommitLog.bytesFor(batch))) {
       return; // its writers would be held back
     }
-    var outcome = new TestLog.RecordingCallback();
+    TestLog.RecordingCallback outcome = TestLog.append(log, batch);
     model.addAll(batch);
-    unchecked.add(new Appended(last(), outcome));
-    Runnable write = null;
-    if (random.nextBoolean()) {
-      write = log.appendOrDefer(batch, outcome);
+    assertThat(outcome.calls()).isEqualTo(1);
+    if (outcome.hasFailed()) {
+      hasFailed = true;
     } else {
-      log.append(batch, outcome);
-    }
-    if (write == null) {
-      checkOutcomes();
-    } else {
-      assertThat(outcome.calls()).isZero();
-      deferred.add(write);
-    }
-  }
-
-  private void runDeferred() {
-    deferred.forEach(Runnable::run);
-    deferred.clear();
-    checkOutcomes();
-  }
-
-  private void checkOutcomes() {
-    for (Appended appended : unchecked) {
-      TestLog.RecordingCallback outcome = appended.outcome;
-      assertThat(outcome.calls()).isEqualTo(1);
-      if (outcome.hasFailed()) {
-        hasFailed = true;
-      } else {
-        assertThat(outcome.durable())
-            .isBetween(settings.syncsBatches() ? appended.last : 0, last());
-        promised = Math.max(promised, outcome.durable());
-      }
-    }
-    unchecked.clear();
-    if (!hasFailed) {
       assertThat(log.bounds().last()).isEqualTo(last());
+      assertThat(outcome.durable()).isBetween(settings.syncsBatches() ? last() : 0, last());
+      promised = Math.max(promised, outcome.durable());
     }
   }
 
@@ -193,10 +150,7 @@ final class LogSimulation {
   private void closeAndReopen() {
     try {
       log.close();
-      runDeferred();
-      if (!hasFailed) {
-        promised = last();
-      }
+      promised = last();
       reopen();
     } catch (StoreException e) {
       assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_IO);
@@ -214,8 +168,6 @@ final class LogSimulation {
   }
 
   private void reopen() {
-    deferred.clear();
-    unchecked.clear();
     disk.kill();
     disk.makeRoom();
     isFull = false;

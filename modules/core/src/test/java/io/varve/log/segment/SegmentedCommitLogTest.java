@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -162,32 +161,15 @@ final class SegmentedCommitLogTest extends CommitLogContract {
     }
   }
 
-  /** Otherwise its caller could wait for the disk although its own batch is done. */
+  /** A second sync might succeed although the records are lost. */
   @Test
-  void deferredWrite_thatWasTakenOver_writesNoOtherBatch() throws IOException {
+  void sync_duringTheSyncOfABatchThatFails_failsToo() throws Exception {
     ControlledLogs disk = new ControlledLogs();
     LogSettings settings = settings(true);
     try (CommitLog log =
         SegmentedCommitLog.create(disk.open(settings.identity()), settings, 0, 0)) {
-      Runnable late = defer(log, 1);
-      assertThat(log.sync(1)).isEqualTo(1);
-      var _ = defer(log, 2);
-
-      late.run();
-
-      assertThat(log.sync(2)).isEqualTo(2);
-      assertThat(disk.lastWriter()).isNotSameAs(Thread.currentThread());
-    }
-  }
-
-  /** A second sync might succeed although the records are lost. */
-  @Test
-  void sync_duringADeferredSyncThatFails_failsToo() throws Exception {
-    ControlledLogs disk = new ControlledLogs();
-    LogSettings direct = TestLog.settings(true, 1);
-    try (CommitLog log = SegmentedCommitLog.create(disk.open(direct.identity()), direct, 0, 0)) {
       ControlledLogs.Hold hold = disk.holdNextSync();
-      Thread.ofPlatform().start(defer(log, 1));
+      log.append(TestLog.commits(1, 1), new TestLog.RecordingCallback());
       hold.awaitEntered();
       FutureTask<Long> synced = new FutureTask<>(() -> log.sync(1));
       Thread syncer = Thread.ofPlatform().start(synced);
@@ -199,11 +181,6 @@ final class SegmentedCommitLogTest extends CommitLogContract {
       assertThatThrownBy(synced::get).hasRootCauseInstanceOf(IOException.class);
       assertThat(log.bounds().durable()).isZero();
     }
-  }
-
-  private static Runnable defer(CommitLog log, long revision) {
-    return Objects.requireNonNull(
-        log.appendOrDefer(TestLog.commits(revision, revision), new TestLog.RecordingCallback()));
   }
 
   @Test

@@ -75,7 +75,7 @@ final class TransactionRegistryRaceTest {
 
   private Object commit(String id) {
     try {
-      return registry.commit(of(id), FinalStep.unnumbered(_ -> {}, _ -> List.of()));
+      return registry.commit(of(id), FinalSteps.unnumbered(_ -> {}, _ -> List.of()));
     } catch (StoreException e) {
       return e.code();
     }

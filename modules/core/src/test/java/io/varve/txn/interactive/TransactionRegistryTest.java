@@ -128,7 +128,7 @@ final class TransactionRegistryTest {
   }
 
   private CommittedTransaction commit(String id) {
-    return registry.commit(of(id), FinalStep.unnumbered(_ -> {}, _ -> List.of()));
+    return registry.commit(of(id), FinalSteps.unnumbered(_ -> {}, _ -> List.of()));
   }
 
   private static Revision rev(long revision) {
@@ -524,7 +524,7 @@ final class TransactionRegistryTest {
     CommittedTransaction done =
         registry.commit(
             of(id),
-            FinalStep.unnumbered(
+            FinalSteps.unnumbered(
                 _ -> {},
                 ahead -> {
                   seen.add(ahead);
@@ -550,7 +550,7 @@ final class TransactionRegistryTest {
         () ->
             registry.commit(
                 of(id),
-                FinalStep.unnumbered(
+                FinalSteps.unnumbered(
                     _ -> {},
                     _ -> {
                       throw StoreErrors.malformed("body", "too long");
@@ -740,7 +740,7 @@ final class TransactionRegistryTest {
             return "";
           });
       storage.failAt(2, true); // the first reserves revisions
-      assertThatThrownBy(() -> first.commit(of(id), FinalStep.unnumbered(_ -> {}, _ -> List.of())))
+      assertThatThrownBy(() -> first.commit(of(id), FinalSteps.unnumbered(_ -> {}, _ -> List.of())))
           .isInstanceOfSatisfying(StoreException.class, TransactionRegistryTest::assertUnknown);
       assertThatThrownBy(() -> first.status(of(id)))
           .isInstanceOfSatisfying(StoreException.class, TransactionRegistryTest::assertUnknown);
@@ -989,7 +989,7 @@ final class TransactionRegistryTest {
         });
     assertHidden(mine.id());
     CommittedTransaction done =
-        registry.commit(mine, FinalStep.unnumbered(_ -> {}, _ -> List.of()));
+        registry.commit(mine, FinalSteps.unnumbered(_ -> {}, _ -> List.of()));
     assertHidden(mine.id());
     pass(MINUTE.multipliedBy(2));
     assertHidden(mine.id());
@@ -1008,7 +1008,7 @@ final class TransactionRegistryTest {
       StoreFailure.expect(ErrorCode.TRANSACTION_NOT_FOUND, () -> registry.call(guessed, _ -> ""));
       StoreFailure.expect(
           ErrorCode.TRANSACTION_NOT_FOUND,
-          () -> registry.commit(guessed, FinalStep.unnumbered(_ -> {}, _ -> List.of())));
+          () -> registry.commit(guessed, FinalSteps.unnumbered(_ -> {}, _ -> List.of())));
     }
   }
 
@@ -1025,7 +1025,7 @@ final class TransactionRegistryTest {
         () ->
             registry.commit(
                 of(id),
-                FinalStep.unnumbered(
+                FinalSteps.unnumbered(
                     keys -> {
                       if (keys.contains(Key.of("b"))) {
                         throw AccessErrors.forbidden("write", keys);

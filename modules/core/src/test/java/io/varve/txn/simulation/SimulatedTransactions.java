@@ -20,7 +20,6 @@ import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TestManager;
-import io.varve.txn.TestRequester;
 import io.varve.txn.Transaction;
 import io.varve.txn.TransactionState;
 import io.varve.txn.WriteView;
@@ -510,7 +509,6 @@ final class SimulatedTransactions {
     ModelTransaction twin =
         new ModelTransaction(isolation, model.visible(), sim.clock.millis(), Long.MAX_VALUE);
     boolean givesUp = random.nextInt(10) == 0;
-    Runnable standIn = random.nextBoolean() ? () -> {} : null;
     boolean onlyReads = !records.isEmpty() && random.nextInt(3) == 0;
     try {
       Simulation.Outcome<Executed<Long>> outcome =
@@ -522,8 +520,7 @@ final class SimulatedTransactions {
                               .with(isolation)
                               .attributedTo(sim.nextAttribution()),
                           view -> work(view, twin, onlyReads, givesUp),
-                          new TestRequester<Long>(
-                              ahead -> checkAhead(ahead, twin, records, recordsFail), standIn)));
+                          ahead -> checkAhead(ahead, twin, records, recordsFail)));
       checkExecuted(twin, outcome, stalled, !records.isEmpty());
     } catch (GivenUp _) {
       sim.didNotCommit();
