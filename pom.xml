@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -77,17 +77,13 @@
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>
     <picocli.version>4.7.7</picocli.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <!-- Springdoc is built on Jackson 2 and needs a newer one than Spring Boot names; Varve itself uses Jackson 3. -->
     <jackson-2-bom.version>2.22.4</jackson-2-bom.version>
     <!-- Patch releases that are newer than those that Spring Boot manages. -->
     <grpc-java.version>1.84.3</grpc-java.version>
     <jackson-bom.version>3.1.10</jackson-bom.version>
-    <netty.version>4.2.22.Final</netty.version>
-    <tomcat.version>11.0.30</tomcat.version>
-    <!-- grpc-core needs a newer one than Spring Boot manages. -->
-    <gson.version>2.14.0</gson.version>
 
     <!-- RocksDB and the JDK's own memory access need native access. -->
     <varve.jvm-args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.jvm-args>

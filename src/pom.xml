@@ -112,7 +112,7 @@
     <dependency>
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-ui</artifactId>
-      <version>3.1.1</version>
+      <version>3.3.1</version>
       <exclusions>
         <!-- It would start Hibernate Validator, which is slow. The records of the settings check their own values. -->
         <exclusion><groupId>org.springframework.boot</groupId><artifactId>spring-boot-validation</artifactId></exclusion>

@@ -55,7 +55,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
-      <version>5.0.5</version>
+      <version>5.1.1</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -361,9 +361,6 @@ final class RocksDbOptionsFactory {
             .setMoveFiles(true)
             .setSnapshotConsistency(true)
             .setAllowGlobalSeqNo(true)
-            // The sequence number is written to the manifest, and the file stays as its writer
-            // synced it.
-            .setWriteGlobalSeqno(false)
             // Fails rather than stall all writers while a memtable is flushed.
             .setAllowBlockingFlush(false)
             .setIngestBehind(false));
