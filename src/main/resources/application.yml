@@ -174,6 +174,16 @@ varve:
     enabled: true
     # Each commit waits for its sync. "interval" syncs every varve.wal.sync-interval instead.
     sync: commit
+  # A flush starts at the first of three thresholds: the interval, max-bytes or max-commits.
+  flush:
+    # Time between two flushes, which bounds how much of the log a start replays.
+    interval: 60s
+    # Unflushed data in the heap: 64MB, or the smaller size that SmallMemoryDefaults derives from a small heap or disk.
+    max-bytes: ${derived.varve.flush.max-bytes:64MB}
+    # Number of unflushed commits.
+    max-commits: 1000000
+    # With less data, a scheduled flush waits until the data is two minutes old, because the log has the data.
+    min-bytes: 4MB
 
 ---
 # --- Profile "wal-off": a crash loses unflushed data, so use it only for data that can be recreated ---
@@ -186,9 +196,14 @@ varve:
   wal:
     # Commits stay in memory until a flush.
     enabled: false
+  # A flush starts at the first of three thresholds: the interval, max-bytes or max-commits.
   flush:
     # Time between two flushes, which bounds the loss.
     interval: 10s
+    # Unflushed data in the heap: 64MB, or the smaller size that SmallMemoryDefaults derives from a small heap or disk.
+    max-bytes: ${derived.varve.flush.max-bytes:64MB}
+    # Number of unflushed commits.
+    max-commits: 1000000
     # A scheduled flush runs even if there is little to write.
     min-bytes: 0B
 

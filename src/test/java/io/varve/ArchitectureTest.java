@@ -23,6 +23,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.varve.mvcc.MvccStore;
+import io.varve.store.SessionTransactionManager;
+import io.varve.store.StoreManager;
+import io.varve.store.StoreSession;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import java.time.Clock;
@@ -126,7 +131,7 @@ final class ArchitectureTest {
           Map.entry("config.settings.binding", Set.of()),
           Map.entry("security", Set.of("model", "config.settings.binding", "security.access")),
           // No package of "web" may use "commit", so every write goes through "txn".
-          Map.entry("web.limits", Set.of("model", "txn")),
+          Map.entry("web.limits", Set.of("model", "txn", "store")),
           Map.entry("web.http", Set.of("model", "txn", "store")),
           Map.entry(
               "web.request",
@@ -176,7 +181,6 @@ final class ArchitectureTest {
               "web.forward",
               Set.of(
                   "model",
-                  "mvcc",
                   "store",
                   "cluster",
                   "security",
@@ -192,6 +196,7 @@ final class ArchitectureTest {
               "web.filter",
               Set.of(
                   "model",
+                  "store",
                   "security.access",
                   "security",
                   "web.limits",
@@ -283,6 +288,7 @@ final class ArchitectureTest {
               "web.admin",
               Set.of(
                   "model",
+                  "storage",
                   "health",
                   "mvcc",
                   "txn",
@@ -491,6 +497,25 @@ final class ArchitectureTest {
                             assignableTo(WriteView.class)
                                 .or(assignableTo(AdaptiveBatchWriter.class)))))
             .because("an operation has one meaning, which ConditionalTxn defines"));
+  }
+
+  /** The etcd API owns a range, which it writes through a session of its own (ADR 32). */
+  @Test
+  void dataApi_reachesTheStoreOnlyThroughTheBeans() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(qualified("web.."))
+            .and(not(inLayers("web.admin", "web.etcd")))
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(
+                StoreManager.class,
+                StoreSession.class,
+                MvccStore.class,
+                StoreTransactionManager.class,
+                SessionTransactionManager.class)
+            .because("only MvccTransactionManager keeps a request on one store across a restore"));
   }
 
   @Test

@@ -26,10 +26,13 @@ import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.BackgroundFailingStorage;
+import io.varve.storage.DelegatingStorageService;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
+import io.varve.store.SessionScope;
+import io.varve.store.SessionTransactionManager;
 import io.varve.store.StoreManager;
 import io.varve.store.TestSessions;
 import io.varve.txn.ReadPoint;
@@ -300,7 +303,13 @@ final class FailureInjectionTest {
   @Test
   void readThatHangs_isToldByHealth_whichHoldsOneThread() {
     open(Durability.SYNC_ON_COMMIT, Duration.ofMinutes(1));
-    StorageHealthIndicator storage = new StorageHealthIndicator(sessions(), Duration.ofMillis(50));
+    var scope = new SessionScope(this::sessions);
+    StorageHealthIndicator storage =
+        new StorageHealthIndicator(
+            sessions(),
+            new SessionTransactionManager(scope),
+            new DelegatingStorageService(scope::storage),
+            Duration.ofMillis(50));
     statsMayReturn = new CountDownLatch(1);
     for (int i = 0; i < 5; i++) {
       assertThat(storage.health().getStatus()).isEqualTo(Status.DOWN);

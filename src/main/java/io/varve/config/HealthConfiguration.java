@@ -12,6 +12,8 @@ import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.jobs.WriteMonitor;
+import io.varve.storage.StorageService;
+import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,8 +42,9 @@ final class HealthConfiguration {
   }
 
   @Bean
-  StorageHealthIndicator storageHealthIndicator(StoreManager storeManager) {
-    return new StorageHealthIndicator(storeManager, CHECK_TIMEOUT);
+  StorageHealthIndicator storageHealthIndicator(
+      StoreManager storeManager, MvccTransactionManager transactions, StorageService storage) {
+    return new StorageHealthIndicator(storeManager, transactions, storage, CHECK_TIMEOUT);
   }
 
   @Bean

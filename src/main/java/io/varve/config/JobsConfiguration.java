@@ -47,18 +47,8 @@ final class JobsConfiguration {
   }
 
   @Bean
-  FlushJob flushJob(StoreManager storeManager, StoreProperties store) {
-    return new FlushJob(storeManager::store, store.flush().minBytes().toBytes());
-  }
-
-  @Bean
   JobRunner<FlushResult> flushRunner(FlushJob job, JobListener listener) {
     return new JobRunner<>(job, System::nanoTime, listener);
-  }
-
-  @Bean
-  PruneJob pruneJob(StoreManager storeManager) {
-    return new PruneJob(storeManager::store, PruneJob.BUDGET);
   }
 
   /** Logs the retention at the start, after the disk size has determined its default limit. */

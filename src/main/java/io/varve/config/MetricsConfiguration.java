@@ -6,6 +6,7 @@ import io.varve.checkpoint.CheckpointSettings;
 import io.varve.clock.StoreClock;
 import io.varve.config.settings.CheckpointProperties;
 import io.varve.config.settings.TransactionProperties;
+import io.varve.feed.FeedStats;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.ScrubJob;
 import io.varve.jobs.WriteMonitor;
@@ -51,12 +52,14 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
   TransactionMeters.class,
   CachedStoreStats.class,
   StoreMeters.class,
+  RocksDbMeters.class,
   MaintenanceMeters.class,
   MirrorMeters.class,
   TableMeters.class
 })
 final class MetricsConfiguration {
   static final String SCHEDULER = "metricsScheduler";
+  private static final Duration ENGINE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RATES_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECKPOINTS_INTERVAL = Duration.ofSeconds(10);
   private static final Duration CERTIFICATES_INTERVAL = Duration.ofSeconds(10);
@@ -127,8 +130,8 @@ final class MetricsConfiguration {
   }
 
   @Bean
-  MeterBinder engineMeters(WriteMonitor monitor) {
-    return new RocksDbMeters(monitor::lastStatus);
+  Supplier<FeedStats> feedStats(StoreManager storeManager) {
+    return () -> storeManager.latest().feed().stats();
   }
 
   @Bean
@@ -162,10 +165,12 @@ final class MetricsConfiguration {
   ApplicationRunner metricsTimer(
       TransactionRateWindow recent,
       CachedStoreStats readings,
+      RocksDbMeters engine,
       CertificateMonitor certificates,
       TableMeters tables,
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
+      var _ = scheduler.scheduleWithFixedDelay(engine::refresh, ENGINE_INTERVAL);
       var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshCheckpoints, CHECKPOINTS_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshKeys, KeyCounter.TICK);

@@ -1,122 +1,78 @@
 package io.varve.config;
 
 import io.varve.backpressure.WriteAdmission;
-import io.varve.clock.StoreClock;
-import io.varve.cluster.raft.RaftOptions;
-import io.varve.config.settings.ClusterProperties;
-import io.varve.config.settings.DerivedLimits;
-import io.varve.config.settings.LimitsProperties;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
-import io.varve.config.settings.TransactionProperties;
-import io.varve.feed.FeedLimits;
+import io.varve.jobs.FlushJob;
 import io.varve.jobs.FlushSignal;
-import io.varve.log.BackupPin;
-import io.varve.log.LogReplication;
+import io.varve.jobs.PruneJob;
 import io.varve.metrics.CommitLogMeters;
-import io.varve.metrics.TransactionMeters;
-import io.varve.model.history.TemporaryKeys;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.runtime.MemoryBudget;
-import io.varve.runtime.MemoryLimit;
+import io.varve.schedules.JobSchedules;
 import io.varve.security.AccessRules;
+import io.varve.storage.DelegatingStorageService;
+import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.DataDirectory;
+import io.varve.store.MvccTransactionManager;
 import io.varve.store.SessionFactory;
+import io.varve.store.SessionScope;
+import io.varve.store.SessionTransactionManager;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreManager.ReopenSettings;
 import io.varve.store.StoreOpener;
-import io.varve.txn.TransactionSettings;
-import io.varve.txn.interactive.RegistrySettings;
-import io.varve.txn.options.TransactionOptions;
-import io.varve.web.limits.WebLimits;
 import java.time.InstantSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.util.function.SingletonSupplier;
 
-/** Configures the store, from the engine up to transactions. */
+/**
+ * Wires the store: RocksDB behind {@link StorageService}, the {@link MvccTransactionManager} that
+ * the data API calls, and the jobs that the {@code @Scheduled} methods of {@link JobSchedules} run.
+ * The profiles {@code wal-on} and {@code wal-off} of {@code application.yml} set the durability and
+ * the flush thresholds.
+ */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({
-  StoreProperties.class,
-  LogProperties.class,
-  TransactionProperties.class,
-  LimitsProperties.class
-})
 @Import({FlushSignal.class, WriteAdmission.class, StoreLifecycle.class})
 final class StoreConfiguration {
-
-  /** The only {@link InstantSource} bean, so no deadline sees a jump of the system clock. */
   @Bean
-  StoreClock clock() {
-    return new StoreClock(InstantSource.system(), System::nanoTime);
+  StorageService storageService(SessionScope scope) {
+    return new DelegatingStorageService(scope::storage);
   }
 
   @Bean
-  DerivedLimits derivedLimits(StoreProperties store) {
-    return new DerivedLimits(
-        MemoryLimit.ofThisProcess().heapBytes(), DataDirectory.diskBytes(store.dataDir()));
+  MvccTransactionManager mvccTransactionManager(SessionScope scope) {
+    return new SessionTransactionManager(scope);
   }
 
   @Bean
-  RocksDbSettings rocksDbSettings(StoreProperties store, DerivedLimits derived) {
-    return store.toEngineSettings(derived);
+  FlushJob flushJob(StoreManager storeManager, StoreProperties store) {
+    return new FlushJob(storeManager::store, store.flush().minBytes().toBytes());
   }
 
   @Bean
-  MvccSettings mvccSettings(
-      StoreProperties store,
-      LogProperties log,
-      @Nullable LogReplication cluster,
-      @Nullable BackupPin backup,
-      @Nullable TemporaryKeys temporary) {
-    long diskBytes = DataDirectory.diskBytes(log.directory(store.dataDir()));
-    long maxStoreBytes = store.disk().maxStoreBytes().toBytes();
-    CommitLogOptions logs = log.toLogs(store.dataDir(), diskBytes, maxStoreBytes);
-    logs = backup == null ? logs : logs.with(backup);
-    return store
-        .toSettings(log.toSettings(diskBytes, maxStoreBytes))
-        .with(store.idempotency().toLimits(DataDirectory.diskBytes(store.dataDir()), maxStoreBytes))
-        .with(temporary == null ? TemporaryKeys.NONE : temporary)
-        .with(cluster == null ? logs : logs.with(cluster));
+  PruneJob pruneJob(StoreManager storeManager) {
+    return new PruneJob(storeManager::store, PruneJob.BUDGET);
   }
 
+  /**
+   * Keeps each request on one store. The scope looks the store manager up at its first call, so
+   * that even a bean on which the store depends may inject the storage and the transaction manager.
+   */
   @Bean
-  TransactionSettings transactionSettings(
-      TransactionProperties transactions,
-      LimitsProperties limits,
-      StoreProperties store,
-      DerivedLimits derived) {
-    return transactions.toSettings(limits, store.wal().syncInterval(), derived);
+  SessionScope sessionScope(ObjectProvider<StoreManager> storeManager) {
+    return new SessionScope(SingletonSupplier.of(storeManager::getObject));
   }
 
-  @Bean
-  RegistrySettings registrySettings(
-      TransactionProperties transactions, StoreProperties store, DerivedLimits derived) {
-    return transactions.toRegistrySettings(store.idempotency().keepTransactions(), derived);
-  }
-
-  @Bean
-  ReopenSettings reopenSettings(MvccSettings settings) {
-    // Backing off spares the readers of a failed store. In a cluster they use other nodes, and what
-    // counts is how soon this one is back.
-    ReopenSettings backoff = ReopenSettings.DEFAULTS;
-    return settings.logs().replication() == null ? backoff : backoff.withoutBackoff();
-  }
-
-  @Bean
-  TransactionOptions transactionOptions(TransactionProperties transactions) {
-    return transactions.toOptions();
-  }
-
-  /** Creates the store manager, which {@link StoreLifecycle} closes. */
+  /**
+   * Opens RocksDB and the commit log, and recovers the store. The manager opens the store again
+   * after a failure or a restore, and {@link StoreLifecycle} closes the store.
+   */
   @Bean(destroyMethod = "")
   StoreManager storeManager(
       RocksDbSettings engine,
@@ -138,29 +94,5 @@ final class StoreConfiguration {
     StoreOpener opener = new StoreOpener(engine, settings, clock);
     preparation.run(replication -> opener.with(replication).open(MvccListener.NONE, null));
     return opener.start(sessions, events, reopen, log.directory(store.dataDir()));
-  }
-
-  @Bean
-  MemoryBudget memoryBudget(
-      RocksDbSettings engine, @Value("${" + ClusterProperties.ENABLED + ":false}") boolean isNode) {
-    long raftBufferBytes = isNode ? RaftOptions.BUFFER_BYTES : 0;
-    return MemoryBudget.of(engine, MemoryLimit.ofThisProcess(), raftBufferBytes);
-  }
-
-  @Bean
-  SessionFactory sessionFactory(
-      TransactionSettings settings,
-      RegistrySettings registry,
-      WebLimits limits,
-      WriteAdmission admission,
-      TransactionMeters listener,
-      MemoryBudget memory) {
-    return new SessionFactory(
-        settings,
-        registry,
-        limits.pageLease(),
-        FeedLimits.ofHeap(memory.heapBytes()),
-        admission,
-        listener);
   }
 }

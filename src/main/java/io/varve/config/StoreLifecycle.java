@@ -2,6 +2,7 @@ package io.varve.config;
 
 import io.varve.config.settings.LimitsProperties;
 import io.varve.config.settings.StoreProperties;
+import io.varve.feed.FeedEndReason;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
 import io.varve.runtime.MemoryBudget;
@@ -13,6 +14,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 
 /**
  * Closes the store after everything that uses it. The web server and the jobs have higher phases,
@@ -102,6 +105,15 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
   @Override
   public boolean isRunning() {
     return running;
+  }
+
+  /**
+   * Ends all watches when the service stops. The server waits for requests to end, and watches do
+   * not end by themselves.
+   */
+  @EventListener
+  void endWatches(ContextClosedEvent event) {
+    storeManager.latest().feed().end(FeedEndReason.SHUTTING_DOWN);
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.varve.health;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
+import io.varve.storage.StorageService;
+import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import java.time.Duration;
@@ -25,6 +27,8 @@ public final class StorageHealthIndicator implements HealthIndicator {
   private static final Key PROBE = Key.of("health");
 
   private final StoreManager sessions;
+  private final MvccTransactionManager transactions;
+  private final StorageService storage;
   private final Duration timeout;
   private final AtomicReference<@Nullable FutureTask<@Nullable StoreException>> probe =
       new AtomicReference<>();
@@ -34,8 +38,14 @@ public final class StorageHealthIndicator implements HealthIndicator {
    *
    * @param timeout how long a read may take
    */
-  public StorageHealthIndicator(StoreManager sessions, Duration timeout) {
+  public StorageHealthIndicator(
+      StoreManager sessions,
+      MvccTransactionManager transactions,
+      StorageService storage,
+      Duration timeout) {
     this.sessions = sessions;
+    this.transactions = transactions;
+    this.storage = storage;
     this.timeout = timeout;
   }
 
@@ -76,8 +86,8 @@ public final class StorageHealthIndicator implements HealthIndicator {
 
   private @Nullable StoreException read() {
     try {
-      var _ = sessions.transactions().read(ReadPoint.LATEST, view -> view.get(PROBE) != null);
-      var _ = sessions.store().status();
+      var _ = transactions.read(ReadPoint.LATEST, view -> view.get(PROBE) != null);
+      var _ = storage.stats();
       return null;
     } catch (StoreException e) {
       // A corrupt block must not take all other keys out of service.

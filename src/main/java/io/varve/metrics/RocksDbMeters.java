@@ -4,10 +4,10 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.model.StoreException;
 import io.varve.model.status.EngineTickers;
 import io.varve.model.status.StorageStats;
-import io.varve.model.status.StoreStatus;
-import java.util.function.Supplier;
+import io.varve.storage.StorageService;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +20,25 @@ public final class RocksDbMeters implements MeterBinder {
   private static final String BYTES = "bytes";
   private static final double MICROS_PER_SECOND = 1e6;
 
-  private final Supplier<@Nullable StoreStatus> status;
+  private final StorageService storage;
 
-  /** Meters of the engine of a store; {@code status} returns its last known status. */
-  public RocksDbMeters(Supplier<@Nullable StoreStatus> status) {
-    this.status = status;
+  /** The last reading, or null before the first reading. Written by one thread. */
+  private volatile @Nullable StorageStats stats;
+
+  public RocksDbMeters(StorageService storage) {
+    this.storage = storage;
+  }
+
+  /**
+   * Reads the statistics that the meters report. A scrape does not read them itself, because the
+   * disk may hang.
+   */
+  public void refresh() {
+    try {
+      stats = storage.stats();
+    } catch (StoreException _) {
+      // The store is not open; the last reading stays in effect.
+    }
   }
 
   @Override
@@ -125,22 +139,23 @@ public final class RocksDbMeters implements MeterBinder {
       String name, ToDoubleFunction<StorageStats> value, String description) {
     return Gauge.builder(
             PREFIX + name,
-            status,
-            source -> {
-              StoreStatus seen = source.get();
-              return seen == null ? Double.NaN : value.applyAsDouble(seen.engine());
+            this,
+            meters -> {
+              StorageStats seen = meters.stats;
+              return seen == null ? Double.NaN : value.applyAsDouble(seen);
             })
         .description(description);
   }
 
   private FunctionCounter.Builder<?> counter(
       String name, ToDoubleFunction<EngineTickers> value, String description) {
-    return FunctionCounter.builder(PREFIX + name, status, s -> value.applyAsDouble(tickers(s)))
+    return FunctionCounter.builder(
+            PREFIX + name, this, meters -> value.applyAsDouble(meters.tickers()))
         .description(description);
   }
 
-  private static EngineTickers tickers(Supplier<@Nullable StoreStatus> source) {
-    StoreStatus seen = source.get();
-    return seen == null ? EngineTickers.NONE : seen.engine().tickers();
+  private EngineTickers tickers() {
+    StorageStats seen = stats;
+    return seen == null ? EngineTickers.NONE : seen.tickers();
   }
 }

@@ -72,7 +72,7 @@ final class PropertiesTest {
 
   private static final DerivedLimits LARGE_MACHINE = new DerivedLimits(4L << 30, 1L << 40);
 
-  private final StoreConfiguration beans = new StoreConfiguration();
+  private final StoreSettingsConfiguration beans = new StoreSettingsConfiguration();
   private final WebConfiguration webBeans = new WebConfiguration();
   private final JobsConfiguration jobBeans = new JobsConfiguration();
 

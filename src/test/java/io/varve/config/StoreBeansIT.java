@@ -17,6 +17,7 @@ import io.varve.jobs.PruneJob;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
+import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.model.status.StoreState;
@@ -24,9 +25,9 @@ import io.varve.schedules.JobSchedules;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
+import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;
 import io.varve.testing.FreePorts;
-import io.varve.txn.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.Transaction;
 import io.varve.txn.options.TransactionOptions;
@@ -108,7 +109,7 @@ final class StoreBeansIT {
       assertThat(new String(rows.value(), US_ASCII)).endsWith("in the checkpoint");
     }
     put("in the restored store");
-    assertThat(transactions.history(KEY, 10)).hasSize(2);
+    assertThat(transactions.historyBefore(Revision.MAX_VALUE, KEY, 10, Long.MAX_VALUE)).hasSize(2);
   }
 
   @Test
@@ -214,7 +215,7 @@ final class StoreBeansIT {
 
     assertThat(sessions.state()).isEqualTo(StoreState.FOLLOWING);
     assertUnavailable(() -> put("not replicated"));
-    assertThat(transactions.history(KEY, 1)).isEmpty();
+    assertThat(transactions.historyBefore(Revision.MAX_VALUE, KEY, 1, 1)).isEmpty();
     assertThat(storeId()).isEqualTo(sessions.storeId().text());
   }
 

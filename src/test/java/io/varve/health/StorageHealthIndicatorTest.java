@@ -3,7 +3,10 @@ package io.varve.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.mvcc.MvccSettings;
+import io.varve.storage.DelegatingStorageService;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.store.SessionScope;
+import io.varve.store.SessionTransactionManager;
 import io.varve.store.StoreManager;
 import io.varve.store.TestSessions;
 import java.nio.file.Path;
@@ -22,7 +25,13 @@ final class StorageHealthIndicatorTest {
     StoreManager sessions =
         TestSessions.open(
             InMemoryStorageService::create, MvccSettings.defaults(directory), () -> false);
-    StorageHealthIndicator indicator = new StorageHealthIndicator(sessions, Duration.ofSeconds(30));
+    var scope = new SessionScope(() -> sessions);
+    StorageHealthIndicator indicator =
+        new StorageHealthIndicator(
+            sessions,
+            new SessionTransactionManager(scope),
+            new DelegatingStorageService(scope::storage),
+            Duration.ofSeconds(30));
     try (sessions) {
       assertThat(indicator.health()).isEqualTo(Health.up().withDetail("state", "OPEN").build());
 

@@ -184,7 +184,8 @@ final class DamageCase {
   private static void assertLogged(MvccStore store, long revision) {
     try {
       if (revision > 0) {
-        assertThat(store.commit(new Revision(revision), KeyRanges.ALL, 9).writes()).hasSize(1);
+        assertThat(store.commitReader().commit(new Revision(revision), KeyRanges.ALL, 9).writes())
+            .hasSize(1);
       }
     } catch (StoreException e) {
       // A store that waits for the operator has a log that ends early.

@@ -81,7 +81,11 @@ final class DamagedRunningLogTest {
     try (CommitReader.Reader watch = commits.after(new Revision(commits.base()));
         Snapshot snapshot = store.snapshot()) {
       assertThat(watch.next(1 << 30).upTo()).isEqualTo(2 * KEYS);
-      assertThat(store.commit(new Revision(commits.base() + 1), KeyRanges.ALL, 1).writes())
+      assertThat(
+              store
+                  .commitReader()
+                  .commit(new Revision(commits.base() + 1), KeyRanges.ALL, 1)
+                  .writes())
           .hasSize(1);
       assertThat(snapshot.changes(KeyRange.ALL, new Revision(1), ScanOptions.first(99)).changes())
           .hasSize(KEYS);

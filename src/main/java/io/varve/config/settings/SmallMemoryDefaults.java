@@ -109,7 +109,18 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     if (!mode.strip().equalsIgnoreCase("none")) {
       UNTRUSTED_CONNECTIONS.put(values, MemoryLimit.ofThisProcess().heapBytes());
     }
-    environment.getPropertySources().addLast(new MapPropertySource(SOURCE, values));
+    environment.getPropertySources().addLast(toPropertySource(values));
+  }
+
+  /**
+   * Returns a source that has each value under its own name, and also under that name with the
+   * prefix {@code derived.}. A profile refers to the second name, so that the profile can show a
+   * setting without overriding its derived value.
+   */
+  static MapPropertySource toPropertySource(Map<String, Object> values) {
+    Map<String, Object> properties = new LinkedHashMap<>(values);
+    values.forEach((name, value) -> properties.put("derived." + name, value));
+    return new MapPropertySource(SOURCE, properties);
   }
 
   /** Returns a smaller value for each setting whose default is too large, by setting name. */

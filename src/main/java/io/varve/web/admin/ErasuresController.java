@@ -11,7 +11,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.history.Erasure;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.json.Bytes;
@@ -38,7 +38,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Admin")
 final class ErasuresController {
   private final ErasureJob job;
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final TransactionOptions options;
   private final @Nullable ContinuousBackup backup;
   private final List<OwnedRange> owned;
@@ -46,13 +46,13 @@ final class ErasuresController {
 
   ErasuresController(
       ErasureJob job,
-      StoreManager stores,
+      MvccTransactionManager transactions,
       TransactionOptions options,
       @Nullable ContinuousBackup backup,
       ObjectProvider<OwnedRange> owned,
       WorkPools pools) {
     this.job = job;
-    this.stores = stores;
+    this.transactions = transactions;
     this.options = options;
     this.backup = backup;
     // An erasure compacts all keys of the etcd API, but must not take their history too.
@@ -82,7 +82,7 @@ final class ErasuresController {
     if (keys == null) {
       throw StoreErrors.malformed("key", "Give the key or the prefix to erase.");
     }
-    keys.requireUsable(stores.transactions().limits().maxKeyBytes(), owned);
+    keys.requireUsable(transactions.limits().maxKeyBytes(), owned);
     boolean isAll = Boolean.TRUE.equals(body.all());
     if (isAll) {
       request.caller().require(Action.WRITE, keys.range());

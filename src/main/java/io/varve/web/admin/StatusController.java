@@ -16,8 +16,12 @@ import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.read.KeyCounter;
+import io.varve.storage.StorageService;
+import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;
+import io.varve.store.StoreSession;
 import io.varve.txn.event.TransactionRates;
+import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.limits.CallerRateLimits;
@@ -42,6 +46,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Admin")
 final class StatusController {
   private final StoreManager stores;
+  private final StorageService storage;
   private final NodeHealth health;
   private final FlushJob flush;
   private final PruneJob prune;
@@ -55,6 +60,9 @@ final class StatusController {
 
   StatusController(
       StoreManager stores,
+      StorageService storage,
+      MvccTransactionManager transactions,
+      RegistrySettings interactive,
       NodeHealth health,
       TransactionOptions options,
       FlushJob flush,
@@ -70,6 +78,7 @@ final class StatusController {
       InstantSource clock,
       ObjectProvider<BuildProperties> build) {
     this.stores = stores;
+    this.storage = storage;
     this.health = health;
     this.flush = flush;
     this.prune = prune;
@@ -83,9 +92,9 @@ final class StatusController {
     this.version = found == null ? "unknown" : found;
     this.limits =
         LimitsJson.of(
-            stores.transactions().limits(),
+            transactions.limits(),
             options.timeout(),
-            stores.registry().settings(),
+            interactive,
             holds,
             watch,
             limits,
@@ -105,13 +114,14 @@ final class StatusController {
   @ApiResponse(responseCode = "200", description = "The current statistics.")
   @GetMapping(path = "/v1/status", produces = MediaType.APPLICATION_JSON_VALUE)
   StatusResponse getStatus(ApiRequest request) {
-    StoreStatus store = stores.store().status();
+    StoreSession session = stores.current();
+    StoreStatus store = session.store().status(storage.stats());
     Instant now = clock.instant();
-    KeyCounter.Result keys = stores.store().keyCounter().refreshIfSmall(store);
+    KeyCounter.Result keys = session.store().keyCounter().refreshIfSmall(store);
     Revision counted = keys.revision();
     long oldestMs = store.unflushed().oldestMs();
     RetentionJson retention =
-        RetentionJson.of(stores.store().retention().status(), request.caller());
+        RetentionJson.of(session.store().retention().status(), request.caller());
     return new StatusResponse(
         HealthJson.of(health.judge()),
         version,
@@ -130,7 +140,7 @@ final class StatusController {
         counted == null ? null : counted.value(),
         store.engine().estimatedVersions() + store.unflushed().versions(),
         new Lag(
-            stores.store().countUnflushedAbove(store.revisions().flushed()),
+            session.store().countUnflushedAbove(store.revisions().flushed()),
             store.unflushed().bytes(),
             oldestMs == 0 ? 0 : Math.max(0, (now.toEpochMilli() - oldestMs) / 1000)),
         store.unflushed().bytes(),
@@ -139,7 +149,7 @@ final class StatusController {
         store.logBytes(),
         store.engine().diskFreeBytes(),
         TransactionRatesJson.of(rates.get()),
-        stores.transactions().activeTransactions(),
+        session.transactions().activeTransactions(),
         store.snapshots().open(),
         store.snapshots().oldest().value(),
         store.snapshots().holds(),

@@ -4,6 +4,7 @@ import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.ByteArrayInputStream;
 import java.util.Collections;
@@ -14,10 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * A call of a shared request, as a request of its own. It takes only the immutable properties of
- * the connection from the shared request. For one thread at a time.
+ * A call of a shared request, as a request of its own. It copies the caller, the remote address and
+ * the context path from the shared request. A method that is not overridden here throws. For one
+ * thread at a time.
  */
 final class CallRequest extends HttpServletRequestWrapper {
+  private static final HttpServletRequest UNSUPPORTED =
+      UnsupportedMethods.of(HttpServletRequest.class);
+
   private final Caller caller;
   private final String remoteAddress;
   private final String contextPath;
@@ -31,7 +36,7 @@ final class CallRequest extends HttpServletRequestWrapper {
 
   /** Creates a call on the thread of {@code shared}; {@code target} is below the context path. */
   CallRequest(ApiRequest shared, String method, String target, HeaderList headers, byte[] body) {
-    super(shared);
+    super(UNSUPPORTED);
     int mark = target.indexOf('?');
     this.caller = shared.caller();
     this.remoteAddress = shared.getRemoteAddr();

@@ -22,7 +22,7 @@ import org.springframework.http.HttpHeaders;
  * | status, 2 | number of headers, 2 | name and value of each, texts | body |
  * </pre>
  *
- * <p>For one thread at a time.
+ * <p>A method that is not overridden here throws. For one thread at a time.
  */
 final class CallResponse extends HttpServletResponseWrapper {
   /** The maximum body bytes in a frame, which limits how long other responses must wait. */
@@ -31,6 +31,9 @@ final class CallResponse extends HttpServletResponseWrapper {
   /** Headers for browsers and caches, which never see the response to a call. */
   private static final Set<String> OMITTED =
       Set.of(HttpHeaders.CACHE_CONTROL, HttpHeaders.VARY, SecurityHeaders.CONTENT_SECURITY_POLICY);
+
+  private static final HttpServletResponse UNSUPPORTED =
+      UnsupportedMethods.of(HttpServletResponse.class);
 
   private final FrameWriter frames;
   private final int index;
@@ -41,8 +44,8 @@ final class CallResponse extends HttpServletResponseWrapper {
   private boolean isCommitted;
   private boolean isClosed;
 
-  CallResponse(HttpServletResponse shared, FrameWriter frames, int index) {
-    super(shared);
+  CallResponse(FrameWriter frames, int index) {
+    super(UNSUPPORTED);
     this.frames = frames;
     this.index = index;
   }
@@ -99,6 +102,11 @@ final class CallResponse extends HttpServletResponseWrapper {
     if (!OMITTED.contains(name)) {
       headers.add(name, value);
     }
+  }
+
+  @Override
+  public @Nullable String getContentType() {
+    return headers.first(HttpHeaders.CONTENT_TYPE);
   }
 
   @Override

@@ -68,7 +68,7 @@ public final class SharedRequestFilter implements ApiFilter {
     var frames = new FrameWriter(response.getOutputStream(), calls.size());
     for (int index = 0; index < calls.size(); index++) {
       CallRequest call = calls.get(index);
-      var own = new CallResponse(response, frames, index);
+      var own = new CallResponse(frames, index);
       Thread.startVirtualThread(() -> serve(call, own, frames));
     }
     frames.flushUntilEnded();

@@ -1,8 +1,7 @@
 package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.Hidden;
-import io.varve.mvcc.MvccStore;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.idempotency.ClientId;
@@ -22,11 +21,11 @@ import org.springframework.web.bind.annotation.RestController;
 @Requires(Requires.Permission.AUTHENTICATED)
 final class ClientsController {
   private final SecureRandom random = new SecureRandom();
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final Duration maxTtl;
 
-  ClientsController(StoreManager stores, WebLimits limits) {
-    this.stores = stores;
+  ClientsController(MvccTransactionManager transactions, WebLimits limits) {
+    this.transactions = transactions;
     this.maxTtl = limits.idempotencyTtl();
   }
 
@@ -44,8 +43,8 @@ final class ClientsController {
     Duration wanted =
         FieldValidation.duration("ttl", Objects.requireNonNullElse(body.ttl(), ""), "PT10M");
     long ttlMs = (wanted.compareTo(maxTtl) < 0 ? wanted : maxTtl).toMillis();
-    MvccStore store = stores.store();
-    var id = new ClientId(store.storeId(), store.idempotency().timeMs() + ttlMs, random.nextLong());
+    long nowMs = transactions.idempotentRequests().table().timeMs();
+    var id = new ClientId(transactions.storeId(), nowMs + ttlMs, random.nextLong());
     return new ClientResponse(id.text(), ttlMs);
   }
 }

@@ -6,7 +6,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.http.EntityTags;
@@ -36,19 +36,19 @@ import tools.jackson.databind.json.JsonMapper;
 public final class EntryResponseWriter {
   private static final int NOT_MODIFIED = 304;
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
   private final WorkPools pools;
   private final ObjectWriter writer;
 
   EntryResponseWriter(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       Bulkheads bulkheads,
       RevisionHeaders headers,
       WorkPools pools,
       JsonMapper json) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.bulkheads = bulkheads;
     this.headers = headers;
     this.pools = pools;
@@ -67,11 +67,11 @@ public final class EntryResponseWriter {
           query.requireAtLeast(view.readRevision());
           if (whole) {
             KeyRange range = KeyRange.single(key);
-            stores.transactions().mirrors().requireWhole(range, view.readRevision());
+            transactions.mirrors().requireWhole(range, view.readRevision());
           }
           return read(response, view, key);
         };
-    return bulkheads.read(() -> stores.transactions().read(point, read));
+    return bulkheads.read(() -> transactions.read(point, read));
   }
 
   /** Reads the entry of {@code key} in {@code view}. Throws KEY_NOT_FOUND. */
@@ -91,7 +91,7 @@ public final class EntryResponseWriter {
       Entry entry,
       Representation.Negotiation negotiation)
       throws IOException {
-    StoreId storeId = stores.storeId();
+    StoreId storeId = transactions.storeId();
     Representation form = negotiation.choose(entry.value().contentType());
     boolean notModified = Preconditions.of(request).isNotModified(storeId, entry, form);
     if (!notModified) {

@@ -7,7 +7,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation.Delete;
@@ -46,19 +46,19 @@ final class KvController {
   private static final int OK = 200;
   private static final int CREATED = 201;
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final TransactionOptions options;
   private final EntryResponseWriter responses;
   private final ValueBodyReader values;
   private final WriteExecutor writes;
 
   KvController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       TransactionOptions options,
       EntryResponseWriter responses,
       ValueBodyReader values,
       WriteExecutor writes) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.options = options;
     this.responses = responses;
     this.values = values;
@@ -99,7 +99,7 @@ final class KvController {
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     Put put = new Put(key, values.read(request));
-    writes.run(request, response, new KeyCommand(options, put, preconditions, stores));
+    writes.run(request, response, new KeyCommand(options, put, preconditions, transactions));
   }
 
   @Operation(
@@ -117,17 +117,21 @@ final class KvController {
     Key key = KeyParser.fromPath(request);
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
-    writes.run(request, response, new KeyCommand(options, new Delete(key), preconditions, stores));
+    writes.run(
+        request, response, new KeyCommand(options, new Delete(key), preconditions, transactions));
   }
 
   /** Puts or deletes one key. Its result is whether the key existed. */
   private record KeyCommand(
-      TransactionOptions options, KeyWrite write, Preconditions preconditions, StoreManager stores)
+      TransactionOptions options,
+      KeyWrite write,
+      Preconditions preconditions,
+      MvccTransactionManager transactions)
       implements WriteCommand.InNewTransaction<Boolean> {
     @Override
     public Boolean execute(WriteView view) {
       return ConditionalTxn.writeAlone(
-          write, head -> preconditions.check(stores.storeId(), write.key(), head), view);
+          write, head -> preconditions.check(transactions.storeId(), write.key(), head), view);
     }
 
     @Override

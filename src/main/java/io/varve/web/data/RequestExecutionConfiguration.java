@@ -1,6 +1,7 @@
 package io.varve.web.data;
 
 import io.micrometer.observation.ObservationRegistry;
+import io.varve.store.SessionScope;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
@@ -23,8 +24,9 @@ final class RequestExecutionConfiguration {
   }
 
   @Bean
-  WorkPools workPools(WebLimits limits, ObjectProvider<ObservationRegistry> observations) {
+  WorkPools workPools(
+      WebLimits limits, SessionScope session, ObjectProvider<ObservationRegistry> observations) {
     return new WorkPools(
-        limits.pools(), observations.getIfAvailable(() -> ObservationRegistry.NOOP));
+        limits.pools(), session, observations.getIfAvailable(() -> ObservationRegistry.NOOP));
   }
 }

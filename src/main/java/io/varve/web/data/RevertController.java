@@ -8,10 +8,9 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.RevertSummary;
-import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.RevertRequest;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
@@ -49,14 +48,14 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @Tag(name = "Ranges and history")
 final class RevertController {
   private final TransactionOptions options;
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WriteExecutor writes;
   private final Bulkheads bulkheads;
   private final WorkPools pools;
 
   RevertController(
       TransactionOptions options,
-      StoreManager stores,
+      MvccTransactionManager transactions,
       WriteExecutor writes,
       Bulkheads bulkheads,
       WorkPools pools) {
@@ -64,7 +63,7 @@ final class RevertController {
     this.pools = pools;
     // Whatever the default is: only then does a revert conflict with every write in its range.
     this.options = options.with(Isolation.SERIALIZABLE);
-    this.stores = stores;
+    this.transactions = transactions;
     this.writes = writes;
   }
 
@@ -111,7 +110,8 @@ final class RevertController {
     var work =
         new ConditionalTxn(
             List.of(), revert, List.of(), new ConditionalTxn.Limits(0, 0, share::add));
-    Duration timeout = stores.registry().settings().maxTimeout(); // it may scan a large range
+    Duration timeout =
+        transactions.interactive().settings().maxTimeout(); // it may scan a large range
     writes.run(
         request,
         response,
@@ -168,16 +168,13 @@ final class RevertController {
   }
 
   private KeyRanges keysOf(RevertRequest.OfCommit asked, boolean skipsPruned) {
-    MvccStore store = stores.store();
-    KeyRanges keys = store.commitReader().keysOf(asked.commit(), asked.keys());
+    KeyRanges keys = transactions.commitReader().keysOf(asked.commit(), asked.keys());
     if (!skipsPruned) {
       return keys;
     }
-    try (Snapshot after = store.snapshotEvenIfPruned(asked.commit());
-        Snapshot before = after.previous()) {
-      KeyRanges retained = keys.intersection(before.exactKeys()).intersection(after.exactKeys());
-      return retained.isEmpty() ? keys : retained;
-    }
+    KeyRanges retained =
+        keys.intersection(transactions.diffOfCommit(asked.commit(), SnapshotDiff::exactKeys));
+    return retained.isEmpty() ? keys : retained;
   }
 
   @Schema(description = "A summary of the writes of a revert.")

@@ -3,7 +3,7 @@ package io.varve.web.data;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.input.BodySizeLimit;
@@ -23,12 +23,12 @@ public final class ValueBodyReader {
   private final WorkPools pools;
   private final InstantSource clock;
 
-  ValueBodyReader(StoreManager stores, WorkPools pools, InstantSource clock) {
+  ValueBodyReader(MvccTransactionManager transactions, WorkPools pools, InstantSource clock) {
     this.pools = pools;
     this.clock = clock;
     this.limit =
         new BodySizeLimit(
-            ErrorCode.VALUE_TOO_LARGE, "The value", stores.transactions().limits().maxValueBytes());
+            ErrorCode.VALUE_TOO_LARGE, "The value", transactions.limits().maxValueBytes());
   }
 
   /** Reads all of the body, with its content type and expiry. Throws {@code VALUE_TOO_LARGE}. */

@@ -8,7 +8,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.input.BodySizeLimit;
@@ -42,14 +42,14 @@ final class EvmController {
   private final BodySizeLimit limit;
   private final EvmPools pools;
   private final RevisionHeaders headers;
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
 
   EvmController(
       ChainSettings settings,
       JsonRpc rpc,
       EvmPools pools,
       RevisionHeaders headers,
-      StoreManager stores) {
+      MvccTransactionManager transactions) {
     this.settings = settings;
     this.keys = KeyRange.prefix(settings.prefix());
     this.rpc = rpc;
@@ -57,7 +57,7 @@ final class EvmController {
         new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", rpc.limits().maxRequestBytes());
     this.pools = pools;
     this.headers = headers;
-    this.stores = stores;
+    this.transactions = transactions;
   }
 
   @Requires(Requires.Permission.AUTHENTICATED)
@@ -80,7 +80,7 @@ final class EvmController {
     ByteBudget.Share share = request.budget();
     byte[] body = limit.readAll(request.getInputStream(), request.getContentLengthLong(), share);
     List<byte[]> parts = rpc.handle(body, new RpcHost(request.caller(), keys, pools, share));
-    headers.set(response, stores.visible());
+    headers.set(response, transactions.visible());
     send(response, parts);
   }
 

@@ -24,17 +24,6 @@ final class CallerScopeFilter implements ApiFilter {
         caller != null && HttpMethods.isRead(request)
             ? new CallerScope(id, caller::requireKeptRights)
             : CallerScope.of(id);
-    try {
-      var _ =
-          scope.run(
-              () -> {
-                chain.proceed(response);
-                return true;
-              });
-    } catch (IOException | ServletException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IllegalStateException("A filter has thrown an undeclared exception.", e);
-    }
+    chain.proceedWith(scope.binding(), response);
   }
 }

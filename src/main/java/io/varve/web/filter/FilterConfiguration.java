@@ -1,6 +1,7 @@
 package io.varve.web.filter;
 
 import io.varve.security.AuthenticationMode;
+import io.varve.store.SessionScope;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.AuthenticationFilter;
 import io.varve.web.calls.SharedRequestFilter;
@@ -103,6 +104,8 @@ final class FilterConfiguration {
       filters.add(rateLimit); // it counts plain bytes, on the node that responds
     }
     if (!isManagement) {
+      SessionScope session = beans.getBean(SessionScope.class);
+      filters.add((_, response, chain) -> chain.proceedWith(session.binding(), response));
       filters.add(headers((_, response) -> revisionHeaders.setAll(response)));
       if (beans.containsBean(TRACING_FILTER)) {
         filters.add(beans.getBean(TRACING_FILTER, ApiFilter.class));

@@ -1,7 +1,7 @@
 package io.varve.web.forward;
 
 import io.varve.cluster.ClusterNode;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
@@ -19,8 +19,8 @@ final class LeaderRoutingConfiguration {
 
   @Bean
   LeaderRoutingFilter leaderRoutingFilter(
-      ClusterNode node, RequestForwarder forwarder, StoreManager stores) {
-    return new LeaderRoutingFilter(node, stores, forwarder);
+      ClusterNode node, RequestForwarder forwarder, MvccTransactionManager transactions) {
+    return new LeaderRoutingFilter(node, transactions, forwarder);
   }
 
   @Bean

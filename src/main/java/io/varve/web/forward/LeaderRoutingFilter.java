@@ -7,7 +7,7 @@ import io.varve.evm.Chain;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.http.ForwardingHeaders;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.http.QueryParameters;
@@ -63,12 +63,13 @@ public final class LeaderRoutingFilter implements ApiFilter {
   private static final long POLL_INTERVAL_MS = 20;
 
   private final ClusterNode node;
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final RequestForwarder forwarder;
 
-  LeaderRoutingFilter(ClusterNode node, StoreManager stores, RequestForwarder forwarder) {
+  LeaderRoutingFilter(
+      ClusterNode node, MvccTransactionManager transactions, RequestForwarder forwarder) {
     this.node = node;
-    this.stores = stores;
+    this.transactions = transactions;
     this.forwarder = forwarder;
   }
 
@@ -168,7 +169,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   private boolean hasReached(String revision) throws InterruptedException {
     try {
       return REVISION.matcher(revision).matches()
-          && stores.store().awaitVisible(new Revision(Long.parseLong(revision)), REVISION_TIMEOUT);
+          && transactions.awaitVisible(new Revision(Long.parseLong(revision)), REVISION_TIMEOUT);
     } catch (StoreException | IllegalArgumentException _) {
       return false; // the store here is being opened again, or no store has such a revision
     }

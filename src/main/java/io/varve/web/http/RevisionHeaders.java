@@ -1,7 +1,7 @@
 package io.varve.web.http;
 
 import io.varve.model.Revision;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
@@ -15,16 +15,16 @@ public final class RevisionHeaders {
   public static final String DURABLE_REVISION = "Varve-Durable-Revision";
   public static final String STORE_ID = "Varve-Store-Id";
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
 
-  RevisionHeaders(StoreManager stores) {
-    this.stores = stores;
+  RevisionHeaders(MvccTransactionManager transactions) {
+    this.transactions = transactions;
   }
 
   /** Sets all headers to the current state. */
   public void setAll(HttpServletResponse response) {
-    response.setHeader(STORE_ID, stores.storeId().text());
-    set(response, stores.visible());
+    response.setHeader(STORE_ID, transactions.storeId().text());
+    set(response, transactions.visible());
   }
 
   /**
@@ -33,6 +33,6 @@ public final class RevisionHeaders {
    */
   public void set(HttpServletResponse response, Revision revision) {
     response.setHeader(REVISION, revision.toString());
-    response.setHeader(DURABLE_REVISION, stores.durable().toString());
+    response.setHeader(DURABLE_REVISION, transactions.durable().toString());
   }
 }

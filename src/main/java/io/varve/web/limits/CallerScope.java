@@ -21,9 +21,14 @@ public record CallerScope(String callerId, Runnable beforeStep) {
     return CURRENT.orElse(ANONYMOUS);
   }
 
+  /** Returns a binding that runs work for this caller. */
+  public ScopedValue.Carrier binding() {
+    return ScopedValue.where(CURRENT, callerId.isEmpty() ? ANONYMOUS : this);
+  }
+
   /** Runs {@code call} on this thread, for this caller. */
   public <T extends @Nullable Object, E extends Exception> T run(Bulkhead.Call<T, E> call)
       throws E {
-    return callerId.isEmpty() ? call.run() : ScopedValue.where(CURRENT, this).call(call::run);
+    return callerId.isEmpty() ? call.run() : binding().call(call::run);
   }
 }

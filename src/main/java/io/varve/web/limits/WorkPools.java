@@ -2,6 +2,7 @@ package io.varve.web.limits;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import io.varve.store.SessionScope;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
 import java.util.List;
@@ -27,12 +28,14 @@ public final class WorkPools implements AutoCloseable {
   private final WorkPool work;
   private final WorkPool writes;
   private final WorkPool jobs;
+  private final SessionScope session;
   private final ObservationRegistry observations;
 
-  public WorkPools(PoolSettings settings, ObservationRegistry observations) {
+  public WorkPools(PoolSettings settings, SessionScope session, ObservationRegistry observations) {
     this.work = new WorkPool("scans", settings.work(), settings.waiting());
     this.writes = new WorkPool("large writes", settings.writes(), settings.waiting());
     this.jobs = new WorkPool("jobs", settings.jobs(), settings.waiting());
+    this.session = session;
     this.observations = observations;
   }
 
@@ -44,13 +47,13 @@ public final class WorkPools implements AutoCloseable {
   /** Runs a task that only computes and reads: it scans, parses, writes JSON or hashes. */
   public <T extends @Nullable Object, E extends Exception> T work(Bulkhead.Call<T, E> call)
       throws E {
-    return work.run(observed(call));
+    return work.run(inCallersContext(call));
   }
 
   /** Like {@link #work}, but never refused: for the next step of work that has begun. */
   public <T extends @Nullable Object, E extends Exception> T next(Bulkhead.Call<T, E> call)
       throws E {
-    return work.runNext(observed(call));
+    return work.runNext(inCallersContext(call));
   }
 
   /** Like {@link #work} if {@code isLong}; otherwise runs the call on the calling thread. */
@@ -62,13 +65,21 @@ public final class WorkPools implements AutoCloseable {
   /** Runs and commits a transaction that is large or scans. It may wait for the log. */
   public <T extends @Nullable Object, E extends Exception> T write(Bulkhead.Call<T, E> call)
       throws E {
-    return writes.run(observed(call));
+    return writes.run(inCallersContext(call));
   }
 
   /** Runs maintenance that an operator has requested, which may take minutes. */
   public <T extends @Nullable Object, E extends Exception> T job(Bulkhead.Call<T, E> call)
       throws E {
-    return jobs.run(observed(call));
+    return jobs.run(inCallersContext(call));
+  }
+
+  /** Returns a task that uses the store and the observation of the calling thread. */
+  private <T extends @Nullable Object, E extends Exception> Bulkhead.Call<T, E> inCallersContext(
+      Bulkhead.Call<T, E> call) {
+    ScopedValue.Carrier binding = session.binding();
+    Bulkhead.Call<T, E> observed = observed(call);
+    return () -> binding.call(observed::run);
   }
 
   /** Makes the calling thread's current observation the parent of the task's observations. */

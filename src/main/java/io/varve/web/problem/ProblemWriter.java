@@ -3,7 +3,7 @@ package io.varve.web.problem;
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.tracing.RequestTraceId;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.http.EntityTags;
@@ -37,19 +37,19 @@ public final class ProblemWriter {
   private static final long MS_PER_SECOND = 1000;
 
   private final JsonMapper json;
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final RejectionMeters rejections;
   private final AuditLog audit;
   private final RevisionHeaders headers;
 
   ProblemWriter(
       JsonMapper json,
-      StoreManager stores,
+      MvccTransactionManager transactions,
       RejectionMeters rejections,
       AuditLog audit,
       RevisionHeaders headers) {
     this.json = json;
-    this.stores = stores;
+    this.transactions = transactions;
     this.rejections = rejections;
     this.audit = audit;
     this.headers = headers;
@@ -152,7 +152,8 @@ public final class ProblemWriter {
     }
     Long current = problem.currentRevision();
     if (current != null) {
-      response.setHeader(HttpHeaders.ETAG, EntityTags.of(stores.storeId(), new Revision(current)));
+      response.setHeader(
+          HttpHeaders.ETAG, EntityTags.of(transactions.storeId(), new Revision(current)));
     }
   }
 }

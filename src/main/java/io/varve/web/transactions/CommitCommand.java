@@ -2,12 +2,12 @@ package io.varve.web.transactions;
 
 import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
-import io.varve.store.StoreSession;
 import io.varve.txn.Executed;
 import io.varve.txn.Requester;
 import io.varve.txn.interactive.CommittedTransaction;
 import io.varve.txn.interactive.FinalStep;
 import io.varve.txn.interactive.TransactionRef;
+import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.data.write.WriteCommand;
 import io.varve.web.data.write.WriteResponse;
@@ -37,7 +37,7 @@ record CommitCommand(
 
   @Override
   public Executed<CommittedTransaction> commit(
-      StoreSession session, Requester<CommittedTransaction> requester) {
+      TransactionRegistry registry, Requester<CommittedTransaction> requester) {
     var commit =
         new FinalStep(
             step,
@@ -46,7 +46,7 @@ record CommitCommand(
             keys -> caller.require(Action.WRITE, keys),
             pending -> requester.records(executed(pending)),
             isInSlot);
-    return executed(session.registry().commit(transaction, commit));
+    return executed(registry.commit(transaction, commit));
   }
 
   @Override

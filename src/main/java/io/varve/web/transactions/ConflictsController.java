@@ -7,7 +7,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.conflict.HotKeys.Frequent;
 import io.varve.web.auth.Requires;
 import io.varve.web.json.Bytes;
@@ -26,10 +26,10 @@ final class ConflictsController {
   private static final int DEFAULT_KEYS = 10;
   private static final int MAX_KEYS = 256;
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
 
-  ConflictsController(StoreManager stores) {
-    this.stores = stores;
+  ConflictsController(MvccTransactionManager transactions) {
+    this.transactions = transactions;
   }
 
   @Operation(
@@ -49,8 +49,7 @@ final class ConflictsController {
     Caller caller = request.caller();
     caller.requireSome(Action.READ);
     return new TopConflicts(
-        stores
-            .transactions()
+        transactions
             .hotKeys()
             .top(limit, key -> caller.principal().allows(Action.READ, KeyRange.single(key)))
             .stream()

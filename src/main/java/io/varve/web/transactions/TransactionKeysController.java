@@ -8,7 +8,7 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation.Delete;
@@ -56,19 +56,19 @@ import org.springframework.web.bind.annotation.RestController;
       "/v1/transactions/{id}/kv-b64"
     })
 final class TransactionKeysController {
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
   private final EntryResponseWriter responses;
   private final ValueBodyReader values;
 
   TransactionKeysController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       Bulkheads bulkheads,
       RevisionHeaders headers,
       EntryResponseWriter responses,
       ValueBodyReader values) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.bulkheads = bulkheads;
     this.headers = headers;
     this.responses = responses;
@@ -90,7 +90,8 @@ final class TransactionKeysController {
     caller.require(Action.READ, key);
     Representation.Negotiation negotiation = Representation.of(request, request.query());
     Function<WriteView, Entry> read = view -> responses.read(response, view, key);
-    Entry entry = bulkheads.read(() -> stores.registry().call(caller.transaction(id), read));
+    Entry entry =
+        bulkheads.read(() -> transactions.interactive().call(caller.transaction(id), read));
     responses.write(request, response, entry, negotiation);
   }
 
@@ -138,13 +139,14 @@ final class TransactionKeysController {
         view -> {
           headers.set(response, view.readRevision());
           if (preconditions.isAny()) {
-            preconditions.check(stores.storeId(), key, view.head(key));
+            preconditions.check(transactions.storeId(), key, view.head(key));
           }
           var _ = ConditionalTxn.write(operation, view);
           return BufferedResponse.BUFFERED;
         };
     long step = TransactionOperations.step(request);
-    return bulkheads.read(() -> stores.registry().call(caller.transaction(id), step, write));
+    return bulkheads.read(
+        () -> transactions.interactive().call(caller.transaction(id), step, write));
   }
 
   @Schema(description = "The result of a write in a transaction.")

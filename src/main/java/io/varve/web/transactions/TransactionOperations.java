@@ -1,7 +1,7 @@
 package io.varve.web.transactions;
 
 import io.varve.model.StoreErrors;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionRegistry;
@@ -39,7 +39,7 @@ final class TransactionOperations {
   private static final String STEP = "Varve-Step";
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,17}");
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
   private final WebLimits limits;
@@ -48,14 +48,14 @@ final class TransactionOperations {
   private final ObjectWriter writer;
 
   TransactionOperations(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       Bulkheads bulkheads,
       RevisionHeaders headers,
       WebLimits limits,
       WorkPools pools,
       InstantSource clock,
       JsonMapper json) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.bulkheads = bulkheads;
     this.headers = headers;
     this.limits = limits;
@@ -103,7 +103,8 @@ final class TransactionOperations {
         bulkheads.read(
             () ->
                 pools.workIf(
-                    operations.isLarge(), () -> stores.registry().call(transaction, step, run)));
+                    operations.isLarge(),
+                    () -> transactions.interactive().call(transaction, step, run)));
     return ResultJson.of(operations.sent(), result.results(), ResultJson.BUFFERED);
   }
 

@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;
@@ -40,7 +40,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
 final class TransactionOperationsController {
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
   private final TransactionOperations operations;
@@ -48,13 +48,13 @@ final class TransactionOperationsController {
   private final WorkPools pools;
 
   TransactionOperationsController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       Bulkheads bulkheads,
       RevisionHeaders headers,
       TransactionOperations operations,
       EntryPageReader pages,
       WorkPools pools) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.bulkheads = bulkheads;
     this.headers = headers;
     this.operations = operations;
@@ -82,7 +82,7 @@ final class TransactionOperationsController {
           return pages.page(request, view, scan, limit, id);
         };
     return bulkheads.scan(
-        () -> pools.work(() -> stores.registry().call(caller.transaction(id), read)));
+        () -> pools.work(() -> transactions.interactive().call(caller.transaction(id), read)));
   }
 
   @io.swagger.v3.oas.annotations.Operation(

@@ -10,7 +10,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.interactive.TransactionStatus;
@@ -58,19 +58,19 @@ final class TransactionsController {
   private static final String SAVEPOINTS = PATH + "/{id}/savepoints";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final TransactionOptions options;
   private final RevisionHeaders headers;
   private final WriteExecutor writes;
   private final TransactionOperations operations;
 
   TransactionsController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       TransactionOptions options,
       RevisionHeaders headers,
       WriteExecutor writes,
       TransactionOperations operations) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.options = options;
     this.headers = headers;
     this.writes = writes;
@@ -110,8 +110,8 @@ final class TransactionsController {
     TransactionOptions chosen = begin.options(options);
     boolean mayWrite = caller.principal().allowsSome(Action.WRITE);
     TransactionStatus begun =
-        stores
-            .registry()
+        transactions
+            .interactive()
             .begin(
                 caller.principal().id(),
                 mayWrite ? chosen : chosen.with(Isolation.READ_ONLY), // which stores no outcome
@@ -135,7 +135,7 @@ final class TransactionsController {
     try {
       return operations.run(first, begun, TransactionRegistry.UNNUMBERED, response);
     } catch (RuntimeException e) {
-      stores.registry().rollback(begun);
+      transactions.interactive().rollback(begun);
       throw e;
     }
   }
@@ -148,7 +148,7 @@ final class TransactionsController {
   @ApiResponse(responseCode = "200", description = "The state of the transaction.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson getTransaction(ApiRequest request, @PathVariable String id) {
-    return TransactionJson.of(stores.registry().status(request.caller().transaction(id)));
+    return TransactionJson.of(transactions.interactive().status(request.caller().transaction(id)));
   }
 
   @Operation(
@@ -191,7 +191,7 @@ final class TransactionsController {
   @ApiResponse(responseCode = "200", description = "The transaction is rolled back.")
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson rollbackTransaction(ApiRequest request, @PathVariable String id) {
-    stores.registry().rollback(request.caller().transaction(id));
+    transactions.interactive().rollback(request.caller().transaction(id));
     return TransactionJson.rolledBack(id);
   }
 
@@ -206,7 +206,7 @@ final class TransactionsController {
   SavepointResponse makeSavepoint(ApiRequest request, @PathVariable String id) {
     TransactionRef transaction = request.caller().transaction(id);
     return new SavepointResponse(
-        stores.registry().savepoint(transaction, TransactionOperations.step(request)));
+        transactions.interactive().savepoint(transaction, TransactionOperations.step(request)));
   }
 
   @Operation(
@@ -235,8 +235,8 @@ final class TransactionsController {
       throw StoreErrors.malformed("savepoint", "This must be the number of a savepoint.");
     }
     int number = Integer.parseInt(savepoint);
-    stores
-        .registry()
+    transactions
+        .interactive()
         .rollbackTo(request.caller().transaction(id), TransactionOperations.step(request), number);
     return new SavepointResponse(number);
   }

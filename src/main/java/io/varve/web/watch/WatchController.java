@@ -7,12 +7,11 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.feed.FeedEndReason;
+import io.varve.feed.ChangeFeed;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreId;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
-import io.varve.store.StoreSession;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.openapi.ApiErrors;
@@ -24,8 +23,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.context.event.EventListener;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -42,7 +39,7 @@ final class WatchController {
   /** The header that lists the stores through which a range is mirrored, this store last. */
   private static final String ORIGINS = "Varve-Origins";
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
 
   private final WatcherLimit watcherLimit;
   private final WatchStreamer streams;
@@ -50,12 +47,12 @@ final class WatchController {
   private final ObjectWriter writer;
 
   WatchController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       WatcherLimit watcherLimit,
       WatchStreamer streams,
       WatchMeters meters,
       JsonMapper json) {
-    this.stores = stores;
+    this.transactions = transactions;
 
     this.watcherLimit = watcherLimit;
     this.streams = streams;
@@ -178,35 +175,26 @@ final class WatchController {
       throws IOException {
     WatchRequest watch = WatchRequest.of(request);
     Caller caller = request.caller();
-    StoreSession session = stores.current();
+    ChangeFeed feed = transactions.feed();
     StoreId mirror = watch.mirror();
     if (mirror == null) {
       caller.requireSome(Action.READ, watch.range());
     } else {
       caller.require(Action.READ, watch.range()); // a partial range would look complete
-      List<StoreId> origins = session.transactions().mirrors().origins(watch.range(), mirror);
+      List<StoreId> origins = transactions.mirrors().origins(watch.range(), mirror);
       response.setHeader(
           ORIGINS, origins.stream().map(StoreId::text).collect(Collectors.joining(", ")));
     }
-    var out = new WatchOutput(response, writer, session.store().storeId(), isSse);
+    var out = new WatchOutput(response, writer, transactions.storeId(), isSse);
     if (request.getMethod().equals("HEAD")) {
       out.start();
       return;
     }
     try (WatcherLimit.Permit _ = watcherLimit.acquire(caller.principal().id())) {
-      streams.send(request, watch, caller.identity(), session, out);
+      streams.send(request, watch, caller.identity(), feed, out);
     } catch (UncheckedIOException e) {
       meters.disconnected();
       throw e.getCause();
     }
-  }
-
-  /**
-   * Ends all watches when the service stops. The server waits for requests to end, and watches do
-   * not end by themselves.
-   */
-  @EventListener
-  void stop(ContextClosedEvent event) {
-    stores.latest().feed().end(FeedEndReason.SHUTTING_DOWN);
   }
 }

@@ -12,10 +12,10 @@ import io.varve.model.Value;
 import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.txn.StoreTransactionManager;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.json.Bytes;
@@ -42,7 +42,7 @@ final class WatchEncoder {
   private final WatchRequest request;
   private final Principal principal;
   private final boolean readsAll;
-  private final StoreTransactionManager store;
+  private final MvccTransactionManager transactions;
   private final WatchOutput out;
   private final ByteBudget.Share share;
 
@@ -68,13 +68,13 @@ final class WatchEncoder {
   WatchEncoder(
       WatchRequest request,
       Principal principal,
-      StoreTransactionManager store,
+      MvccTransactionManager transactions,
       WatchOutput out,
       ByteBudget.Share share) {
     this.request = request;
     this.principal = principal;
     this.readsAll = principal.allows(Action.READ, request.range());
-    this.store = store;
+    this.transactions = transactions;
     this.out = out;
     this.share = share;
   }
@@ -159,7 +159,7 @@ final class WatchEncoder {
       return part(event, indexes, (_, _) -> null);
     }
     var state = new ReadPoint.AtRevision(new Revision(event.previousRevision()));
-    return store.read(state, view -> part(event, indexes, previousIn(view)));
+    return transactions.read(state, view -> part(event, indexes, previousIn(view)));
   }
 
   private static PreviousReader previousIn(ReadView view) {

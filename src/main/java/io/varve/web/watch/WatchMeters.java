@@ -4,9 +4,9 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.varve.feed.FeedStats;
-import io.varve.store.StoreManager;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.springframework.stereotype.Component;
 
@@ -16,7 +16,7 @@ final class WatchMeters {
   /** How long numbers are cached, so that all gauges of a scrape share one reading. */
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final StoreManager stores;
+  private final Supplier<FeedStats> feed;
   private final InstantSource clock;
   private final Counter events;
   private final Counter disconnected;
@@ -26,8 +26,8 @@ final class WatchMeters {
 
   private record Reading(FeedStats stats, long nanos) {}
 
-  WatchMeters(StoreManager stores, InstantSource clock, MeterRegistry registry) {
-    this.stores = stores;
+  WatchMeters(Supplier<FeedStats> feed, InstantSource clock, MeterRegistry registry) {
+    this.feed = feed;
     this.clock = clock;
     this.reading = read();
     this.events =
@@ -91,7 +91,7 @@ final class WatchMeters {
   }
 
   private Reading read() {
-    return new Reading(stores.latest().feed().stats(), System.nanoTime());
+    return new Reading(feed.get(), System.nanoTime());
   }
 
   /** Counts commits that went to a watcher. */

@@ -13,7 +13,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.security.Identity;
 import io.varve.security.access.Action;
-import io.varve.store.StoreSession;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.data.EntryJson;
@@ -46,13 +46,19 @@ final class WatchStreamer {
   /** How often a waiting stream checks whether its client is still connected. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+  private final MvccTransactionManager transactions;
   private final Bulkheads bulkheads;
   private final WorkPools pools;
   private final WatcherLimit watcherLimit;
   private final WatchMeters meters;
 
   WatchStreamer(
-      Bulkheads bulkheads, WorkPools pools, WatcherLimit watcherLimit, WatchMeters meters) {
+      MvccTransactionManager transactions,
+      Bulkheads bulkheads,
+      WorkPools pools,
+      WatcherLimit watcherLimit,
+      WatchMeters meters) {
+    this.transactions = transactions;
     this.bulkheads = bulkheads;
     this.pools = pools;
     this.watcherLimit = watcherLimit;
@@ -65,18 +71,15 @@ final class WatchStreamer {
    * java.io.UncheckedIOException} if the client has disconnected.
    */
   void send(
-      ApiRequest request,
-      WatchRequest watch,
-      Identity caller,
-      StoreSession session,
-      WatchOutput out) {
-    Revision start = startRevision(watch, session);
-    try (Watcher watcher = watch(session.feed(), watch.range(), start)) {
+      ApiRequest request, WatchRequest watch, Identity caller, ChangeFeed feed, WatchOutput out) {
+
+    Revision start = startRevision(watch, feed);
+    try (Watcher watcher = watch(feed, watch.range(), start)) {
       // Not for a mirror that resumes: it could keep the same part forever, an hour at a time.
       if (watch.mirror() != null && watch.start() instanceof WatchRequest.Start.Snapshot) {
         watcher.pinLog();
       }
-      var stream = new Stream(request, watch, caller, session, out);
+      var stream = new Stream(request, watch, caller, out);
       out.start();
       WatchJson last;
       try {
@@ -98,12 +101,12 @@ final class WatchStreamer {
     }
   }
 
-  private static Revision startRevision(WatchRequest watch, StoreSession session) {
+  private Revision startRevision(WatchRequest watch, ChangeFeed feed) {
     return switch (watch.start()) {
-      case WatchRequest.Start.Now _, WatchRequest.Start.Snapshot _ -> session.feed().newest();
-      case WatchRequest.Start.Oldest _ -> session.feed().oldest();
+      case WatchRequest.Start.Now _, WatchRequest.Start.Snapshot _ -> feed.newest();
+      case WatchRequest.Start.Oldest _ -> feed.oldest();
       case WatchRequest.Start.After(Revision revision, var storeId) -> {
-        var open = session.store().storeId();
+        var open = transactions.storeId();
         if (storeId != null && !storeId.equals(open)) {
           throw StoreErrors.positionOfOtherStore(storeId, open);
         }
@@ -136,7 +139,7 @@ final class WatchStreamer {
     private final ApiRequest request;
     private final WatchRequest watch;
     private final Identity caller;
-    private final StoreSession session;
+
     private final WatchOutput out;
     private final WatchEncoder encoder;
     private final ByteBudget.Share share;
@@ -146,20 +149,14 @@ final class WatchStreamer {
 
     private long snapshotEntries;
 
-    Stream(
-        ApiRequest request,
-        WatchRequest watch,
-        Identity caller,
-        StoreSession session,
-        WatchOutput out) {
+    Stream(ApiRequest request, WatchRequest watch, Identity caller, WatchOutput out) {
       this.request = request;
       this.watch = watch;
       this.caller = caller;
-      this.session = session;
+
       this.out = out;
       this.share = request.budget();
-      this.encoder =
-          new WatchEncoder(watch, caller.principal(), session.transactions(), out, share);
+      this.encoder = new WatchEncoder(watch, caller.principal(), transactions, out, share);
     }
 
     /** Sends the requested events until the server has a reason to end the stream. */
@@ -178,11 +175,10 @@ final class WatchStreamer {
       // A mirror copies expired keys too: this store may be a mirror that has yet to renew them.
       ReadPoint state =
           watch.mirror() == null
-              ? session.transactions().withoutExpired(revision)
+              ? transactions.withoutExpired(revision)
               : new ReadPoint.AtRevision(revision);
       Reason early =
-          bulkheads.stream(
-              () -> session.transactions().read(state, view -> sendEntries(watcher, view)));
+          bulkheads.stream(() -> transactions.read(state, view -> sendEntries(watcher, view)));
       if (early == null) {
         out.write(new WatchJson.SnapshotEnd(revision.value(), snapshotEntries));
         out.flush();

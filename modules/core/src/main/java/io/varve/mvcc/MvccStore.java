@@ -6,12 +6,10 @@ import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.model.Durability;
 import io.varve.model.Key;
-import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
-import io.varve.model.history.CommitRecord;
 import io.varve.model.status.StorageStats;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
@@ -142,15 +140,6 @@ public final class MvccStore implements AutoCloseable {
    */
   public Snapshot snapshotAt(Instant time) {
     return snapshots.at(time).requireAnyExact();
-  }
-
-  /**
-   * Returns the commit of {@code revision} with at most {@code maxWrites} of its writes to keys in
-   * {@code shown}. Throws REVISION_IN_FUTURE, REVISION_LOST, REVISION_PRUNED if its log record was
-   * trimmed, or NOT_FOUND if no commit has this revision.
-   */
-  public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
-    return parts.commitReader.commit(revision, shown, maxWrites);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,11 @@ public final class DelegatingStorageService implements StorageService {
   @Override
   public List<StorageFile> files() {
     return current.get().files();
+  }
+
+  @Override
+  public Set<String> unlistedFiles() {
+    return current.get().unlistedFiles();
   }
 
   @Override

@@ -56,6 +56,11 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
+  public Set<String> unlistedFiles() {
+    return engine().unlistedFiles();
+  }
+
+  @Override
   public void verify(StorageFile file) {
     engine().verify(file);
   }

@@ -2,10 +2,14 @@ package io.varve.txn;
 
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
+import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.txn.append.GeneratedKeys;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +45,19 @@ public final class IdempotentRequests {
   /** Returns for how long this node has served the store without a break, in milliseconds. */
   public long storeAgeMs() {
     return Math.max(0, store.clock().millis() - openedMs);
+  }
+
+  /** Returns the table that stores the records. */
+  public IdempotencyTable table() {
+    return store.idempotency();
+  }
+
+  /**
+   * Returns the keys that the commit of {@code stored} has generated; see {@link
+   * GeneratedKeys#storedWith}.
+   */
+  public List<Key> generatedKeys(CommittedIdempotencyRecord stored) {
+    return GeneratedKeys.storedWith(store, stored);
   }
 
   /**

@@ -42,7 +42,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the transactions of one open store, and is closed together with the store. Thread-safe. */
-public final class StoreTransactionManager implements MvccTransactionManager, AutoCloseable {
+public final class StoreTransactionManager implements AutoCloseable {
   private static final long FIRST_PAUSE_NANOS = 50_000;
 
   /** Attempts after which a closure reserves its keys; see {@link KeyReservations}. */
@@ -98,7 +98,15 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     return manager;
   }
 
-  @Override
+  /** Begins a transaction on the newest visible state. Throws TOO_MANY_TRANSACTIONS. */
+  public Transaction begin(TransactionOptions options) {
+    return begin(options, ReadPoint.LATEST);
+  }
+
+  /**
+   * Begins a transaction on any state; on an older state it must be {@code READ_ONLY}. Throws as
+   * {@link #read} does, and TOO_MANY_TRANSACTIONS.
+   */
   public Transaction begin(TransactionOptions options, ReadPoint point) {
     if (options.isolation() != Isolation.READ_ONLY && !(point instanceof ReadPoint.Latest)) {
       throw StoreErrors.malformed(
@@ -146,7 +154,11 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  @Override
+  /**
+   * Runs {@code work} in a transaction and commits it. After a conflict, {@code work} runs again.
+   * The result or exception of {@code work} is passed on only after all commits that it has read
+   * are visible. Throws TRANSACTION_CONFLICT when the attempts run out.
+   */
   public <T> Executed<T> execute(TransactionOptions options, Function<WriteView, T> work) {
     return execute(options, work, _ -> List.of());
   }
@@ -272,7 +284,9 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
   }
 
-  @Override
+  /**
+   * Runs {@code work} on one state. Throws REVISION_IN_FUTURE, REVISION_LOST or REVISION_PRUNED.
+   */
   public <T extends @Nullable Object> T read(ReadPoint point, Function<ReadView, T> work) {
     try (Snapshot snapshot = committer.snapshot(point)) {
       return work.apply(new SnapshotReadView(snapshot, settings.limits()));
@@ -294,7 +308,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  @Override
+  /** Returns up to {@code limit} versions of {@code key} that prune has kept, newest first. */
   public List<HistoryEntry> history(Key key, int limit) {
     return historyBefore(Revision.MAX_VALUE, key, limit, Long.MAX_VALUE);
   }
@@ -310,7 +324,10 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  @Override
+  /**
+   * Passes {@code work} the revision of {@code point}, and a page of the changes in {@code range}
+   * after {@code since}. Throws as {@link #read} does, for both revisions.
+   */
   public <T> T changes(
       ReadPoint point,
       KeyRange range,
@@ -322,7 +339,10 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  @Override
+  /**
+   * Returns a writer that loads {@code expected} entries (0 if unknown) in chunks, and reports each
+   * chunk to {@code listener}.
+   */
   public AdaptiveBatchWriter bulkWriter(
       long expected,
       @Nullable String label,

@@ -55,7 +55,7 @@ final class HeldViewsTest extends CrashFixture {
 
     assertThat(read(store().snapshotAt(ofRecord))).startsWith("held");
     assertThat(read(store().snapshotAt(afterHold))).startsWith("held");
-    assertThat(store().commit(held, KeyRanges.ALL, 1).writes()).hasSize(1);
+    assertThat(store().commitReader().commit(held, KeyRanges.ALL, 1).writes()).hasSize(1);
     try (Snapshot now = store().snapshot();
         CommitReader.Reader watch = store().commitReader().after(held)) {
       assertThat(now.changes(KeyRange.ALL, ofRecord, ScanOptions.first(9)).changes()).hasSize(2);

@@ -570,7 +570,8 @@ abstract class HoldsContract extends CrashFixture {
     hold(1, HOUR);
     for (int i = 0; i < 2; i++) {
       StoreFailure.expect(
-          ErrorCode.NOT_FOUND, () -> store().commit(rev(2), KeyRanges.ALL, Integer.MAX_VALUE));
+          ErrorCode.NOT_FOUND,
+          () -> store().commitReader().commit(rev(2), KeyRanges.ALL, Integer.MAX_VALUE));
       model.checkAt(store(), 2);
       try (Snapshot snapshot = store().snapshotAt(clock.instant())) {
         assertThat(snapshot.revision()).isEqualTo(rev(2));

@@ -208,9 +208,12 @@ final class LogRecoveryTest {
     assertThat(store().status().revisions().lost())
         .containsExactly(new LostRevisions(rev(2), rev(BLOCK)));
     assertThat(logs.names()).contains(LOG + 2);
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(1), KeyRanges.ALL, 1));
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(2), KeyRanges.ALL, 1));
-    StoreFailure.expect(ErrorCode.REVISION_LOST, () -> store().commit(rev(3), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.REVISION_PRUNED, () -> store().commitReader().commit(rev(1), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.REVISION_PRUNED, () -> store().commitReader().commit(rev(2), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.REVISION_LOST, () -> store().commitReader().commit(rev(3), KeyRanges.ALL, 1));
     clock.advance(Duration.ofSeconds(2));
     assertThat(store().prune(PruneRequest.scheduled(Duration.ofMinutes(1))).versions())
         .as("no log names a@1")
@@ -285,7 +288,8 @@ final class LogRecoveryTest {
     assertThat(store().visible()).isEqualTo(rev(4));
     model.checkNewest(store());
     for (long revision = 1; revision <= 4; revision++) {
-      assertThat(store().commit(rev(revision), KeyRanges.ALL, 9).writes()).isNotEmpty();
+      assertThat(store().commitReader().commit(rev(revision), KeyRanges.ALL, 9).writes())
+          .isNotEmpty();
     }
   }
 

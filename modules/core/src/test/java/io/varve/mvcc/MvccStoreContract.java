@@ -1298,12 +1298,16 @@ abstract class MvccStoreContract extends CrashFixture {
                 new KeyWrite(Key.of("c"), false)),
             false,
             false);
-    assertThat(store().commit(rev(first), KeyRanges.ALL, 3)).as("unflushed").isEqualTo(expected);
+    assertThat(store().commitReader().commit(rev(first), KeyRanges.ALL, 3))
+        .as("unflushed")
+        .isEqualTo(expected);
     store().flush();
     reopen(settings(durability));
-    assertThat(store().commit(rev(first), KeyRanges.ALL, 3)).as("from the log").isEqualTo(expected);
+    assertThat(store().commitReader().commit(rev(first), KeyRanges.ALL, 3))
+        .as("from the log")
+        .isEqualTo(expected);
 
-    CommitRecord cut = store().commit(rev(first), KeyRanges.ALL, 2);
+    CommitRecord cut = store().commitReader().commit(rev(first), KeyRanges.ALL, 2);
     assertThat(cut.writes()).isEqualTo(expected.writes().subList(0, 2));
     assertThat(cut.more()).isTrue();
   }
@@ -1313,7 +1317,7 @@ abstract class MvccStoreContract extends CrashFixture {
     open(settings(Durability.FLUSH_ONLY));
     StoreCommits.order(store(), "id", "label", List.of(), put("a", "1"));
 
-    CommitRecord record = store().commit(rev(1), KeyRanges.ALL, 1);
+    CommitRecord record = store().commitReader().commit(rev(1), KeyRanges.ALL, 1);
     assertThat(record.transactionId()).isEqualTo("id");
     assertThat(record.label()).isEqualTo("label");
     assertThat(record.more()).isFalse();
@@ -1327,6 +1331,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
     CommitRecord part =
         store()
+            .commitReader()
             .commit(
                 rev(1),
                 KeyRanges.of(List.of(KeyRange.single(Key.of("a")), KeyRange.single(Key.of("c")))),
@@ -1334,7 +1339,7 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(part.writes()).extracting(KeyWrite::key).containsExactly(Key.of("a"), Key.of("c"));
     assertThat(part.more()).as("what is hidden does not count").isFalse();
     assertThat(part.label()).isEqualTo("label");
-    assertThat(store().commit(rev(1), KeyRanges.NONE, 2))
+    assertThat(store().commitReader().commit(rev(1), KeyRanges.NONE, 2))
         .isEqualTo(
             new CommitRecord(
                 rev(1), part.time(), null, null, null, List.of(), List.of(), false, false));
@@ -1348,22 +1353,26 @@ abstract class MvccStoreContract extends CrashFixture {
     CommitTicket ordered = order(put("a", "2"));
 
     StoreFailure.expect(
-        ErrorCode.REVISION_IN_FUTURE, () -> store().commit(rev(2), KeyRanges.ALL, 1));
+        ErrorCode.REVISION_IN_FUTURE,
+        () -> store().commitReader().commit(rev(2), KeyRanges.ALL, 1));
 
     write.release();
     assertThat(ordered.await()).isTrue();
-    assertThat(store().commit(rev(2), KeyRanges.ALL, 1).writes()).hasSize(1);
+    assertThat(store().commitReader().commit(rev(2), KeyRanges.ALL, 1).writes()).hasSize(1);
     StoreFailure.expect(
-        ErrorCode.REVISION_IN_FUTURE, () -> store().commit(rev(3), KeyRanges.ALL, 1));
+        ErrorCode.REVISION_IN_FUTURE,
+        () -> store().commitReader().commit(rev(3), KeyRanges.ALL, 1));
   }
 
   @Test
   void commit_zeroIsNone() {
     open(settings(Durability.SYNC_ON_COMMIT));
 
-    StoreFailure.expect(ErrorCode.NOT_FOUND, () -> store().commit(rev(0), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.NOT_FOUND, () -> store().commitReader().commit(rev(0), KeyRanges.ALL, 1));
     commit(put("a", "1"));
-    StoreFailure.expect(ErrorCode.NOT_FOUND, () -> store().commit(rev(0), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.NOT_FOUND, () -> store().commitReader().commit(rev(0), KeyRanges.ALL, 1));
   }
 
   @Test
@@ -1381,10 +1390,12 @@ abstract class MvccStoreContract extends CrashFixture {
 
     StoreException gone =
         StoreFailure.expect(
-            ErrorCode.REVISION_PRUNED, () -> store().commit(rev(2), KeyRanges.ALL, 1));
+            ErrorCode.REVISION_PRUNED,
+            () -> store().commitReader().commit(rev(2), KeyRanges.ALL, 1));
     assertThat(gone.context()).containsEntry("oldestRevision", 3L).containsEntry("requested", 2L);
-    assertThat(store().commit(rev(3), KeyRanges.ALL, 1).writes()).hasSize(1);
-    StoreFailure.expect(ErrorCode.NOT_FOUND, () -> store().commit(rev(0), KeyRanges.ALL, 1));
+    assertThat(store().commitReader().commit(rev(3), KeyRanges.ALL, 1).writes()).hasSize(1);
+    StoreFailure.expect(
+        ErrorCode.NOT_FOUND, () -> store().commitReader().commit(rev(0), KeyRanges.ALL, 1));
   }
 
   /** Revisions reserved for commits that never came are left out, and were not lost either. */
@@ -1397,10 +1408,14 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(next).isEqualTo(BLOCK + 1);
     assertThat(store().status().revisions().lost()).isEmpty();
 
-    StoreFailure.expect(ErrorCode.NOT_FOUND, () -> store().commit(rev(2), KeyRanges.ALL, 1));
-    StoreFailure.expect(ErrorCode.NOT_FOUND, () -> store().commit(rev(BLOCK), KeyRanges.ALL, 1));
-    assertThat(store().commit(rev(next), KeyRanges.ALL, 1).revision()).isEqualTo(rev(next));
-    assertThat(store().commit(rev(1), KeyRanges.ALL, 1).revision()).isEqualTo(rev(1));
+    StoreFailure.expect(
+        ErrorCode.NOT_FOUND, () -> store().commitReader().commit(rev(2), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.NOT_FOUND, () -> store().commitReader().commit(rev(BLOCK), KeyRanges.ALL, 1));
+    assertThat(store().commitReader().commit(rev(next), KeyRanges.ALL, 1).revision())
+        .isEqualTo(rev(next));
+    assertThat(store().commitReader().commit(rev(1), KeyRanges.ALL, 1).revision())
+        .isEqualTo(rev(1));
   }
 
   /** What is below the oldest record was trimmed only up to the commit before that one. */
@@ -1418,9 +1433,12 @@ abstract class MvccStoreContract extends CrashFixture {
     prune();
     assertThat(logged()).containsExactly(next);
 
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(1), KeyRanges.ALL, 1));
-    StoreFailure.expect(ErrorCode.NOT_FOUND, () -> store().commit(rev(2), KeyRanges.ALL, 1));
-    StoreFailure.expect(ErrorCode.NOT_FOUND, () -> store().commit(rev(next - 1), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.REVISION_PRUNED, () -> store().commitReader().commit(rev(1), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.NOT_FOUND, () -> store().commitReader().commit(rev(2), KeyRanges.ALL, 1));
+    StoreFailure.expect(
+        ErrorCode.NOT_FOUND, () -> store().commitReader().commit(rev(next - 1), KeyRanges.ALL, 1));
   }
 
   @Test
@@ -1434,8 +1452,10 @@ abstract class MvccStoreContract extends CrashFixture {
     model.loseAbove(2);
     commit(put("a", "4"));
 
-    StoreFailure.expect(ErrorCode.REVISION_LOST, () -> store().commit(rev(3), KeyRanges.ALL, 1));
-    assertThat(store().commit(rev(2), KeyRanges.ALL, 1).revision()).isEqualTo(rev(2));
+    StoreFailure.expect(
+        ErrorCode.REVISION_LOST, () -> store().commitReader().commit(rev(3), KeyRanges.ALL, 1));
+    assertThat(store().commitReader().commit(rev(2), KeyRanges.ALL, 1).revision())
+        .isEqualTo(rev(2));
   }
 
   @Test
@@ -1544,7 +1564,8 @@ abstract class MvccStoreContract extends CrashFixture {
     List<Long> found = new ArrayList<>();
     for (long revision = 1; revision <= store().visible().value(); revision++) {
       try {
-        found.add(store().commit(rev(revision), KeyRanges.ALL, 0).revision().value());
+        found.add(
+            store().commitReader().commit(rev(revision), KeyRanges.ALL, 0).revision().value());
       } catch (StoreException e) {
         assertThat(e.code()).isIn(ErrorCode.REVISION_PRUNED, ErrorCode.NOT_FOUND);
       }

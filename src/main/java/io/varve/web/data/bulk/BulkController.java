@@ -12,7 +12,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.web.auth.Requires;
 import io.varve.web.compression.DecompressingInputStream;
@@ -46,7 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
 final class BulkController {
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WebLimits limits;
   private final InstantSource clock;
   private final Bulkheads bulkheads;
@@ -54,12 +54,12 @@ final class BulkController {
   private final ObjectWriter writer;
 
   BulkController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       WebLimits limits,
       Bulkheads bulkheads,
       JsonMapper json,
       InstantSource clock) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.limits = limits;
     this.clock = clock;
     this.bulkheads = bulkheads;
@@ -130,7 +130,7 @@ final class BulkController {
     String label = FieldValidation.label(query.text("label"));
     Attribution attribution = request.attribution();
     long expected = query.number("expected", 0);
-    stores.transactions().requireWritable();
+    transactions.requireWritable();
     request.budget().add(BulkLoad.OPEN_BYTES);
     load(request, response, label, attribution, expected);
   }
@@ -158,7 +158,7 @@ final class BulkController {
               clock,
               reader,
               progress,
-              stores.transactions().bulkWriter(expected, label, attribution, progress::add));
+              transactions.bulkWriter(expected, label, attribution, progress::add));
       result = run(load, lines, expected);
     }
     StoreException failure = progress.failure();

@@ -12,11 +12,9 @@ import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
-import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
@@ -44,19 +42,19 @@ import org.springframework.web.bind.annotation.RestController;
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
 final class CommitChangesController {
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WebLimits limits;
   private final Bulkheads bulkheads;
   private final WorkPools pools;
   private final RevisionHeaders headers;
 
   CommitChangesController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       WebLimits limits,
       Bulkheads bulkheads,
       WorkPools pools,
       RevisionHeaders headers) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.limits = limits;
     this.bulkheads = bulkheads;
     this.pools = pools;
@@ -117,20 +115,19 @@ final class CommitChangesController {
 
   private DiffPage read(
       Revision commit, KeyRanges readable, boolean isFirstPage, int limit, ByteBudget.Share share) {
-    MvccStore store = stores.store();
-    KeyRanges keys = store.commitReader().keysOf(commit, readable);
-    try (Snapshot after = store.snapshotEvenIfPruned(commit);
-        Snapshot before = after.previous()) {
-      // Without the commit's record, one erased key or short rule must not hide every commit.
-      KeyRanges retained = keys.intersection(before.exactKeys()).intersection(after.exactKeys());
-      boolean skipsPruned = keys.equals(readable) && !retained.isEmpty();
-      DiffPage page =
-          compare(new SnapshotDiff(before, after), skipsPruned ? retained : keys, limit, share);
-      if (isFirstPage && page.differences().isEmpty() && page.rest() == null) {
-        keys.ranges().forEach(before::requireExact); // all that it changed may be pruned
-      }
-      return page;
-    }
+    KeyRanges keys = transactions.commitReader().keysOf(commit, readable);
+    return transactions.diffOfCommit(
+        commit,
+        diff -> {
+          // Without the commit's record, one erased key or short rule must not hide every commit.
+          KeyRanges retained = keys.intersection(diff.exactKeys());
+          boolean skipsPruned = keys.equals(readable) && !retained.isEmpty();
+          DiffPage page = compare(diff, skipsPruned ? retained : keys, limit, share);
+          if (isFirstPage && page.differences().isEmpty() && page.rest() == null) {
+            keys.ranges().forEach(diff::requireExact); // all that it changed may be pruned
+          }
+          return page;
+        });
   }
 
   private DiffPage compare(SnapshotDiff diff, KeyRanges keys, int limit, ByteBudget.Share share) {

@@ -11,7 +11,7 @@ import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
@@ -42,7 +42,7 @@ final class DiffController {
   private static final String PATH = "/v1/diff";
   private static final String LIMIT = "limit";
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WebLimits limits;
   private final Bulkheads bulkheads;
   private final WorkPools pools;
@@ -51,14 +51,14 @@ final class DiffController {
   private final EntryStreamWriter stream;
 
   DiffController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       WebLimits limits,
       Bulkheads bulkheads,
       WorkPools pools,
       RevisionHeaders headers,
       PageTokenCodec tokens,
       EntryStreamWriter stream) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.limits = limits;
     this.bulkheads = bulkheads;
     this.pools = pools;
@@ -143,11 +143,11 @@ final class DiffController {
     request.budget().resize(page.heapBytes());
     String next = null;
     if (page.rest() != null) {
-      stores.pageSnapshots().renew(diff.from());
-      stores.pageSnapshots().renew(diff.to());
+      transactions.keepForNextPage(diff.from());
+      transactions.keepForNextPage(diff.to());
       PageToken token =
           new PageToken(
-              stores.storeId(),
+              transactions.storeId(),
               diff.to(),
               PageToken.diffFrom(diff.from()),
               /* reverse= */ false,
@@ -194,7 +194,9 @@ final class DiffController {
         token == null
             ? DiffRequest.first(query)
             : DiffRequest.next(
-                query, tokens.decode(token, request.caller().principal().id()), stores.storeId());
+                query,
+                tokens.decode(token, request.caller().principal().id()),
+                transactions.storeId());
     request.caller().require(Action.READ, asked.whole());
     if (token != null) {
       requireSameState(query.revisionOrTime(DiffRequest.FROM), asked.from());
@@ -206,7 +208,7 @@ final class DiffController {
   private void requireSameState(@Nullable ReadPoint repeated, ReadPoint ofToken) {
     ReadPoint named =
         repeated instanceof ReadPoint.AtTime time
-            ? new ReadPoint.AtRevision(stores.transactions().read(time, ReadView::readRevision))
+            ? new ReadPoint.AtRevision(transactions.read(time, ReadView::readRevision))
             : repeated;
     if (named != null && !named.equals(ofToken)) {
       throw ScanRequest.tokenMismatch();
@@ -215,15 +217,13 @@ final class DiffController {
 
   private <T> T compare(
       DiffRequest asked, HttpServletResponse response, Function<SnapshotDiff, T> work) {
-    return stores
-        .transactions()
-        .diff(
-            asked.from(),
-            asked.to(),
-            diff -> {
-              headers.set(response, diff.to());
-              return work.apply(diff);
-            });
+    return transactions.diff(
+        asked.from(),
+        asked.to(),
+        diff -> {
+          headers.set(response, diff.to());
+          return work.apply(diff);
+        });
   }
 
   @Schema(description = "A page of a diff.")

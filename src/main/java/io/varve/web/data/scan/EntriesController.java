@@ -11,7 +11,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
@@ -40,7 +40,7 @@ final class EntriesController {
   /** The number of keys that one task of a pool counts. Other scans run between the tasks. */
   private static final long STEP_KEYS = 50_000;
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final Bulkheads bulkheads;
   private final WorkPools work;
   private final RevisionHeaders headers;
@@ -48,13 +48,13 @@ final class EntriesController {
   private final EntryStreamWriter stream;
 
   EntriesController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       Bulkheads bulkheads,
       WorkPools work,
       RevisionHeaders headers,
       EntryPageReader pages,
       EntryStreamWriter stream) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.bulkheads = bulkheads;
     this.work = work;
     this.headers = headers;
@@ -120,7 +120,7 @@ final class EntriesController {
   /** Extends the time for which a page's revision stays readable, if another page may follow. */
   private EntryPageReader.EntriesResponse renewLease(EntryPageReader.EntriesResponse page) {
     if (page.nextPageToken() != null) {
-      stores.pageSnapshots().renew(new Revision(page.revision()));
+      transactions.keepForNextPage(new Revision(page.revision()));
     }
     return page;
   }
@@ -132,7 +132,7 @@ final class EntriesController {
     headers.set(response, read);
     query.requireAtLeast(read);
     if (query.flag("whole")) {
-      stores.transactions().mirrors().requireWhole(range, read);
+      transactions.mirrors().requireWhole(range, read);
     }
   }
 
@@ -183,7 +183,7 @@ final class EntriesController {
           requireState(response, query, range, view);
           return new CountResponse(view.readRevision().value(), count(view, range));
         };
-    return bulkheads.scan(() -> stores.transactions().read(point, read));
+    return bulkheads.scan(() -> transactions.read(point, read));
   }
 
   private long count(ReadView view, KeyRange range) {

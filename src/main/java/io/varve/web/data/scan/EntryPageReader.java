@@ -11,7 +11,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.history.ChangePage;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.data.EntryJson;
@@ -32,12 +32,12 @@ public final class EntryPageReader {
   static final String CHANGED_SINCE = "changedSince";
 
   private final PageTokenCodec tokens;
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WebLimits limits;
 
-  EntryPageReader(PageTokenCodec tokens, StoreManager stores, WebLimits limits) {
+  EntryPageReader(PageTokenCodec tokens, MvccTransactionManager transactions, WebLimits limits) {
     this.tokens = tokens;
-    this.stores = stores;
+    this.transactions = transactions;
     this.limits = limits;
   }
 
@@ -47,7 +47,7 @@ public final class EntryPageReader {
    */
   public ScanRequest scan(ApiRequest request, QueryParameters query, String scope) {
     Caller caller = request.caller();
-    ScanRequest scan = ScanRequest.of(query, tokens, stores.storeId(), scope, caller);
+    ScanRequest scan = ScanRequest.of(query, tokens, transactions.storeId(), scope, caller);
     caller.require(Action.READ, scan.whole());
     if (query.has("pageToken") && query.readPoint() instanceof ReadPoint.AtTime time) {
       requireState(time, scan);
@@ -57,7 +57,7 @@ public final class EntryPageReader {
 
   /** Checks that a time that is sent with a page token still names the state of the scan. */
   private void requireState(ReadPoint.AtTime time, ScanRequest scan) {
-    Revision then = stores.transactions().read(time, ReadView::readRevision);
+    Revision then = transactions.read(time, ReadView::readRevision);
     if (!(scan.point() instanceof ReadPoint.AtRevision at && at.revision().equals(then))) {
       throw ScanRequest.tokenMismatch();
     }
@@ -69,7 +69,7 @@ public final class EntryPageReader {
    */
   <T> T read(ScanRequest scan, Function<ReadView, T> work) {
     try {
-      return stores.transactions().read(scan.point(), work);
+      return transactions.read(scan.point(), work);
     } catch (StoreException e) {
       if (e.code() == ErrorCode.REVISION_PRUNED && scan.isContinuation()) {
         throw StoreErrors.pageTooLate(e);
@@ -122,8 +122,7 @@ public final class EntryPageReader {
       String scope) {
     ScanOptions options = reservePage(request, scan, limit);
     ReadPoint.AtRevision read = view.readPoint();
-    ChangePage page =
-        stores.transactions().changes(read, scan.remaining(), since, options, (_, found) -> found);
+    ChangePage page = transactions.changes(read, scan.remaining(), since, options);
     long bytes =
         page.changes().stream().mapToLong(one -> Entry.heapBytes(one.key(), one.value())).sum();
     request.budget().resize(bytes);
@@ -151,7 +150,7 @@ public final class EntryPageReader {
             ? null
             : tokens.encode(
                 new PageToken(
-                    stores.storeId(),
+                    transactions.storeId(),
                     read.revision(),
                     scope,
                     scan.reverse(),

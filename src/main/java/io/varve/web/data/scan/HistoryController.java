@@ -19,9 +19,9 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.CommitRecord;
 import io.varve.model.history.CommitRecord.KeyWrite;
 import io.varve.model.history.HistoryEntry;
-import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.read.CommitReader;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.QueryParameters;
@@ -54,19 +54,19 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Ranges and history")
 final class HistoryController {
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WebLimits limits;
   private final Bulkheads bulkheads;
   private final WorkPools pools;
   private final RevisionHeaders headers;
 
   HistoryController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       WebLimits limits,
       Bulkheads bulkheads,
       WorkPools pools,
       RevisionHeaders headers) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.limits = limits;
     this.bulkheads = bulkheads;
     this.pools = pools;
@@ -108,8 +108,7 @@ final class HistoryController {
     ByteBudget.Share share = request.budget();
     Supplier<List<HistoryEntry>> read =
         () -> {
-          var all =
-              stores.transactions().historyBefore(before, key, limit + 1, limits.resultBytes());
+          var all = transactions.historyBefore(before, key, limit + 1, limits.resultBytes());
           share.add(all.stream().mapToLong(one -> Entry.heapBytes(key, one.value())).sum());
           return all;
         };
@@ -123,7 +122,7 @@ final class HistoryController {
 
   private boolean hasOlder(Key key, HistoryEntry version) {
     long before = version.revision().value();
-    return !bulkheads.read(() -> stores.transactions().historyBefore(before, key, 1, 1)).isEmpty();
+    return !bulkheads.read(() -> transactions.historyBefore(before, key, 1, 1)).isEmpty();
   }
 
   private static long bytes(List<HistoryEntry> versions) {
@@ -232,7 +231,7 @@ final class HistoryController {
     Key key = request.query().key("key");
     if (key != null) {
       caller.require(Action.READ, key);
-      stores.transactions().limits().check(key);
+      transactions.limits().check(key);
     }
     KeyRanges readable = caller.principal().of(Action.READ);
     ByteBudget.Share share = request.budget();
@@ -250,14 +249,12 @@ final class HistoryController {
   }
 
   private CommitRecord commit(Revision revision, KeyRanges readable, @Nullable Key key) {
-    MvccStore store = stores.store();
+    CommitReader commits = transactions.commitReader();
     try {
-      return store.commit(revision, readable, limits.pageEntries());
+      return commits.commit(revision, readable, limits.pageEntries());
     } catch (StoreException e) {
       CommitRecord left =
-          e.code() == ErrorCode.REVISION_PRUNED
-              ? store.commitReader().trimmed(revision, readable, key)
-              : null;
+          e.code() == ErrorCode.REVISION_PRUNED ? commits.trimmed(revision, readable, key) : null;
       if (left == null) {
         throw e;
       }

@@ -10,10 +10,9 @@ import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.Timeline;
 import io.varve.security.access.Action;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
@@ -30,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -49,19 +49,19 @@ final class TimelineController {
   /** How far a client's clock may be ahead. A read by time has the same tolerance. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final Bulkheads bulkheads;
   private final WorkPools pools;
   private final RevisionHeaders headers;
   private final InstantSource clock;
 
   TimelineController(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       Bulkheads bulkheads,
       WorkPools pools,
       RevisionHeaders headers,
       InstantSource clock) {
-    this.stores = stores;
+    this.transactions = transactions;
     this.bulkheads = bulkheads;
     this.pools = pools;
     this.headers = headers;
@@ -108,27 +108,24 @@ final class TimelineController {
     query.requireTimesInOrder("from", "to");
     int buckets = query.count("buckets", DEFAULT_BUCKETS, MAX_BUCKETS);
     request.caller().require(Action.READ, range);
-    return bulkheads.scan(
-        () -> {
-          try (Snapshot snapshot = stores.store().snapshot()) {
-            headers.set(response, snapshot.revision());
-            Timeline timeline = snapshot.timeline(range, MAX_VERSIONS);
-            Moment now = now(snapshot, timeline);
-            Moment end = to == null ? now : resolve(to, timeline, now);
-            Moment start = from == null ? oldest(timeline, end) : resolve(from, timeline, now);
-            return count(timeline, start, end, buckets, request.budget());
-          }
-        });
+    BiFunction<Revision, Timeline, TimelineResponse> read =
+        (newest, timeline) -> {
+          headers.set(response, newest);
+          Moment now = now(newest, timeline);
+          Moment end = to == null ? now : resolve(to, timeline, now);
+          Moment start = from == null ? oldest(timeline, end) : resolve(from, timeline, now);
+          return count(timeline, start, end, buckets, request.budget());
+        };
+    return bulkheads.scan(() -> transactions.timeline(range, MAX_VERSIONS, read));
   }
 
   /** A bound of the period: a time, and the last revision at or before that time. */
   private record Moment(Revision revision, Instant time) {}
 
   /** Returns the present moment, allowing for a newest commit that is ahead of the clock. */
-  private Moment now(Snapshot snapshot, Timeline timeline) {
-    long newestMs = timeline.timeOf(snapshot.revision()).toEpochMilli();
-    return new Moment(
-        snapshot.revision(), Instant.ofEpochMilli(Math.max(newestMs, clock.millis())));
+  private Moment now(Revision newest, Timeline timeline) {
+    long newestMs = timeline.timeOf(newest).toEpochMilli();
+    return new Moment(newest, Instant.ofEpochMilli(Math.max(newestMs, clock.millis())));
   }
 
   /** Returns the oldest moment at which the range can be read, or null if that is after the end. */

@@ -2,7 +2,7 @@ package io.varve.web.data.write;
 
 import io.varve.model.Durability;
 import io.varve.model.IdempotencyRecord;
-import io.varve.mvcc.MvccStore;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.Executed;
 import io.varve.web.json.BudgetedJsonWriter;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * recorded last. Used by one thread at a time.
  */
 final class ResponseRecorder<T> {
-  private final MvccStore store;
+  private final MvccTransactionManager transactions;
   private final WriteCommand<T> command;
   private final WriteResponder responder;
   private final RecordedRequest request;
@@ -21,12 +21,12 @@ final class ResponseRecorder<T> {
   private @Nullable StoredResponse last;
 
   ResponseRecorder(
-      MvccStore store,
+      MvccTransactionManager transactions,
       WriteCommand<T> command,
       WriteResponder responder,
       RecordedRequest request,
       RecordAdmission admission) {
-    this.store = store;
+    this.transactions = transactions;
     this.command = command;
     this.responder = responder;
     this.request = request;
@@ -49,7 +49,9 @@ final class ResponseRecorder<T> {
     long read = pending.wrote() ? 0 : pending.revision().value();
     long revision = pending.wrote() ? RevisionPlaceholder.VALUE : read;
     long durable =
-        store.durability() == Durability.SYNC_ON_COMMIT ? revision : store.durable().value();
+        transactions.durability() == Durability.SYNC_ON_COMMIT
+            ? revision
+            : transactions.durable().value();
     WriteResponse response = command.toResponse(pending.result(), revision, durable);
     return toRecords(response, responder.template(response), read);
   }
@@ -57,7 +59,8 @@ final class ResponseRecorder<T> {
   /** Records the response for a commit that has already happened, so its revisions are known. */
   List<IdempotencyRecord> toRecordsAfterCommit(Executed<T> done) {
     long revision = done.revision().value();
-    WriteResponse response = command.toResponse(done.result(), revision, store.durable().value());
+    WriteResponse response =
+        command.toResponse(done.result(), revision, transactions.durable().value());
     return toRecords(response, responder.body(response, done), revision);
   }
 

@@ -1,9 +1,9 @@
 package io.varve.web.data.write;
 
-import io.varve.store.StoreSession;
 import io.varve.txn.Executed;
 import io.varve.txn.Requester;
 import io.varve.txn.WriteView;
+import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.options.TransactionOptions;
 
 /**
@@ -30,6 +30,6 @@ public sealed interface WriteCommand<T> {
   /** The commit of an interactive transaction, which is admitted even if the table is full. */
   non-sealed interface OfOpenTransaction<T> extends WriteCommand<T> {
     /** Commits, and stores the records of {@code requester} with the commit. */
-    Executed<T> commit(StoreSession session, Requester<T> requester);
+    Executed<T> commit(TransactionRegistry registry, Requester<T> requester);
   }
 }

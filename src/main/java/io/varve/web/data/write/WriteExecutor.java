@@ -10,12 +10,10 @@ import io.varve.model.history.Attribution;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
-import io.varve.store.StoreManager;
-import io.varve.store.StoreSession;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.Executed;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.Requester;
-import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.idempotency.CallId;
 import io.varve.web.idempotency.IdempotencyKey;
@@ -26,6 +24,7 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -49,26 +48,29 @@ public final class WriteExecutor {
           ErrorCode.NUMBER_OUT_OF_RANGE,
           ErrorCode.TRANSACTION_CONFLICT);
 
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WebLimits limits;
   private final Bulkheads bulkheads;
   private final WorkPools pools;
   private final TransactionTracer spans;
   private final WriteResponder responder;
+  private final InstantSource clock;
 
   WriteExecutor(
-      StoreManager stores,
+      MvccTransactionManager transactions,
       WebLimits limits,
       Bulkheads bulkheads,
       WorkPools pools,
       TransactionTracer spans,
-      WriteResponder responder) {
-    this.stores = stores;
+      WriteResponder responder,
+      InstantSource clock) {
+    this.transactions = transactions;
     this.limits = limits;
     this.bulkheads = bulkheads;
     this.pools = pools;
     this.spans = spans;
     this.responder = responder;
+    this.clock = clock;
   }
 
   /**
@@ -87,8 +89,7 @@ public final class WriteExecutor {
     private final WriteCommand<T> command;
     private final @Nullable Attribution attribution;
 
-    /** The session of the whole call, so a key claimed in one store never writes to another. */
-    private final StoreSession session;
+    private final IdempotentRequests requests;
 
     /** Records the response; null if the response is not stored. */
     private @Nullable ResponseRecorder<T> recorder;
@@ -98,19 +99,18 @@ public final class WriteExecutor {
       this.response = response;
       this.command = command;
       this.attribution = request.attribution();
-      this.session = stores.current();
+      this.requests = transactions.idempotentRequests();
     }
 
     void run() throws IOException {
-      RecordedRequest recorded =
-          RecordedRequest.of(request, limits.idempotencyTtl(), session.store().clock());
+      RecordedRequest recorded = RecordedRequest.of(request, limits.idempotencyTtl(), clock);
       if (recorded == null) {
         respond(commit());
         return;
       }
       CommittedIdempotencyRecord earlier;
       Executed<T> done = null;
-      try (IdempotentRequests.Claim claim = session.idempotentRequests().claim(recorded.id())) {
+      try (IdempotentRequests.Claim claim = requests.claim(recorded.id())) {
         CallId call = recorded.call();
         earlier = call == null ? claim.stored() : recordOf(call, claim.stored());
         if (earlier == null) {
@@ -136,9 +136,8 @@ public final class WriteExecutor {
           latest == null
               ? -1
               : RequestFingerprint.sequenceIn(StoredResponse.decode(latest).fingerprint());
-      if (!call.client().store().equals(session.store().storeId())) {
-        StoreException refusal =
-            TransactionErrors.clientOfAnotherStore(session.idempotentRequests().storeAgeMs());
+      if (!call.client().store().equals(transactions.storeId())) {
+        StoreException refusal = TransactionErrors.clientOfAnotherStore(requests.storeAgeMs());
         throw sequence < call.sequence() ? refusal : refusal.withUnknownOutcome();
       }
       if (sequence > call.sequence()) {
@@ -147,7 +146,7 @@ public final class WriteExecutor {
       if (sequence == call.sequence()) {
         return latest;
       }
-      call.requireUnexpired(session.store().idempotency().timeMs(), limits.idempotencyTtl());
+      call.requireUnexpired(requests.table().timeMs(), limits.idempotencyTtl());
       return null;
     }
 
@@ -159,14 +158,13 @@ public final class WriteExecutor {
         return commit(); // a call that cannot write is safe to repeat, and its record would be a
         // commit
       }
-      IdempotencyTable table = session.store().idempotency();
+      IdempotencyTable table = requests.table();
       boolean isCommit = command instanceof WriteCommand.OfOpenTransaction;
       RecordAdmission admission =
           recorded.call() == null
               ? RecordAdmission.ofKey(table, caller.id(), isCommit)
               : RecordAdmission.ofSlot(table, caller.id(), latest, isCommit);
-      var responses =
-          new ResponseRecorder<>(session.store(), command, responder, recorded, admission);
+      var responses = new ResponseRecorder<>(transactions, command, responder, recorded, admission);
       recorder = responses;
       if (recorded.call() != null) {
         return commitInSlot(responses);
@@ -203,17 +201,16 @@ public final class WriteExecutor {
 
     private Executed<T> execute() {
       return switch (command) {
-        case WriteCommand.OfOpenTransaction<T> open -> open.commit(session, this);
+        case WriteCommand.OfOpenTransaction<T> open ->
+            open.commit(transactions.interactive(), this);
         case WriteCommand.InNewTransaction<T> write ->
-            session
-                .transactions()
-                .execute(
-                    write.options().attributedTo(attribution),
-                    view -> {
-                      responder.setReadRevision(response, view.readRevision());
-                      return write.execute(view);
-                    },
-                    this);
+            transactions.execute(
+                write.options().attributedTo(attribution),
+                view -> {
+                  responder.setReadRevision(response, view.readRevision());
+                  return write.execute(view);
+                },
+                this);
       };
     }
 
@@ -242,10 +239,7 @@ public final class WriteExecutor {
     private void commitAlone(List<IdempotencyRecord> records) {
       var _ =
           bulkheads.write(
-              () ->
-                  session
-                      .transactions()
-                      .execute(TransactionOptions.DEFAULTS, _ -> true, _ -> records));
+              () -> transactions.execute(TransactionOptions.DEFAULTS, _ -> true, _ -> records));
     }
 
     private void respond(Executed<T> done) throws IOException {
@@ -260,13 +254,12 @@ public final class WriteExecutor {
     private void replay(RecordedRequest recorded, CommittedIdempotencyRecord earlier)
         throws IOException {
       StoredResponse stored =
-          StoredResponse.replay(
-              earlier, recorded.fingerprint(), session.store().idempotency()::find);
+          StoredResponse.replay(earlier, recorded.fingerprint(), requests.table()::find);
       if (stored.isLarge()) {
         recorded.reserve(stored.template().length);
       }
       response.setHeader(IdempotencyKey.REPLAYED, "true");
-      List<Key> generated = GeneratedKeys.storedWith(session.store(), earlier);
+      List<Key> generated = requests.generatedKeys(earlier);
       responder.sendStored(response, stored, stored.revision(earlier.revision()), generated);
     }
   }

@@ -2,7 +2,7 @@ package io.varve.web.data.write;
 
 import io.varve.model.Key;
 import io.varve.model.Revision;
-import io.varve.store.StoreManager;
+import io.varve.store.MvccTransactionManager;
 import io.varve.txn.Executed;
 import io.varve.web.http.EntityTags;
 import io.varve.web.http.RevisionHeaders;
@@ -24,14 +24,18 @@ import tools.jackson.databind.json.JsonMapper;
 /** Sends the responses to writes, fresh or stored. Thread-safe. */
 @Component
 final class WriteResponder {
-  private final StoreManager stores;
+  private final MvccTransactionManager transactions;
   private final WorkPools pools;
   private final RevisionHeaders headers;
   private final ObjectWriter writer;
 
-  WriteResponder(StoreManager stores, WorkPools pools, RevisionHeaders headers, JsonMapper json) {
+  WriteResponder(
+      MvccTransactionManager transactions,
+      WorkPools pools,
+      RevisionHeaders headers,
+      JsonMapper json) {
 
-    this.stores = stores;
+    this.transactions = transactions;
     this.pools = pools;
     this.headers = headers;
     this.writer = NdjsonOutput.writer(json);
@@ -51,7 +55,7 @@ final class WriteResponder {
       throws IOException {
     ByteBudget.Share share = request.budget();
     WriteResponse result =
-        command.toResponse(done.result(), done.revision().value(), stores.durable().value());
+        command.toResponse(done.result(), done.revision().value(), transactions.durable().value());
     BudgetedJsonWriter body =
         share.bytes() > WorkPools.LARGE_BYTES
             ? pools.next(() -> BudgetedJsonWriter.of(share, body(result, done)))
@@ -94,7 +98,7 @@ final class WriteResponder {
     response.setStatus(status);
     headers.set(response, revision);
     if (tagged) {
-      response.setHeader(HttpHeaders.ETAG, EntityTags.of(stores.storeId(), revision));
+      response.setHeader(HttpHeaders.ETAG, EntityTags.of(transactions.storeId(), revision));
     }
     response.setContentType(MediaType.APPLICATION_JSON_VALUE);
   }

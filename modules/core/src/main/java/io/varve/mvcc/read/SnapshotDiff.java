@@ -3,6 +3,7 @@ package io.varve.mvcc.read;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
@@ -38,6 +39,16 @@ public final class SnapshotDiff {
 
   public Revision to() {
     return to.revision();
+  }
+
+  /** Returns the keys that can be compared, because prune has left them complete in both states. */
+  public KeyRanges exactKeys() {
+    return from.exactKeys().intersection(to.exactKeys());
+  }
+
+  /** Throws REVISION_PRUNED unless {@code range} can be read in the earlier state. */
+  public void requireExact(KeyRange range) {
+    from.requireExact(range);
   }
 
   /**

@@ -1,0 +1,54 @@
+package io.varve.store;
+
+import io.varve.model.StoreErrors;
+import io.varve.storage.StorageService;
+import java.util.function.Supplier;
+
+/**
+ * Selects the session that {@link MvccTransactionManager} and the {@link StorageService} bean use,
+ * so that a request sees one store from its start to its end (ADR 44). Thread-safe.
+ *
+ * <p>A thread that is not {@linkplain #binding bound} uses the session that is open at each call. A
+ * bound thread is refused once its session has ended, and never reaches the next session.
+ */
+public final class SessionScope {
+  private final ScopedValue<StoreSession> bound = ScopedValue.newInstance();
+  private final Supplier<StoreManager> stores;
+
+  /** Creates a scope, which asks {@code stores} for the manager at each call and not before. */
+  public SessionScope(Supplier<StoreManager> stores) {
+    this.stores = stores;
+  }
+
+  /**
+   * Returns a binding to the session that the calling thread uses now. Work that the binding runs,
+   * on any thread, stays with that session.
+   */
+  public ScopedValue.Carrier binding() {
+    return ScopedValue.where(bound, latest());
+  }
+
+  /**
+   * Returns the read-only storage of this thread's session. Throws STORE_UNAVAILABLE if the session
+   * has ended.
+   */
+  public StorageService storage() {
+    return current().store().storage();
+  }
+
+  /** Returns this thread's session. Throws STORE_UNAVAILABLE if the session has ended. */
+  @SuppressWarnings("ReferenceEquality") // each opening creates one session
+  StoreSession current() {
+    StoreSession open = stores.get().current();
+    if (bound.orElse(open) != open) {
+      throw StoreErrors.unavailable(
+          "The store was reopened or restored during this request. Send the request again.");
+    }
+    return open;
+  }
+
+  /** Returns this thread's session, even if the session has ended. */
+  StoreSession latest() {
+    return bound.orElse(stores.get().latest());
+  }
+}
