@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
 import io.varve.evm.rpc.TestRpc;
-import io.varve.store.StoreManager;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
@@ -99,18 +98,7 @@ final class LinearizableReadsIT {
     }
   }
 
-  /** The leader records messages once it has learned the versions of the other nodes. */
   private void message_isForwarded_andReadOnAnotherNode() {
-    await()
-        .atMost(ServerProcess.PATIENCE)
-        .until(
-            () ->
-                nodes
-                    .getFirst()
-                    .getBean(StoreManager.class)
-                    .store()
-                    .metadata()
-                    .allowsHistoryRecords());
     assertThat(api(1).put("/v1/kv/why", "1", "Varve-Message", "caf%C3%A9 100%25").status())
         .isEqualTo(201);
     assertThat(api(2).get("/v1/history?key=why").json().at("/versions/0/message").asString())

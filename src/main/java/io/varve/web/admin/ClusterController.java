@@ -300,7 +300,7 @@ final class ClusterController {
           @Nullable String digest,
       @Schema(
               description = "The reason why the node has no digest.",
-              example = "The node runs an older version of Varve.")
+              example = "The node cannot be reached.")
           @Nullable String problem) {
     static NodeJson of(DigestComparison.Node node, DigestComparison comparison) {
       StateDigest digest = node.digest();

@@ -113,9 +113,6 @@ public final class LeaderRoutingFilter implements ApiFilter {
     }
     boolean isRead = HttpMethods.isRead(request);
     if (isRead && path.equals(WATCH)) {
-      if (node.isLeaderOlder()) {
-        return forwardIfNeeded(request, response, false, startedNanos);
-      }
       awaitCurrent(startedNanos); // a forwarded watch could stop without an error
       return true;
     }

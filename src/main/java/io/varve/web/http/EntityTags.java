@@ -30,7 +30,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
    */
   record Tag(boolean weak, String opaque) {}
 
-  /** The name of a content coding that a compressing proxy, or Varve 0.2.0, has appended. */
+  /** The name of a content coding that a compressing proxy has appended. */
   private static final Pattern CODING =
       Pattern.compile("(?:--?|;)(?:x-gzip|gzip|gz|deflate|br|zstd)$");
 

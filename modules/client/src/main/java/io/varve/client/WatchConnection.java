@@ -126,9 +126,7 @@ final class WatchConnection implements AutoCloseable {
       return new WatchEvent.SnapshotEntry(ResponseJson.entry(line.required("entry"), storeId));
     }
     if (line.has("snapshotEnd")) {
-      if (line.has("entries")) { // a server of version 0.2.0 does not count them
-        EntryStreamReader.requireCount(name, ResponseJson.number(line, "entries"), snapshotEntries);
-      }
+      EntryStreamReader.requireCount(name, ResponseJson.number(line, "entries"), snapshotEntries);
       return new WatchEvent.SnapshotEnd(storeId, ResponseJson.number(line, "snapshotEnd"));
     }
     return null;

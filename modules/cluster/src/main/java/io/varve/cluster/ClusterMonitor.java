@@ -231,15 +231,6 @@ final class ClusterMonitor {
     return lagMs() <= settings.electionTimeout().plusSeconds(1).toMillis();
   }
 
-  /** Whether the leader runs a version that reports no state, and gives no read index. */
-  boolean isLeaderOlder() {
-    RaftServer.Division division = node.division();
-    RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
-    PeerConnection leader = id == null ? null : peers.get(id);
-    Handshake handshake = leader == null ? null : leader.handshake();
-    return handshake != null && handshake.state() == null;
-  }
-
   /** The oldest revision that a follower in service reads, or may start to read. */
   long oldestReadOfFollowers() {
     return peers.handshakes().stream()

@@ -151,7 +151,6 @@ public final class ClusterNode implements AutoCloseable {
 
   private Running assemble(LocalRaftServer node, PeerClient peerClient) {
     var peers = new PeerRegistry(node.id(), peerClient, node::reconnect);
-    store.setFormatCheck(format -> peers.allRead(node.members(), format));
     var monitor = new ClusterMonitor(settings, node, peers, store, lifecycle);
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
     var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
@@ -536,11 +535,6 @@ public final class ClusterNode implements AutoCloseable {
   /** The unique id of this process, with which it responds to an {@link HttpProbe}. */
   public String processId() {
     return running().node.handshake().process();
-  }
-
-  /** Whether the leader runs a version that cannot confirm the reads of followers. */
-  public boolean isLeaderOlder() {
-    return running().clusterMonitor.isLeaderOlder();
   }
 
   /** How often the entries of this node have stopped committing while it led. */

@@ -178,7 +178,7 @@ public final class ForceStandalone {
 
   private static void apply(LogEntryProto entry, Replica replica) {
     ByteString content = entry.getStateMachineLogEntry().getLogData();
-    if (entry.hasStateMachineLogEntry() && !RaftEntry.isBarrier(content)) {
+    if (entry.hasStateMachineLogEntry() && !RaftEntry.isPadding(content)) {
       RaftEntry decoded = RaftEntry.decode(content.asReadOnlyByteBuffer());
       if (decoded.term() == entry.getTerm()) {
         ReplicatedStore.apply(decoded.records(), replica);

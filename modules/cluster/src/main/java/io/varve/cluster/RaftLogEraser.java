@@ -207,7 +207,7 @@ public final class RaftLogEraser {
         return false; // Ratis has purged or truncated its log meanwhile
       }
       ByteString data = entry.getStateMachineLogEntry().getLogData();
-      if (!data.isEmpty() && !RaftEntry.isBarrier(data)) {
+      if (!data.isEmpty() && !RaftEntry.isPadding(data)) {
         RaftEntry decoded = RaftEntry.decode(data.asReadOnlyByteBuffer());
         if (decoded.term()
             == entry.getTerm()) { // the records of a void entry have no place in the order

@@ -198,8 +198,7 @@ final class ShutdownQuorumGuard {
   private static boolean stays(Handshake handshake) {
     MemberState state = handshake.state();
     return handshake.shutdownPhase() != ShutdownPhase.STOPPING
-        && (state == null // an older version
-            || state == MemberState.LEADER
+        && (state == MemberState.LEADER
             || state == MemberState.FOLLOWER
             || state == MemberState.DISK_FULL);
   }

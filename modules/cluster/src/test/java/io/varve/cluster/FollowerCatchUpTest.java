@@ -130,7 +130,7 @@ final class FollowerCatchUpTest {
     follower.stop();
     LocalRaftServer raft = leader.member().raftServer();
     for (int i = 0; i < 40; i++) {
-      Stream.generate(() -> raft.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER))
+      Stream.generate(() -> raft.submit(RaftClientRequest.writeRequestType(), RaftEntry.padding(1)))
           .limit(1_000)
           .toList()
           .forEach(reply -> assertThat(reply.join().isSuccess()).isTrue());

@@ -21,7 +21,6 @@ import io.varve.model.Value;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
@@ -103,20 +102,18 @@ final class ReplicationTest {
   }
 
   @Test
-  void firstRenewal_waitsUntilAllMembersAreKnownToReadIt() {
+  void firstRenewal_whileAMemberIsAway_reachesEveryNode() {
     try (TestCluster cluster = TestCluster.start(directory, 3)) {
       TestCluster.Node leader = cluster.leader();
       TestCluster.Node absent =
           cluster.nodes().stream().filter(n -> !n.equals(leader)).toList().getFirst();
       String large = "x".repeat(100_000);
       absent.kill();
-      await().atMost(TestCluster.TIMEOUT).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
       put(leader, "a", large);
-      assertThat(bytesOfTouch(leader)).isGreaterThan(large.length());
+      assertThat(bytesOfTouch(leader)).isLessThan(1_000);
 
       absent.start();
-      await().atMost(TestCluster.TIMEOUT).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
-      assertThat(bytesOfTouch(leader)).isLessThan(1_000);
+
       put(leader, "b", "after");
       cluster.nodes().forEach(node -> awaitValue(node, "b", "after"));
       assertThat(cluster.nodes()).allMatch(node -> large.equals(get(node, "a")));
@@ -124,18 +121,16 @@ final class ReplicationTest {
   }
 
   @Test
-  void firstAuthor_waitsUntilAllMembersAreKnownToReadIt_andReachesEveryNode() {
+  void firstAuthor_whileAMemberIsAway_reachesEveryNode() {
     try (TestCluster cluster = TestCluster.start(directory, 3)) {
       TestCluster.Node leader = cluster.leader();
       TestCluster.Node absent =
           cluster.nodes().stream().filter(n -> !n.equals(leader)).toList().getFirst();
       Attribution attribution = new Attribution("token:ada", "why");
       absent.kill();
-      await().atMost(TestCluster.TIMEOUT).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
       putAs(leader, attribution, "early");
 
       absent.start();
-      await().atMost(TestCluster.TIMEOUT).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
       putAs(leader, attribution, "late");
 
       for (TestCluster.Node node : cluster.nodes()) {
@@ -143,7 +138,7 @@ final class ReplicationTest {
         node.sessions().store().flush();
         assertThat(node.sessions().transactions().history(Key.of("a"), 9))
             .extracting(HistoryEntry::attribution)
-            .containsExactly(attribution, null);
+            .containsExactly(attribution, attribution);
       }
     }
   }

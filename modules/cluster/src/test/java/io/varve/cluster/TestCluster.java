@@ -178,10 +178,6 @@ final class TestCluster implements AutoCloseable {
       return new String(Objects.requireNonNull(found).value().array(), StandardCharsets.UTF_8);
     }
 
-    boolean readsEverywhere(int storeFormat) {
-      return Objects.requireNonNull(replicated).allRead(storeFormat);
-    }
-
     void reportFullDisk() {
       isDiskFull = true;
     }

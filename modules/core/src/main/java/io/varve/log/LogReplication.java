@@ -24,11 +24,6 @@ public interface LogReplication {
     return 0;
   }
 
-  /** Whether every member is known to read this version of the on-disk format. */
-  default boolean allRead(int storeFormat) {
-    return false;
-  }
-
   /**
    * Called when the store does not open. Returns a directory in which to open an empty store
    * instead, which lets the process run until another node has sent a copy. Throws {@code failure}

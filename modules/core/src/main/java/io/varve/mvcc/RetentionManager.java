@@ -107,7 +107,7 @@ final class RetentionManager {
     giveUpBytes.set(bytes);
   }
 
-  /** Logs the settings that differ from the policy, as soon as every member can read them. */
+  /** Logs the settings that differ from the policy. */
   void applySettings() {
     holds.betweenChanges(
         () -> {
@@ -117,14 +117,12 @@ final class RetentionManager {
             return;
           }
           Retention ofAll = RetentionState.retentionOf(wanted);
-          boolean isAllowed = safePoint.format().allowsHistoryRecords();
-          boolean keepsFormat =
-              !safePoint.format().hasHistoryRecords() && !(settings.isReplica() && isAllowed);
+          boolean keepsFormat = !safePoint.format().hasHistoryRecords() && !settings.isReplica();
           if (ofAll != null && keepsFormat) {
             metadataLog.write(
                 (revision, previous, timeMs) ->
                     new LogRecord.RetentionChange(revision, previous, timeMs, ofAll));
-          } else if (isAllowed) {
+          } else {
             log(state.with(wanted).with(values(wanted.byKey(), _ -> Cutoff.NONE)));
           }
         });
@@ -204,11 +202,6 @@ final class RetentionManager {
     }
     KeyRanges keys = KeyRanges.of(policy().keysPrunedFor(request.prefix()).within(request.keys()));
     long cutoff = Math.min(flushed, olderThan(rule.keepAge()));
-    if (settings.isReplica() && !safePoint.format().allowsHistoryRecords()) {
-      long ofAll = logged.inForce().safePoints().lowest(KeyRange.ALL);
-      return new PruneOrder(
-          0, request.prefix(), keys, rule.keepVersions(), Math.min(cutoff, ofAll), flushed);
-    }
     if (!settings.isReplica() || request.dryRun()) {
       return new PruneOrder(0, request.prefix(), keys, rule.keepVersions(), cutoff, flushed);
     }
@@ -284,9 +277,7 @@ final class RetentionManager {
               IntStream.range(0, before.size())
                   .mapToObj(i -> raise(before.get(i), wanted.get(i), oldestRead))
                   .toList();
-          if (!safePoint.format().allowsHistoryRecords()) {
-            raiseForAll(state, raised.getFirst().byAge());
-          } else if (!raised.equals(before)) {
+          if (!raised.equals(before)) {
             log(state.with(raised));
           }
         });
@@ -304,14 +295,6 @@ final class RetentionManager {
             .atMost(oldestRead >= before.highest() ? oldestRead : Long.MAX_VALUE);
     return new Cutoff(
         Math.max(before.byAge(), allowed.byAge()), Math.max(before.bySize(), allowed.bySize()));
-  }
-
-  private void raiseForAll(RetentionState state, long upTo) {
-    if (upTo > state.safePoints().lowest(KeyRange.ALL)) {
-      metadataLog.write(
-          (revision, previous, timeMs) ->
-              new LogRecord.SafePointChange(revision, previous, timeMs, upTo));
-    }
   }
 
   RetentionStatus status() {

@@ -6,7 +6,6 @@ import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
 import io.varve.mvcc.schema.MirroredRangeTable;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class StoreMetadata {
   private final StoreStateMachine state;
   private final StoreMeta meta;
-  private final StoreFormat format;
   private final MirroredRangeTable mirroredRanges;
   private final MetadataLog metadataLog;
   private final MaintenanceCoordinator maintenance;
@@ -26,7 +24,6 @@ public final class StoreMetadata {
   StoreMetadata(StoreParts parts) {
     this.state = parts.state;
     this.meta = parts.meta;
-    this.format = parts.format;
     this.mirroredRanges = parts.mirroredRanges;
     this.metadataLog = parts.metadataLog;
     this.maintenance = parts.maintenance;
@@ -70,18 +67,8 @@ public final class StoreMetadata {
     return mirroredRanges.ranges();
   }
 
-  /** Whether every store that applies the log can read what {@link #writeMirroredRanges} writes. */
-  public boolean allowsMirrorRecords() {
-    return format.allowsMirrorRecords();
-  }
-
-  /** Whether every store that applies the log can read retention rules and authors. */
-  public boolean allowsHistoryRecords() {
-    return format.allowsHistoryRecords();
-  }
-
   /**
-   * Replaces the mirrored ranges; durable when this returns. Requires {@link #allowsMirrorRecords}.
+   * Replaces the mirrored ranges; durable when this returns.
    *
    * @param resetMirror the mirror whose position is cleared in the same record, or null
    */

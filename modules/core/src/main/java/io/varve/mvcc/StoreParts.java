@@ -115,7 +115,7 @@ final class StoreParts {
 
     CommitClock commitClock = new CommitClock();
     meta = new StoreMeta(storage);
-    format = new StoreFormat(meta, settings.logs().replication());
+    format = new StoreFormat(meta);
     idempotency =
         new IdempotencyTable(
             storage,
@@ -147,7 +147,6 @@ final class StoreParts {
             state,
             lost,
             times,
-            format,
             damage,
             clock);
     commitReader =

@@ -12,7 +12,6 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
-import io.varve.model.history.Attribution;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
@@ -255,17 +254,12 @@ final class Committer implements AutoCloseable {
     }
 
     void order(PreparedWrites prepared) throws InterruptedException {
-      // An older member of the cluster could not read the record, so the attribution is left out.
-      Attribution attribution =
-          request.attribution() != null && store.metadata().allowsHistoryRecords()
-              ? request.attribution()
-              : null;
       do {
         ticket =
             commits.commit(
                 request.transactionId(),
                 request.label(),
-                attribution,
+                request.attribution(),
                 prepared,
                 this,
                 settings.commitTimeout());

@@ -18,7 +18,6 @@ import io.varve.model.history.Attribution;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.mvcc.schema.MirroredRangeTable;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -116,18 +115,8 @@ public final class MirroredRangeManager {
 
   /** Stores the ranges, and atomically clears the position of {@code resetMirror} unless null. */
   private void write(List<MirroredRange> ranges, @Nullable String resetMirror) {
-    if (store.metadata().allowsMirrorRecords()) {
-      committer.requireAdmitted();
-      store.metadata().writeMirroredRanges(ranges, resetMirror);
-      return;
-    }
-    // A member of the cluster runs an older version, or cannot be asked.
-    List<IdempotencyRecord> records = new ArrayList<>(2);
-    if (resetMirror != null) {
-      records.add(MirrorPosition.cleared(resetMirror));
-    }
-    records.add(MirroredRangeTable.legacyRecord(ranges));
-    var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, records, null, null)).await();
+    committer.requireAdmitted();
+    store.metadata().writeMirroredRanges(ranges, resetMirror);
   }
 
   /** The id under which {@link #origins} lists this store. */

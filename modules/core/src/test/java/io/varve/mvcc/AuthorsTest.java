@@ -86,10 +86,9 @@ final class AuthorsTest extends CrashFixture {
     store().flush();
 
     assertThat(hasRows()).isFalse();
-    assertThat(new StoreFormat(new StoreMeta(storage()), null).version())
-        .isEqualTo(StoreFormat.INITIAL);
+    assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(StoreFormat.INITIAL);
     commit(AL);
-    assertThat(new StoreFormat(new StoreMeta(storage()), null).version()).isEqualTo(6);
+    assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(6);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.varve.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.commit.MetadataChange;
 import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.log.LogReplication;
@@ -51,7 +52,6 @@ final class ReplicaTest {
   private Instant now = Instant.ofEpochSecond(1_000_000);
   private final Disk first = new Disk(1);
   private final Disk second = new Disk(2);
-  private boolean areAllUpgraded = true;
   private MvccStore leader;
   private MvccStore follower;
 
@@ -73,11 +73,6 @@ final class ReplicaTest {
             @Override
             public CommitLog over(CommitLog own) {
               return own;
-            }
-
-            @Override
-            public boolean allRead(int storeFormat) {
-              return areAllUpgraded;
             }
           };
       MvccSettings settings =
@@ -148,33 +143,21 @@ final class ReplicaTest {
     assertThat(follower.retention().policy()).isEqualTo(SHORT_FOR_KEY);
   }
 
+  /**
+   * Up to version 0.4.0, a leader logged this record while it did not know the versions of all
+   * members.
+   */
   @Test
-  void rules_waitUntilEveryMemberReadsThem() {
-    areAllUpgraded = false;
-    leadWith(SHORT_FOR_KEY);
+  void safePointOfAllKeys_isApplied() throws InterruptedException {
     overwriteBoth();
 
-    leader.replica().raiseSafePoint(Long.MAX_VALUE);
-    assertThat(StoreCommits.logged(leader, 0))
-        .noneMatch(LogRecord.RetentionStateChange.class::isInstance);
-
-    areAllUpgraded = true;
-    leader.replica().raiseSafePoint(Long.MAX_VALUE);
-    pruneBoth();
-    assertThat(versions(follower, KEY)).isOne();
-  }
-
-  @Test
-  void oneRetentionForAll_isAppliedBesideOlderMembers() {
-    areAllUpgraded = false;
-    overwriteBoth();
-
-    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    MetadataChange change =
+        (revision, previous, timeMs) ->
+            new LogRecord.SafePointChange(revision, previous, timeMs, previous);
+    assertThat(leader.commits().order(change, Duration.ofMinutes(1)).await()).isTrue();
     pruneBoth();
 
     assertThat(versions(follower, KEY)).isOne();
-    assertThat(StoreCommits.logged(leader, 0))
-        .noneMatch(LogRecord.RetentionStateChange.class::isInstance);
   }
 
   @Test

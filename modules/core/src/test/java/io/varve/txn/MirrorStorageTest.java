@@ -21,7 +21,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
@@ -54,9 +53,6 @@ final class MirrorStorageTest {
 
   @TempDir private Path directory;
   private final List<Node> nodes = new ArrayList<>();
-
-  /** The newest format that all members of the cluster read. */
-  private int clusterFormat = StoreFormat.NEWEST;
 
   @SuppressWarnings("NullAway.Init") // open() sets the fields
   private final class Node {
@@ -132,10 +128,6 @@ final class MirrorStorageTest {
   }
 
   private final class Cluster implements LogReplication {
-    @Override
-    public boolean allRead(int storeFormat) {
-      return storeFormat <= clusterFormat;
-    }
 
     @Override
     public CommitLog over(CommitLog own) {
@@ -233,20 +225,14 @@ final class MirrorStorageTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4})
-  void cluster_getsTheRecordOnlyOnceAllMembersReadIt(int olderFormat) {
+  @Test
+  void follower_appliesTheLegacyForm_andThenTheRecord() {
     Node leader = new Node(Durability.SYNC_ON_COMMIT, true);
     Node follower = new Node(Durability.SYNC_ON_COMMIT, true);
     assertThat(leader.store.replica().lead()).isTrue();
 
-    clusterFormat = olderFormat;
-    leader.mirrors.attach(A, false);
-    List<LogRecord> sent = follower.follow(leader);
-    assertThat(sent).noneMatch(LogRecord.MirrorsChange.class::isInstance);
-    assertThat(sent.getLast().idempotencyRecords())
-        .usingRecursiveFieldByFieldElementComparator()
-        .containsExactly(legacyRecordOfA());
+    StoreCommits.keep(leader.store, legacyRecordOfA());
+    assertThat(follower.follow(leader)).noneMatch(LogRecord.MirrorsChange.class::isInstance);
     assertThat(follower.mirrors.ranges()).containsExactly(A);
     assertThat(follower.metaRow("format")).isEqualTo("00000003");
     leader.assertOwnsOnly(A);
@@ -257,9 +243,7 @@ final class MirrorStorageTest {
     leader.mirrors.attach(A, false);
     leader.advance(A);
 
-    clusterFormat = StoreFormat.NEWEST;
     leader.mirrors.attach(B, true);
-    clusterFormat = olderFormat; // a member is down; the legacy form would now be ignored
     leader.mirrors.detach("a");
     assertThat(follower.follow(leader).getLast()).isInstanceOf(LogRecord.MirrorsChange.class);
     assertThat(follower.metaRow("format")).isEqualTo("00000005");

@@ -82,9 +82,7 @@ public final class EntryPageReader {
   public int limit(ApiRequest request, QueryParameters query) {
     PageToken token = token(request, query);
     int otherwise =
-        token == null || token.limit() == 0
-            ? limits.pageEntriesDefault()
-            : Math.min(token.limit(), limits.pageEntries());
+        token == null ? limits.pageEntriesDefault() : Math.min(token.limit(), limits.pageEntries());
     return query.count("limit", otherwise, limits.pageEntries());
   }
 

@@ -36,9 +36,6 @@ public final class PageTokenCodec {
    * The scope is its length in 2 bytes and its characters.
    * A range is its two ends, each with its length, -1 for none. The ends that the rest shares with
    * the whole are there twice; that is simpler than to leave them out.
-   *
-   * Version 0.2.0 neither writes nor reads the fields from "keys only" on. The format is still the
-   * same, so that the nodes of a cluster take each other's tokens during an upgrade.
    */
   private static final String ALGORITHM = "HmacSHA256";
   private static final int MAC_BYTES = 32;
@@ -94,10 +91,9 @@ public final class PageTokenCodec {
       String scope = in.readUTF();
       KeyRange whole = readRange(in);
       KeyRange rest = readRange(in);
-      boolean hasOptions = in.available() > 0;
-      boolean keysOnly = hasOptions && in.readBoolean();
-      int limit = hasOptions ? in.readInt() : 0;
-      long readTimeMs = hasOptions ? in.readLong() : 0;
+      boolean keysOnly = in.readBoolean();
+      int limit = in.readInt();
+      long readTimeMs = in.readLong();
       return new PageToken(
           storeId, revision, scope, reverse, whole, rest, keysOnly, limit, readTimeMs);
     } catch (IOException e) {

@@ -138,9 +138,6 @@ final class ConsistencyRpc {
   }
 
   private static String describe(Member member, Status status) {
-    if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-      return "The node runs an older version of Varve. Upgrade it.";
-    }
     return status.getCode() == Status.Code.FAILED_PRECONDITION
         ? String.valueOf(status.getDescription())
         : "The node cannot be reached (%s, %s).".formatted(member.describe(), status.getCode());

@@ -9,6 +9,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -32,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *     may reach each other in different ways
  * @param aheadMs how far its clock is ahead of the clock of the asking node, beyond what the delay
  *     of the request explains; negative if it is behind
- * @param state its state; null if its version reports none, or if it reports a state that this
- *     version does not know
+ * @param state its state; null if it has no Raft server, or if it reports a state that this version
+ *     does not know
  * @param oldestRead the oldest revision that it reads, or may start to read
  * @param storeFormat the newest version of the on-disk format that it reads
  * @param shutdownPhase whether it was told to stop
@@ -191,12 +192,15 @@ public record Handshake(
           source.readBoolean(),
           List.of(source.readUTF().split(SEPARATOR, -1)),
           aheadMs,
-          source.available() == 0 ? null : stateOf(source.readUTF()),
-          source.available() == 0 ? Long.MAX_VALUE : source.readLong(),
-          source.available() == 0 ? StoreFormat.INITIAL : source.readInt(),
-          source.available() == 0 ? ShutdownPhase.RUNNING : ShutdownPhase.valueOf(source.readUTF()),
+          stateOf(source.readUTF()),
+          source.readLong(),
+          source.readInt(),
+          ShutdownPhase.valueOf(source.readUTF()),
           source.available() == 0 ? 0 : source.readInt(),
           source.available() == 0 ? Map.of() : readLinkProblems(source));
+    } catch (EOFException e) {
+      throw new IOException(
+          "its handshake is too short; the node must run Varve 0.3.0 or newer", e);
     }
   }
 

@@ -90,16 +90,6 @@ public final class PeerRegistry implements AutoCloseable {
     return 1 + all.stream().filter(each -> each.peer.isReachable()).count() > (1 + all.size()) / 2;
   }
 
-  /** Whether all other {@code members} respond, and read this version of the on-disk format. */
-  public boolean allRead(Collection<RaftPeer> members, int storeFormat) {
-    return members.stream()
-        .map(RaftPeer::getId)
-        .filter(id -> !id.equals(self))
-        .map(this::get)
-        .map(peer -> peer == null ? null : peer.handshake())
-        .allMatch(handshake -> handshake != null && handshake.storeFormat() >= storeFormat);
-  }
-
   /** The members that have responded to their last probe. */
   public List<Member> reachable() {
     return connected.values().stream()

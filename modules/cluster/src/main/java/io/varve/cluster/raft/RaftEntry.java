@@ -26,19 +26,14 @@ public record RaftEntry(long term, List<LogRecord> records) {
 
   private static final byte KIND_RECORDS = 1;
 
-  /**
-   * An empty entry. If the cluster commits the entry, this node was the leader up to that point.
-   */
-  public static final Message BARRIER = Message.valueOf(ByteString.copyFrom(new byte[] {0}));
-
-  /** Returns a barrier of this size, which only fills a segment of the Raft log. */
+  /** Returns an entry of this many zero bytes, which only fills a segment of the Raft log. */
   public static Message padding(int bytes) {
     return Message.valueOf(ByteString.copyFrom(new byte[bytes]));
   }
 
-  /** Whether the bytes are those of {@link #BARRIER} or of {@link #padding}. */
-  public static boolean isBarrier(ByteString entry) {
-    return entry.startsWith(BARRIER.getContent());
+  /** Whether the bytes are those of {@link #padding}. */
+  public static boolean isPadding(ByteString entry) {
+    return !entry.isEmpty() && entry.byteAt(0) == 0;
   }
 
   /** Returns the bytes of this entry. */

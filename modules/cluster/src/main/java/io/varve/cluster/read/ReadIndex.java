@@ -6,18 +6,15 @@ import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.QuorumCounter;
-import io.varve.cluster.raft.RaftEntry;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Finds the index up to which a node must have applied the log for a linearizable read: section 6.4
@@ -120,28 +117,7 @@ public final class ReadIndex {
     if (voter.equals(node.id())) {
       return CompletableFuture.completedFuture(true);
     }
-    return peers
-        .call(voter, PeerCall.TERM, term)
-        .thenApply(its -> its == term)
-        .exceptionallyCompose(
-            error ->
-                isUnimplemented(error)
-                    ? commitBarrier(term)
-                    : CompletableFuture.completedFuture(false));
-  }
-
-  private static boolean isUnimplemented(Throwable error) {
-    return Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED;
-  }
-
-  /**
-   * Confirms leadership by committing an empty entry, for a cluster with a node whose version lacks
-   * {@link PeerCall#TERM}. The commit is a confirmation, because a commit itself requires a
-   * majority.
-   */
-  private CompletableFuture<Boolean> commitBarrier(long term) {
-    return node.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER)
-        .thenApply(reply -> reply.isSuccess() && node.term() == term);
+    return peers.call(voter, PeerCall.TERM, term).thenApply(its -> its == term);
   }
 
   private static List<RaftPeerId> ids(Collection<RaftPeer> members) {

@@ -188,7 +188,7 @@ public final class RaftStateMachine extends BaseStateMachine {
         transaction.getStateMachineContext() instanceof Proposal proposal ? proposal : null;
     try {
       leases.await(position.getTerm(), position.getIndex());
-      if (local == null && RaftEntry.isBarrier(entry.getStateMachineLogEntry().getLogData())) {
+      if (local == null && RaftEntry.isPadding(entry.getStateMachineLogEntry().getLogData())) {
         store.position().skip(position);
       } else {
         store.apply(position, local == null ? decode(entry) : local.entry(), local);

@@ -26,7 +26,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,12 +67,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   /** Set once, before anything is applied. */
   private @Nullable StoreManager sessions;
-
-  /**
-   * Tells whether all other members read a format. Until this node has started, the answer is
-   * always no.
-   */
-  private volatile IntPredicate formatCheck = _ -> false;
 
   /** The log of the store that is open. */
   private volatile @Nullable RaftCommitLog current;
@@ -172,16 +165,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Whether the Raft log must keep its entries, for a copy that is sent or awaited. */
   public boolean needsRaftLog() {
     return quarantine.retainsRaftLog() || snapshots.isSending();
-  }
-
-  /** Sets the check behind {@link #allRead}. */
-  public void setFormatCheck(IntPredicate check) {
-    formatCheck = check;
-  }
-
-  @Override
-  public boolean allRead(int storeFormat) {
-    return formatCheck.test(storeFormat);
   }
 
   @Override

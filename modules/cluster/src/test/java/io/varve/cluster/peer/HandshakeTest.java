@@ -1,6 +1,7 @@
 package io.varve.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
@@ -82,7 +83,7 @@ final class HandshakeTest {
   }
 
   @Test
-  void handshake_ofAVersionThatReportsNoState_holdsNothingBack() throws IOException {
+  void handshake_ofAVersionThatReportsNoState_isRefusedWithTheRemedy() {
     byte[] bytes = HERE.encode(1_000);
     int added =
         Short.BYTES
@@ -92,9 +93,8 @@ final class HandshakeTest {
             + Short.BYTES
             + "RUNNING".length()
             + 2 * Integer.BYTES;
-    assertThat(Handshake.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
-        .extracting(
-            Handshake::nodeId, Handshake::state, Handshake::oldestRead, Handshake::storeFormat)
-        .containsExactly("n1", null, Long.MAX_VALUE, 3);
+    assertThatIOException()
+        .isThrownBy(() -> Handshake.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
+        .withMessageContaining("0.3.0 or newer");
   }
 }

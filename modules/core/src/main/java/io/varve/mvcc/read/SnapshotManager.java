@@ -16,7 +16,6 @@ import io.varve.model.history.ClockError;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.FirstCorruption;
 import io.varve.storage.StorageService;
 import java.time.Duration;
@@ -37,7 +36,6 @@ public final class SnapshotManager {
   private final StoreStateMachine state;
   private final LostRevisionTable lost;
   private final CommitTimes times;
-  private final StoreFormat format;
   private final FirstCorruption damage;
   private final InstantSource clock;
   private final VersionReader reader;
@@ -58,7 +56,6 @@ public final class SnapshotManager {
       StoreStateMachine state,
       LostRevisionTable lost,
       CommitTimes times,
-      StoreFormat format,
       FirstCorruption damage,
       InstantSource clock) {
     this.registry = registry;
@@ -67,7 +64,6 @@ public final class SnapshotManager {
     this.state = state;
     this.lost = lost;
     this.times = times;
-    this.format = format;
     this.damage = damage;
     this.clock = clock;
     this.clockErrorTable = new ClockErrorTable(storage);
@@ -130,7 +126,7 @@ public final class SnapshotManager {
       return null;
     }
     boolean isLarge = stored.value().length() > TtlRenewalResolver.MAX_COPIED_BYTES;
-    return isLarge && format.allowsRenewals()
+    return isLarge
         ? Value.renewal(stored.revision().value(), expiresAtMs)
         : stored.value().expiringAt(expiresAtMs);
   }

@@ -5,7 +5,6 @@ import io.varve.log.codec.MirroredRangeCodec;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
-import io.varve.model.MirrorPosition;
 import io.varve.model.MirroredRange;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,12 +31,6 @@ public final class MirroredRangeTable {
   public MirroredRangeTable(StoreMeta meta, IdempotencyTable idempotency) {
     this.meta = meta;
     this.idempotency = idempotency;
-  }
-
-  /** Returns {@code ranges} in the legacy form, for a cluster with a member that needs it. */
-  public static IdempotencyRecord legacyRecord(List<MirroredRange> ranges) {
-    return IdempotencyRecord.of(
-        LEGACY_ID, MirrorPosition.FOREVER, MirroredRangeCodec.encode(ranges));
   }
 
   /** Returns the ranges; reads the disk only the first time. */

@@ -2,7 +2,6 @@ package io.varve.mvcc.schema;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
-import io.varve.log.LogReplication;
 import io.varve.log.Write;
 import io.varve.model.StoreErrors;
 import java.nio.ByteBuffer;
@@ -33,13 +32,11 @@ public final class StoreFormat {
   public static final int NEWEST = ERASURES;
 
   private final StoreMeta meta;
-  private final @Nullable LogReplication cluster;
   private volatile int version;
 
-  /** The format of an open store; {@code cluster} is null for a single store. */
-  public StoreFormat(StoreMeta meta, @Nullable LogReplication cluster) {
+  /** The format of an open store. */
+  public StoreFormat(StoreMeta meta) {
     this.meta = meta;
-    this.cluster = cluster;
     this.version = meta.format();
   }
 
@@ -53,25 +50,6 @@ public final class StoreFormat {
    */
   public boolean hasHistoryRecords() {
     return version >= HISTORY;
-  }
-
-  /** Whether every store that applies the log can read a renewal. */
-  public boolean allowsRenewals() {
-    return allows(RENEWALS);
-  }
-
-  /** Whether every store that applies the log can read a {@link LogRecord.MirrorsChange}. */
-  public boolean allowsMirrorRecords() {
-    return allows(MIRROR_RECORDS);
-  }
-
-  /** Whether every store that applies the log can read retention rules and authors. */
-  public boolean allowsHistoryRecords() {
-    return allows(HISTORY);
-  }
-
-  private boolean allows(int needed) {
-    return version >= needed || cluster == null || cluster.allRead(needed);
   }
 
   /**

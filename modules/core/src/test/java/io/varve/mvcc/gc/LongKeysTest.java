@@ -227,7 +227,7 @@ final class LongKeysTest {
     StoreMeta meta = new StoreMeta(storage);
     return new PruneStep(
         storage,
-        new GcSafePoint(meta, new StoreFormat(meta, null), snapshots),
+        new GcSafePoint(meta, new StoreFormat(meta), snapshots),
         new ExpiryTable(storage, new ManualClock(0)),
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,

@@ -159,7 +159,7 @@ final class PruneStepTest {
     StoreMeta meta = new StoreMeta(storage);
     return new PruneStep(
         storage,
-        new GcSafePoint(meta, new StoreFormat(meta, null), snapshots),
+        new GcSafePoint(meta, new StoreFormat(meta), snapshots),
         new ExpiryTable(storage, new ManualClock(0)),
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,

@@ -47,7 +47,7 @@ final class SnapshotRegistryTest {
   }
 
   private GcSafePoint safePoint(StoreMeta meta) {
-    return new GcSafePoint(meta, new StoreFormat(meta, null), registry);
+    return new GcSafePoint(meta, new StoreFormat(meta), registry);
   }
 
   @Test
