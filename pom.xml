@@ -84,6 +84,8 @@
     <!-- Patch releases that are newer than those that Spring Boot manages. -->
     <grpc-java.version>1.84.3</grpc-java.version>
     <jackson-bom.version>3.1.10</jackson-bom.version>
+    <!-- Spring Boot names 5.1.13, which did not resolve. -->
+    <protobuf-maven-plugin.version>5.1.12</protobuf-maven-plugin.version>
 
     <!-- RocksDB and the JDK's own memory access need native access. -->
     <varve.jvm-args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.jvm-args>

@@ -44,6 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 import software.amazon.awssdk.services.s3.S3Client;
+import tools.jackson.databind.JsonNode;
 
 /** Tests backups against a real S3 server. */
 @NullMarked
@@ -209,8 +210,15 @@ final class S3BackupIT {
           .startsWith("The backup fails");
       assertThat(api.get("/actuator/health").json().path("status").asString())
           .isEqualTo("DEGRADED");
-      assertThat(restore(api, "?force=true", second, first).status()).isEqualTo(200);
+      JsonNode forced = restore(api, "?force=true", second, first).json();
       assertThat(api.get("/v1/kv/paid").status()).isEqualTo(404);
+
+      String undo =
+          "/v1/admin/checkpoints/%s/restore?force=true"
+              .formatted(forced.required("replacedCheckpoint").asString());
+      assertThat(api.post(undo, "{\"storeId\":%s}".formatted(forced.required("storeId"))).status())
+          .isEqualTo(200);
+      assertThat(api.get("/v1/kv/paid").body()).isEqualTo("yes");
     }
   }
 

@@ -151,8 +151,8 @@ final class CheckpointJson {
               description =
                   "The id of a new checkpoint that contains the replaced store. The"
                       + " checkpoint is kept until you delete it. Omitted if the continuous"
-                      + " backup contains the replaced store, if that store was empty, or if the"
-                      + " restore was forced.",
+                      + " backup contains the replaced store, if that store was empty, or if a"
+                      + " forced restore could not create the checkpoint.",
               example = "20261125T080010Z-r4200")
           @Nullable String replacedCheckpoint,
       @Schema(

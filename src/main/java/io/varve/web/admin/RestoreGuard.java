@@ -16,16 +16,22 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiRequest;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /**
  * The checks that every restore over HTTP shares, whether of a checkpoint, an archive or a
- * continuous backup. Unless it is forced, a restore never destroys the only copy of a commit.
+ * continuous backup. Every restore tries to save the store that it replaces. If that fails, only a
+ * forced restore proceeds.
  */
 @Component
 final class RestoreGuard {
+  private static final Logger log = LoggerFactory.getLogger(RestoreGuard.class);
+
   /** Below this many disk reserves, the store prunes history, even if the restore is refused. */
   private static final int RESERVES_KEPT_FREE = 2;
 
@@ -90,7 +96,7 @@ final class RestoreGuard {
         };
     StoreRestarter swap =
         work -> {
-          boolean isBackupIntact = backup != null && !isForced && backup.isIntact();
+          boolean isBackupIntact = askBackup(ContinuousBackup::isIntact, isForced);
           return stores
               .latest()
               .transactions()
@@ -110,13 +116,7 @@ final class RestoreGuard {
    * or null.
    */
   private @Nullable String preserve(boolean isForced, boolean isBackupIntact) {
-    if (isForced) {
-      if (backup != null) {
-        backup.uploadLog();
-      }
-      return null;
-    }
-    if (backup != null && backup.catchUp() && isBackupIntact) {
+    if (askBackup(ContinuousBackup::catchUp, isForced) && isBackupIntact) {
       return null;
     }
     try {
@@ -124,11 +124,32 @@ final class RestoreGuard {
           ? null
           : checkpoints.create(CheckpointOrigin.MANUAL).id();
     } catch (StoreException e) {
+      if (isForced) {
+        log.warn(
+            "The forced restore gives up the open store, because no checkpoint can be created. {}",
+            e.detail());
+        return null;
+      }
       throw StoreErrors.of(
           ErrorCode.PRECONDITION_FAILED,
           ("No checkpoint of the open store can be created, so this restore could not be undone."
                   + " Nothing was changed. %s To give up the open store, add --force (force=true).")
               .formatted(e.detail()));
+    }
+  }
+
+  /**
+   * Returns the result of a check of the backup. Returns false if there is no backup, or if the
+   * check fails in a forced restore.
+   */
+  private boolean askBackup(Predicate<ContinuousBackup> check, boolean isForced) {
+    try {
+      return backup != null && check.test(backup);
+    } catch (StoreException e) {
+      if (isForced) {
+        return false;
+      }
+      throw e;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.web.calls;
 
+import io.varve.security.Identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -162,7 +162,7 @@ public interface MvccTransactionManager {
    * Passes {@code work} the newest visible revision, and the timeline of {@code range} up to that
    * revision. The timeline examines at most {@code maxVersions} versions.
    */
-  <T> T timeline(KeyRange range, int maxVersions, BiFunction<Revision, Timeline, T> work);
+  <T> T timeline(KeyRange range, long maxVersions, BiFunction<Revision, Timeline, T> work);
 
   /** Returns the reader of the durable commits, with their keys, authors and messages. */
   CommitReader commitReader();
