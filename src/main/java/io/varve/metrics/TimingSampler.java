@@ -30,9 +30,4 @@ final class TimingSampler {
     }
     mask = parts - 1;
   }
-
-  /** Returns n where one in n transactions is timed. */
-  int sampleInterval() {
-    return mask + 1;
-  }
 }

@@ -202,7 +202,6 @@ final class TransactionMetersTest {
     }
     takes(Duration.ofSeconds(1));
     recent.tick();
-    assertThat(meters.sampler().sampleInterval()).isEqualTo(8);
     for (int i = 0; i < 8_000; i++) {
       manager.begin(TransactionOptions.DEFAULTS).close();
     }
@@ -210,7 +209,11 @@ final class TransactionMetersTest {
     assertThat(exported("varve_txn_duration_seconds_count")).isBetween(30_700.0, 31_300.0);
     takes(Duration.ofSeconds(2));
     recent.tick();
-    assertThat(meters.sampler().sampleInterval()).isEqualTo(1);
+    double timed = exported("varve_txn_duration_seconds_count");
+    for (int i = 0; i < 100; i++) {
+      manager.begin(TransactionOptions.DEFAULTS).close();
+    }
+    assertThat(exported("varve_txn_duration_seconds_count")).isEqualTo(timed + 100);
   }
 
   @Test

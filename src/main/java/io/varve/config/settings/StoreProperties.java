@@ -367,16 +367,15 @@ public record StoreProperties(
           memtable.maxBytes(),
           "It must be above varve.flush.max-bytes, which is " + flush.maxBytes() + ".");
     }
-    return new MvccSettings(
-            dataDir,
-            wal.toDurability(),
+    return MvccSettings.defaults(dataDir)
+        .with(wal.toDurability())
+        .with(
             new MemTableLimits(
-                flush.maxBytes().toBytes(), flush.maxCommits(), memtable.maxBytes().toBytes()),
-            cache.maxBytes().toBytes(),
-            prune.toPolicy(),
-            log,
-            recovery.acceptDataLoss(),
-            MvccSettings.REVISION_BLOCK)
+                flush.maxBytes().toBytes(), flush.maxCommits(), memtable.maxBytes().toBytes()))
+        .withCacheMaxBytes(cache.maxBytes().toBytes())
+        .with(prune.toPolicy())
+        .with(log)
+        .withAcceptDataLoss(recovery.acceptDataLoss())
         .with(new HoldLimits(HoldLimits.DEFAULTS.maxCount(), holds.maxTtl()));
   }
 }

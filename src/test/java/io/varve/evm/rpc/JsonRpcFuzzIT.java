@@ -2,6 +2,9 @@ package io.varve.evm.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.evm.Chain;
+import io.varve.evm.methods.EthereumMethods;
+import io.varve.evm.methods.FilterRegistry;
 import io.varve.web.VarveServer;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -39,9 +42,17 @@ final class JsonRpcFuzzIT {
   private final Random random = new Random(SEED);
 
   @Test
-  void randomRequests_findNoFault(@LocalServerPort int port, @Autowired JsonRpc server) {
+  void randomRequests_findNoFault(
+      @LocalServerPort int port,
+      @Autowired Chain chain,
+      @Autowired RpcLimits limits,
+      @Autowired FilterRegistry filters) {
     FuzzCalls calls = new FuzzCalls(random, TestRpc.at(port, PATH));
-    List<String> all = server.methodNames().stream().sorted().toList();
+    List<String> all =
+        EthereumMethods.of(chain, limits, "Varve", filters).stream()
+            .map(RpcMethod::name)
+            .sorted()
+            .toList();
     List<String> rich =
         all.stream()
             .filter(name -> name.matches(".*_(call|estimate|create|trace|send|simulate).*"))

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
 import io.varve.store.StoreManager;
+import io.varve.txn.interactive.OpenTransactions;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.HeldPermits;
@@ -190,7 +191,7 @@ final class BackpressureIT {
     awaitNothingHeld();
     assertThat(api.get(transaction + "/kv/press/half").status()).as("not busy").isEqualTo(404);
     assertThat(api.post(transaction + "/rollback", "").status()).isEqualTo(200);
-    assertThat(sessions.registry().openBytes()).isZero();
+    assertThat(OpenTransactions.bytes(sessions.current().registry())).isZero();
   }
 
   /**

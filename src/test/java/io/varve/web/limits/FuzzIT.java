@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.RawMessage;
 import io.varve.store.StoreManager;
 import io.varve.testing.TestSize;
+import io.varve.txn.interactive.OpenTransactions;
 import io.varve.web.Api;
 import io.varve.web.FuzzRequests;
 import io.varve.web.FuzzRequests.FuzzRequest;
@@ -118,7 +119,7 @@ final class FuzzIT {
               assertThat(status.get("state").asString()).isEqualTo("OPEN");
               assertThat(status.get("activeTransactions").asInt()).isZero();
               assertThat(status.get("openSnapshots").asInt()).isZero();
-              assertThat(sessions.registry().openBytes()).isZero();
+              assertThat(OpenTransactions.bytes(sessions.current().registry())).isZero();
               assertThat(sessions.latest().feed().stats().watchers()).isZero();
               assertThat(budget.held()).isZero();
             });

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
 import io.varve.store.StoreManager;
+import io.varve.txn.interactive.OpenTransactions;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.OpenConnection;
@@ -70,7 +71,7 @@ final class AbandonedTransactionsIT {
       assertThat(each.json().get("retryable").asBoolean()).isTrue();
     }
     assertThat(status().get("activeTransactions").asInt()).isEqualTo(MAX_ACTIVE);
-    assertThat(sessions.registry().openBytes()).isPositive();
+    assertThat(OpenTransactions.bytes(sessions.current().registry())).isPositive();
     assertOneShotsAreServed();
 
     awaitNothingOpen();
@@ -136,8 +137,8 @@ final class AbandonedTransactionsIT {
               JsonNode status = status();
               assertThat(status.get("activeTransactions").asInt()).isZero();
               assertThat(status.get("openSnapshots").asInt()).isZero();
-              assertThat(sessions.registry().openCount()).isZero();
-              assertThat(sessions.registry().openBytes()).isZero();
+              assertThat(OpenTransactions.count(sessions.current().registry())).isZero();
+              assertThat(OpenTransactions.bytes(sessions.current().registry())).isZero();
             });
   }
 
@@ -156,7 +157,7 @@ final class AbandonedTransactionsIT {
   void heapThatOpenTransactionsTake_isBounded() {
     String value = "v".repeat(1 << 20);
     List<String> open = new ArrayList<>();
-    while (sessions.registry().openBytes() < MAX_OPEN_BYTES) {
+    while (OpenTransactions.bytes(sessions.current().registry()) < MAX_OPEN_BYTES) {
       String transaction = begin("{}");
       open.add(transaction);
       assertThat(api.put(transaction + "/kv/heap/" + open.size(), value).status()).isEqualTo(202);

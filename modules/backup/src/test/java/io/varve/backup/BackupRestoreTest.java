@@ -348,7 +348,8 @@ final class BackupRestoreTest {
 
     assertRefused(
         time, ErrorCode.BACKUP_NOT_FOUND, "a wrong clock has dated the commits after revision 4");
-    assertThatThrownBy(() -> source.store().snapshotAt(time)).hasMessageContaining("wrong clock");
+    assertThatThrownBy(() -> source.store().snapshotEvenIfPruned(time).requireAnyExact())
+        .hasMessageContaining("wrong clock");
     assertThat(target.restore(source.location(), good).value()).isEqualTo(good);
     assertThat(target.restore(source.location(), clock.instant().minusSeconds(60)).value())
         .isEqualTo(good + 1);

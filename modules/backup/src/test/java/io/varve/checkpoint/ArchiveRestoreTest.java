@@ -101,7 +101,7 @@ final class ArchiveRestoreTest {
     if (commits > 0) {
       byte[] large = new byte[200_000];
       random.nextBytes(large);
-      fixture.commit(new Write(Key.copyOf(new byte[] {0, -1}), Value.copyOf(large)));
+      fixture.commit(new Write(Key.copyOf(new byte[] {0, -1}), Value.wrap(large, null)));
     }
     long revision = fixture.store().visible().value();
     var state = CheckpointFixture.state(fixture.store(), revision);

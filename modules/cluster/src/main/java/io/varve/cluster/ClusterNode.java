@@ -93,7 +93,7 @@ public final class ClusterNode implements AutoCloseable {
   private String lastProblem = "";
 
   /** The components that exist once the Raft server is started. Each is thread-safe. */
-  private record Running(
+  record Running(
       LocalRaftServer node,
       PeerRegistry peers,
       ClusterBootstrap bootstrap,
@@ -239,11 +239,7 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  LocalRaftServer raftServer() {
-    return running().node;
-  }
-
-  private Running running() {
+  Running running() {
     Running now = running;
     if (now == null) {
       throw StoreErrors.unavailable("This node has not joined its cluster yet. Try again later.");

@@ -57,7 +57,7 @@ final class FollowerCatchUpTest {
 
   @Test
   void appenderThatThrows_isReplaced_withoutASnapshot() {
-    var id = follower.member().raftServer().id();
+    var id = follower.member().running().node().id();
     try (RaftFaults _ = RaftFaults.failAppender(id, canceled)) {
       leader.put("x", "new");
       assertThat(follower.getCurrent("x")).isEqualTo("new");
@@ -69,7 +69,7 @@ final class FollowerCatchUpTest {
   @Test
   void appenderThatThrows_whileItsNodeIsAdded_isReplaced() {
     Node added = cluster.startAnother();
-    try (RaftFaults _ = RaftFaults.failAppender(added.member().raftServer().id(), canceled)) {
+    try (RaftFaults _ = RaftFaults.failAppender(added.member().running().node().id(), canceled)) {
       leader.member().add(added.asMember());
     }
 
@@ -111,7 +111,7 @@ final class FollowerCatchUpTest {
 
   @Test
   void appenderThatCannotReadTheLog_isReplaced_withASnapshot() {
-    var id = follower.member().raftServer().id();
+    var id = follower.member().running().node().id();
     var unreadable = new RaftLogIOException("The test has corrupted the segment.");
     try (RaftFaults _ = RaftFaults.failAppender(id, unreadable)) {
       leader.put("x", "new");
@@ -128,7 +128,7 @@ final class FollowerCatchUpTest {
   @Test
   void followerThatIsFarBehind_catchesUp_whileEachCommitIsAnnounced() {
     follower.stop();
-    LocalRaftServer raft = leader.member().raftServer();
+    LocalRaftServer raft = leader.member().running().node();
     for (int i = 0; i < 40; i++) {
       Stream.generate(() -> raft.submit(RaftClientRequest.writeRequestType(), RaftEntry.padding(1)))
           .limit(1_000)

@@ -78,7 +78,7 @@ final class MemberReconcilerTest {
   @Test
   void setMembers_thatRemovesTwoMembers_isRefused() {
     try (TestCluster cluster = TestCluster.startListed(temp, 3, 3)) {
-      var leader = cluster.leader().member().raftServer();
+      var leader = cluster.leader().member().running().node();
       List<RaftPeer> onlyLeader =
           leader.members().stream().filter(each -> each.getId().equals(leader.id())).toList();
 
@@ -116,15 +116,15 @@ final class MemberReconcilerTest {
       cluster.leader().put("first", "kept");
       cluster.list(3);
       Node first = cluster.nodes().getFirst();
-      var oldId = first.member().raftServer().id();
+      var oldId = first.member().running().node().id();
       first.stop();
       first.wipe();
       first.start();
 
       assertServe(cluster.nodes(), cluster, "after");
-      assertThat(cluster.leader().member().raftServer().members())
+      assertThat(cluster.leader().member().running().node().members())
           .extracting(RaftPeer::getId)
-          .contains(first.member().raftServer().id())
+          .contains(first.member().running().node().id())
           .doesNotContain(oldId);
     }
   }

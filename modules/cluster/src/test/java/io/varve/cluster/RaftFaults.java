@@ -179,7 +179,7 @@ final class RaftFaults implements AutoCloseable {
     try {
 
       // If the call is lost or refused, the election comes by its timeout.
-      PeerTestAccess.campaign(channel, follower.raftServer().id(), status.term());
+      PeerTestAccess.campaign(channel, follower.running().node().id(), status.term());
     } finally {
       channel.shutdownNow();
     }

@@ -77,7 +77,7 @@ final class SnapshotDurabilityTest {
   void arrivedSnapshot_isInstalledByTheNextRaftServer() throws IOException {
     Node follower = addFollowerWithArrivedSnapshot();
 
-    follower.member().raftServer().restart(() -> follower.replicated().position().rewind());
+    follower.member().running().node().restart(() -> follower.replicated().position().rewind());
 
     assertInstalled(follower);
   }

@@ -89,8 +89,8 @@ final class StalledNodeTest {
       List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().stop();
       leader.put("x", "old");
-      LocalRaftServer raft = leader.member().raftServer();
-      var follower = others.getLast().member().raftServer().id();
+      LocalRaftServer raft = leader.member().running().node();
+      var follower = others.getLast().member().running().node().id();
       try (RaftFaults _ = RaftFaults.loseAcknowledgment(follower, () -> raft.reconnect(follower))) {
         var write =
             CompletableFuture.runAsync(() -> leader.put("x", "new"), Thread::startVirtualThread);
@@ -109,9 +109,9 @@ final class StalledNodeTest {
       others.getLast().stop();
       old.put("x", "old");
       assertThat(next.getCurrent("x")).isEqualTo("old");
-      LocalRaftServer raft = next.member().raftServer();
+      LocalRaftServer raft = next.member().running().node();
       long term = raft.term();
-      var follower = old.member().raftServer().id();
+      var follower = old.member().running().node().id();
 
       try (RaftFaults _ = RaftFaults.loseAcknowledgment(follower, () -> raft.reconnect(follower))) {
         assertThat(raft.campaign(term)).isEqualTo(term);
@@ -130,8 +130,8 @@ final class StalledNodeTest {
       Node next = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       leader.put("x", "old");
       assertThat(next.getCurrent("x")).isEqualTo("old");
-      LocalRaftServer raft = leader.member().raftServer();
-      var follower = next.member().raftServer().id();
+      LocalRaftServer raft = leader.member().running().node();
+      var follower = next.member().running().node().id();
       try (RaftFaults _ = RaftFaults.loseAcknowledgment(follower, () -> raft.reconnect(follower))) {
         leader.put("x", "new");
         await().atMost(TestCluster.TIMEOUT).until(() -> "new".equals(next.getCurrent("x")));
@@ -205,7 +205,7 @@ final class StalledNodeTest {
           .atMost(TestCluster.TIMEOUT)
           .until(
               () -> {
-                try (RaftFaults _ = RaftFaults.holdEntries(slow.member().raftServer().id())) {
+                try (RaftFaults _ = RaftFaults.holdEntries(slow.member().running().node().id())) {
                   leader.put("x", "new");
                 }
                 return slow.member().awaitCurrent();

@@ -1,8 +1,5 @@
 package io.varve.model;
 
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
-
 /**
  * Checks invariants in production, so that a violation stops an operation before it reaches the
  * disk.
@@ -25,17 +22,6 @@ public final class Invariant {
     if (!holds) {
       throw new IllegalStateException(
           "Invariant broken: " + message + " (" + expected + ", " + actual + ")");
-    }
-  }
-
-  /**
-   * Throws like {@link #check(boolean, String)}, and adds context to the message. Never pass a
-   * stored value as context.
-   */
-  public static void check(boolean holds, String message, @Nullable Object... context) {
-    if (!holds) {
-      throw new IllegalStateException(
-          "Invariant broken: " + message + " " + Arrays.toString(context));
     }
   }
 }

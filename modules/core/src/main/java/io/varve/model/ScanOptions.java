@@ -26,9 +26,4 @@ public record ScanOptions(int limit, long maxBytes, boolean reverse, boolean key
   public static ScanOptions first(int limit) {
     return new ScanOptions(limit, Long.MAX_VALUE, false);
   }
-
-  /** Returns options for the last {@code limit} entries, of any size, in descending order. */
-  public static ScanOptions last(int limit) {
-    return new ScanOptions(limit, Long.MAX_VALUE, true);
-  }
 }

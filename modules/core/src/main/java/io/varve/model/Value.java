@@ -44,11 +44,6 @@ public final class Value {
     this.expiresAtMs = expiresAtMs;
   }
 
-  /** Returns a value with a copy of {@code bytes} and no content type. */
-  public static Value copyOf(byte[] bytes) {
-    return new Value(bytes.clone(), null, NEVER);
-  }
-
   /**
    * Returns a value that takes ownership of {@code bytes}; the array must not change afterwards.
    * Throws {@code MALFORMED_REQUEST} unless the content type can be stored, see {@link

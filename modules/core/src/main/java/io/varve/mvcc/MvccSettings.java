@@ -129,9 +129,17 @@ public record MvccSettings(
     return replacing(changed);
   }
 
-  /** These settings, which open a store although synced commits are missing. */
-  public MvccSettings acceptingDataLoss() {
-    return replacing(true);
+  /** These settings, with a read cache of this many heap bytes. */
+  public MvccSettings withCacheMaxBytes(long changed) {
+    return replacing(changed);
+  }
+
+  /**
+   * These settings, with the decision whether a store opens for writing although synced commits are
+   * missing.
+   */
+  public MvccSettings withAcceptDataLoss(boolean changed) {
+    return replacing(changed);
   }
 
   /** Replaces the one component that has the type of {@code changed}. */
@@ -140,7 +148,7 @@ public record MvccSettings(
         directory,
         changed instanceof Durability other ? other : durability,
         changed instanceof MemTableLimits other ? other : memTableLimits,
-        cacheMaxBytes,
+        changed instanceof Long other ? other : cacheMaxBytes,
         changed instanceof RetentionPolicy other ? other : retention,
         changed instanceof LogRetention other ? other : log,
         changed instanceof Boolean other ? other : acceptDataLoss,

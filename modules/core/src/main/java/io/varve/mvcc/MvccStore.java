@@ -119,8 +119,9 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Opens a snapshot like {@link #snapshotAt(Instant)}, even if the time is pruned. The reads of
-   * the snapshot then throw REVISION_PRUNED.
+   * Opens a snapshot of the state after the last commit at or before {@code time}. Throws
+   * REVISION_IN_FUTURE, or REVISION_LOST if a crash or a restore has discarded the state of that
+   * time. If the time is pruned, the reads of the snapshot throw REVISION_PRUNED.
    */
   public Snapshot snapshotEvenIfPruned(Instant time) {
     return snapshots.at(time);
@@ -132,14 +133,6 @@ public final class MvccStore implements AutoCloseable {
    */
   public Snapshot snapshotAt(Revision revision) {
     return snapshots.at(revision).requireAnyExact();
-  }
-
-  /**
-   * The state after the last commit at or before {@code time}. Throws REVISION_IN_FUTURE,
-   * REVISION_PRUNED, or REVISION_LOST if a crash or a restore has discarded the state of that time.
-   */
-  public Snapshot snapshotAt(Instant time) {
-    return snapshots.at(time).requireAnyExact();
   }
 
   /**

@@ -10,9 +10,7 @@ import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.ReopenState;
-import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
-import io.varve.txn.interactive.TransactionRegistry;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -205,14 +203,6 @@ public final class StoreManager implements AutoCloseable {
     return current().transactions();
   }
 
-  public TransactionRegistry registry() {
-    return current().registry();
-  }
-
-  public PageSnapshots pageSnapshots() {
-    return current().pageSnapshots();
-  }
-
   /** The id of the store in use, or of the last store. */
   public StoreId storeId() {
     return latest().store().storeId();
@@ -221,11 +211,6 @@ public final class StoreManager implements AutoCloseable {
   /** The newest visible revision of the store in use, or of the last store. */
   public Revision visible() {
     return latest().store().visible();
-  }
-
-  /** The newest revision that survives a power failure, in the store in use or the last store. */
-  public Revision durable() {
-    return latest().store().durable();
   }
 
   public StoreState state() {

@@ -29,7 +29,7 @@ public final class ExpiredKeyDeleter {
    */
   public static final String LABEL = "varve.expiry";
 
-  /** Returned by {@link #expireStep} if no key has expired. */
+  /** Returned by {@link #expire(List)} if no key has expired. */
   static final int NOTHING_DUE = -1;
 
   /** The maximum number of keys that one commit deletes. */
@@ -139,14 +139,10 @@ public final class ExpiredKeyDeleter {
   }
 
   /**
-   * Processes up to {@code keys} of the first expired versions in one commit. Returns how many keys
-   * it deleted, or {@link #NOTHING_DUE}. Throws the same errors as a commit.
+   * Deletes expired keys in one commit. Returns how many keys it deleted, or {@link #NOTHING_DUE}.
+   * Throws the same errors as a commit.
    */
-  int expireStep(int keys) {
-    return expire(next(keys));
-  }
-
-  private int expire(List<Expiry> due) {
+  int expire(List<Expiry> due) {
     if (due.isEmpty()) {
       return NOTHING_DUE;
     }
@@ -162,7 +158,8 @@ public final class ExpiredKeyDeleter {
   }
 
   /** Returns the first expired versions that a commit may be able to delete, sorted by key. */
-  private List<Expiry> next(int keys) {
+  /** Returns up to {@code keys} of the first expired versions. */
+  List<Expiry> next(int keys) {
     Predicate<Expiry> isMirrored = inMirroredRange();
     List<Expiry> due =
         new ArrayList<>(

@@ -91,10 +91,6 @@ public final class PageSnapshots implements AutoCloseable {
     return leases.values().stream().mapToLong(lease -> now - lease.sinceNanos()).max().orElse(0);
   }
 
-  public synchronized int size() {
-    return leases.size();
-  }
-
   @Override
   public synchronized void close() {
     leases.values().forEach(lease -> lease.snapshot().close());

@@ -76,15 +76,9 @@ public final class StoreTransactionManager implements AutoCloseable {
     this.mirrors = new MirroredRangeManager(store, committer, settings.limits());
   }
 
-  /** Starts transactions over {@code store}, which is closed with the manager. */
-  public static StoreTransactionManager start(
-      MvccStore store, TransactionSettings settings, LongSupplier nanoTime) {
-    return start(store, settings, nanoTime, new WriteAdmission(), TransactionListener.NONE);
-  }
-
   /**
-   * Starts transactions over {@code store}. {@code admission} decides which writes are admitted,
-   * and {@code listener} is notified of all transactions.
+   * Starts transactions over {@code store}, which is closed with the manager. {@code admission}
+   * decides which writes are admitted, and {@code listener} is notified of all transactions.
    */
   public static StoreTransactionManager start(
       MvccStore store,

@@ -29,9 +29,4 @@ public record TransactionSettings(
           Duration.ofSeconds(5),
           Duration.ofSeconds(30),
           AdaptiveBatchSettings.DEFAULTS);
-
-  public TransactionSettings with(TransactionLimits changed) {
-    return new TransactionSettings(
-        changed, maxAttempts, syncInterval, stallTimeout, commitTimeout, batch);
-  }
 }

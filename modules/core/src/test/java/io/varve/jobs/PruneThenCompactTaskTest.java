@@ -18,6 +18,7 @@ import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TestManager;
 import io.varve.txn.TransactionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,8 +56,7 @@ final class PruneThenCompactTaskTest {
             () -> now,
             StoreId.of(1),
             MvccListener.NONE);
-    transactions =
-        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    transactions = TestManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
   }
 
   @AfterEach

@@ -24,6 +24,7 @@ import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TestManager;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
@@ -72,8 +73,7 @@ final class SpaceReclaimerTest {
             InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);
-    transactions =
-        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    transactions = TestManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     pruneJob = new PruneJob(() -> store, Duration.ofMinutes(1));
     compact = new JobRunner<>(new CompactJob(() -> store), System::nanoTime, compactions);
     maker =

@@ -22,7 +22,9 @@ import io.varve.store.StoreManager;
 import io.varve.store.TestSessions;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TestManager;
 import io.varve.txn.TransactionSettings;
+import io.varve.txn.interactive.OpenTransactions;
 import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +63,7 @@ final class StoreJobsTest {
   }
 
   private StoreTransactionManager start(MvccStore opened) {
-    return StoreTransactionManager.start(opened, TransactionSettings.DEFAULTS, nanoTime::get);
+    return TestManager.start(opened, TransactionSettings.DEFAULTS, nanoTime::get);
   }
 
   @AfterEach
@@ -163,15 +165,20 @@ final class StoreJobsTest {
             nanoTime::get)) {
       ExpiryJob job = new ExpiryJob(sessions);
       try (var _ = sessions.transactions().begin(TransactionOptions.DEFAULTS)) {
-        sessions.pageSnapshots().renew(put(sessions.transactions(), "1"));
+        sessions.current().pageSnapshots().renew(put(sessions.transactions(), "1"));
         nanoTime.addAndGet(Duration.ofSeconds(9).toNanos());
         sessions
+            .current()
             .registry()
-            .begin("", TransactionOptions.DEFAULTS.with(Duration.ofSeconds(1)), ReadPoint.LATEST);
+            .begin(
+                "",
+                TransactionOptions.DEFAULTS.with(Duration.ofSeconds(1)),
+                ReadPoint.LATEST,
+                false);
         assertThat(job.runOnce()).isZero();
         nanoTime.addAndGet(Duration.ofSeconds(2).toNanos());
         assertThat(job.runOnce()).isEqualTo(3);
-        assertThat(sessions.registry().openCount()).isZero();
+        assertThat(OpenTransactions.count(sessions.current().registry())).isZero();
       }
     }
   }

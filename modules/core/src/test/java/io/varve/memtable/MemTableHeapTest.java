@@ -38,7 +38,8 @@ final class MemTableHeapTest {
   })
   void estimateBytes_againstTheHeap(int keys, int valueBytes, int writes) throws Exception {
     long measured = measure(keys, valueBytes, writes);
-    long estimated = MemTable.estimateBytes(new Write(key(0), Value.copyOf(new byte[valueBytes])));
+    long estimated =
+        MemTable.estimateBytes(new Write(key(0), Value.wrap(new byte[valueBytes], null)));
 
     assertThat((double) measured / estimated)
         .as("%d bytes measured, %d estimated, a version", measured, estimated)
@@ -95,7 +96,7 @@ final class MemTableHeapTest {
       for (int done = 0, revision = 1; done < versions; done += writes, revision++) {
         List<Write> commit = new ArrayList<>(writes);
         for (int w = 0; w < writes; w++) {
-          commit.add(new Write(key((done + w) % keys), Value.copyOf(new byte[valueBytes])));
+          commit.add(new Write(key((done + w) % keys), Value.wrap(new byte[valueBytes], null)));
         }
         memTable.apply(
             new Commit(revision, revision - 1, revision, null, null, List.copyOf(commit)));

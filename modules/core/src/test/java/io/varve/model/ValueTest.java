@@ -8,15 +8,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link Value}. */
 final class ValueTest {
-  @Test
-  void copyOf_arrayChangedAfterwards() {
-    byte[] bytes = {1};
-    Value value = Value.copyOf(bytes);
-    bytes[0] = 2;
-
-    assertThat(value.array()).containsExactly(1);
-    assertThat(value.contentType()).isNull();
-  }
 
   @Test
   void equals_contentTypeCounts() {
@@ -37,11 +28,11 @@ final class ValueTest {
   @Test
   void utf8_notText() {
     assertThat(Value.of("ü").utf8()).isEqualTo("ü");
-    assertThat(Value.copyOf(new byte[] {(byte) 0xC3}).utf8()).isNull();
-    assertThat(Value.copyOf(new byte[0]).utf8()).isEmpty();
+    assertThat(Value.wrap(new byte[] {(byte) 0xC3}, null).utf8()).isNull();
+    assertThat(Value.wrap(new byte[0], null).utf8()).isEmpty();
     // What decoders put for malformed bytes may also be meant.
     assertThat(Value.of("\uFFFD").utf8()).isEqualTo("\uFFFD");
-    assertThat(Value.copyOf(new byte[] {(byte) 0xEF, (byte) 0xBF, (byte) 0xBD, 'a', -1}).utf8())
+    assertThat(Value.wrap(new byte[] {(byte) 0xEF, (byte) 0xBF, (byte) 0xBD, 'a', -1}, null).utf8())
         .isNull();
   }
 

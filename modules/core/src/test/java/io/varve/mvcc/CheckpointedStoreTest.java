@@ -137,7 +137,7 @@ final class CheckpointedStoreTest {
   }
 
   private static long revisionAt(MvccStore store, Instant time) {
-    try (Snapshot snapshot = store.snapshotAt(time)) {
+    try (Snapshot snapshot = store.snapshotEvenIfPruned(time).requireAnyExact()) {
       return snapshot.revision().value();
     }
   }
@@ -160,7 +160,8 @@ final class CheckpointedStoreTest {
       for (int second = 0; second < 9; second++) {
         Instant time = Instant.ofEpochMilli(START_MS + second * 1000L);
         if (second > 4 && second < 8) { // what the old store showed then is gone
-          StoreFailure.expect(ErrorCode.REVISION_LOST, () -> restored.snapshotAt(time));
+          StoreFailure.expect(
+              ErrorCode.REVISION_LOST, () -> restored.snapshotEvenIfPruned(time).requireAnyExact());
         } else {
           assertThat(revisionAt(restored, time)).isEqualTo(Math.min(second + 1, 5));
         }
@@ -170,7 +171,8 @@ final class CheckpointedStoreTest {
           .isEqualTo(5);
       for (long lostMs : new long[] {START_MS + 5000, START_MS + 7000}) {
         StoreFailure.expect(
-            ErrorCode.REVISION_LOST, () -> restored.snapshotAt(Instant.ofEpochMilli(lostMs)));
+            ErrorCode.REVISION_LOST,
+            () -> restored.snapshotEvenIfPruned(Instant.ofEpochMilli(lostMs)).requireAnyExact());
       }
       assertThat(revisionAt(restored, Instant.ofEpochMilli(START_MS + 7001))).isEqualTo(5);
       clock.set(START_MS + 20_000);

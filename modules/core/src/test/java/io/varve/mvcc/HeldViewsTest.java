@@ -54,7 +54,7 @@ final class HeldViewsTest extends CrashFixture {
     Revision ofRecord = new Revision(held.value() + 1);
 
     assertThat(read(store().snapshotAt(ofRecord))).startsWith("held");
-    assertThat(read(store().snapshotAt(afterHold))).startsWith("held");
+    assertThat(read(store().snapshotEvenIfPruned(afterHold).requireAnyExact())).startsWith("held");
     assertThat(store().commitReader().commit(held, KeyRanges.ALL, 1).writes()).hasSize(1);
     try (Snapshot now = store().snapshot();
         CommitReader.Reader watch = store().commitReader().after(held)) {
@@ -95,7 +95,8 @@ final class HeldViewsTest extends CrashFixture {
     prune(LogTrimPolicy.BY_SETTINGS);
 
     try (Snapshot _ = store().snapshotAt(Revision.ZERO)) {
-      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(time));
+      StoreFailure.expect(
+          ErrorCode.REVISION_PRUNED, () -> store().snapshotEvenIfPruned(time).requireAnyExact());
     }
   }
 

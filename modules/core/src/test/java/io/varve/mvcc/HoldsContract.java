@@ -573,7 +573,7 @@ abstract class HoldsContract extends CrashFixture {
           ErrorCode.NOT_FOUND,
           () -> store().commitReader().commit(rev(2), KeyRanges.ALL, Integer.MAX_VALUE));
       model.checkAt(store(), 2);
-      try (Snapshot snapshot = store().snapshotAt(clock.instant())) {
+      try (Snapshot snapshot = store().snapshotEvenIfPruned(clock.instant()).requireAnyExact()) {
         assertThat(snapshot.revision()).isEqualTo(rev(2));
       }
       FlushResult flushed = store().flush();
@@ -602,7 +602,7 @@ abstract class HoldsContract extends CrashFixture {
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(1)));
     assertThat(store().holds().list()).containsExactly(kept);
     crash();
-    open(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
+    open(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
     assertThat(store().holds().list()).containsExactly(kept);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().holds().list()).containsExactly(kept);

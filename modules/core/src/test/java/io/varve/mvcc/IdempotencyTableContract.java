@@ -664,7 +664,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     disks = before;
     logs = new ControlledLogs(disks);
     new SyncedRevisionFile(directory, ID).raiseTo(2);
-    open(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
+    open(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
 
     assertThat(store().visible()).isEqualTo(new Revision(1));
     checkKept("there", "a", "x", 1, START);

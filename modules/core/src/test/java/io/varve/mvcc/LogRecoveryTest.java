@@ -127,7 +127,7 @@ final class LogRecoveryTest {
     assertThat(refused.detail()).contains("revision 2", "revision 1", "accept-data-loss");
     assertThat(new StoreMeta(storage()).log().isCreated()).isFalse();
 
-    open(settings(Durability.SYNC_ON_COMMIT, logs).acceptingDataLoss(), null);
+    open(settings(Durability.SYNC_ON_COMMIT, logs).withAcceptDataLoss(true), null);
     model.loseAbove(1);
     model.checkNewest(store());
     assertThat(store().status().revisions().lost())
@@ -200,7 +200,7 @@ final class LogRecoveryTest {
     crash();
     logs.lose(LOG + 1);
     MvccSettings settings = settings(Durability.SYNC_ON_COMMIT, logs).with(KEEP_ONE);
-    open(settings.acceptingDataLoss(), null);
+    open(settings.withAcceptDataLoss(true), null);
     model.loseAbove(2);
 
     model.checkNewest(store());
@@ -249,7 +249,7 @@ final class LogRecoveryTest {
     assertThat(store().stateReason()).contains("The log begins after revision");
     crash();
 
-    open(settings.acceptingDataLoss(), null);
+    open(settings.withAcceptDataLoss(true), null);
     model.loseAbove(1);
     model.checkNewest(store());
     assertThat(commit(put("b", "later"))).as("no revision twice").isGreaterThan(4);

@@ -278,7 +278,7 @@ abstract class MvccStoreContract extends CrashFixture {
     reopen(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().status().state()).isEqualTo(StoreState.READ_ONLY);
 
-    reopen(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
+    reopen(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     assertThat(store().status().revisions().lost())
         .containsExactly(new LostRevisions(new Revision(1), new Revision(BLOCK)));
@@ -294,7 +294,7 @@ abstract class MvccStoreContract extends CrashFixture {
     open(settings(Durability.SYNC_ON_COMMIT));
     crash();
     new SyncedRevisionFile(directory, ID).raiseTo(9);
-    open(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
+    open(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
 
     assertThat(store().status().state()).as("accepted once is enough").isEqualTo(StoreState.OPEN);
@@ -315,7 +315,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
     assertThat(store().status().state()).isEqualTo(StoreState.READ_ONLY);
     model.checkNewest(store());
-    reopen(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
+    reopen(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
     commit(put("a", "3"));
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
@@ -335,7 +335,7 @@ abstract class MvccStoreContract extends CrashFixture {
     new StoreMeta(storage()).writeSafePoints(SafePoints.NONE.raise(KeyRange.ALL, 2));
     crash();
     useLogs(before);
-    open(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
+    open(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
     model.loseAbove(1);
 
     model.checkNewest(store());
@@ -363,7 +363,7 @@ abstract class MvccStoreContract extends CrashFixture {
     reopen(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().status().state()).as("still").isEqualTo(StoreState.READ_ONLY);
 
-    reopen(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
+    reopen(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     assertThat(store().status().revisions().lost())
         .containsExactly(new LostRevisions(new Revision(1), new Revision(BLOCK)));
@@ -520,7 +520,8 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   private long revisionAt(long timeMs) {
-    try (Snapshot snapshot = store().snapshotAt(Instant.ofEpochMilli(timeMs))) {
+    try (Snapshot snapshot =
+        store().snapshotEvenIfPruned(Instant.ofEpochMilli(timeMs)).requireAnyExact()) {
       model.check(snapshot);
       return snapshot.revision().value();
     }

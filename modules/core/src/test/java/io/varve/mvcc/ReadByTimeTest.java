@@ -118,7 +118,8 @@ final class ReadByTimeTest {
   }
 
   private @Nullable String readAt(String key, long ms) {
-    try (Snapshot snapshot = store.snapshotAt(Instant.ofEpochMilli(START_MS + ms))) {
+    try (Snapshot snapshot =
+        store.snapshotEvenIfPruned(Instant.ofEpochMilli(START_MS + ms)).requireAnyExact()) {
       Entry entry = snapshot.get(Key.of(key));
       return entry == null ? "nothing" : entry.value().utf8();
     }

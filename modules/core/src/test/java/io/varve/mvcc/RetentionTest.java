@@ -460,7 +460,7 @@ final class RetentionTest {
   }
 
   private long configAt(Instant time) {
-    try (Snapshot past = store().snapshotAt(time)) {
+    try (Snapshot past = store().snapshotEvenIfPruned(time).requireAnyExact()) {
       Entry entry = past.get(Key.of("config/a"));
       return entry == null ? 0 : entry.revision().value();
     }

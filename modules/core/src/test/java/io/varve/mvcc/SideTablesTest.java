@@ -152,9 +152,11 @@ final class SideTablesTest extends CrashFixture {
           .containsExactly(atSecond(1_001));
     }
     for (int second : new int[] {1, 2, 301, 302, 1_398, 1_399}) {
-      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(atSecond(second)));
+      StoreFailure.expect(
+          ErrorCode.REVISION_PRUNED,
+          () -> store().snapshotEvenIfPruned(atSecond(second)).requireAnyExact());
     }
-    store().snapshotAt(atSecond(1_400)).close();
+    store().snapshotEvenIfPruned(atSecond(1_400)).requireAnyExact().close();
   }
 
   @Test

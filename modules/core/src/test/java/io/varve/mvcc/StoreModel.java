@@ -73,7 +73,10 @@ final class StoreModel {
     assertThat(snapshot.scan(KeyRange.ALL, ScanOptions.first(EVERYTHING)).entries())
         .as("scan at %d", revision)
         .isEqualTo(upwards);
-    assertThat(snapshot.scan(KeyRange.ALL, ScanOptions.last(EVERYTHING)).entries())
+    assertThat(
+            snapshot
+                .scan(KeyRange.ALL, new ScanOptions(EVERYTHING, Long.MAX_VALUE, true))
+                .entries())
         .as("reverse scan at %d", revision)
         .isEqualTo(downwards);
     for (Key key : keys) {

@@ -367,7 +367,7 @@ final class StoreManagerTest {
     StoreManager all = open(Durability.SYNC_ON_INTERVAL);
     put("1");
     all.store().syncLog();
-    Revision kept = all.durable();
+    Revision kept = all.store().durable();
     mayReopen.set(false);
     log.failSyncs();
     Revision seen = put("2");
@@ -388,13 +388,18 @@ final class StoreManagerTest {
   @Test
   void openTransactions_endWithTheirSession() {
     StoreManager all = open(Durability.SYNC_ON_COMMIT);
-    String id = all.registry().begin("", TransactionOptions.DEFAULTS, ReadPoint.LATEST).id();
+    String id =
+        all.current()
+            .registry()
+            .begin("", TransactionOptions.DEFAULTS, ReadPoint.LATEST, false)
+            .id();
     Transaction held = all.transactions().begin(TransactionOptions.DEFAULTS);
     held.put(KEY, Value.of("never"));
     fail();
     awaitReopened(1);
     StoreFailure.expect(
-        ErrorCode.TRANSACTION_NOT_FOUND, () -> all.registry().status(new TransactionRef("", id)));
+        ErrorCode.TRANSACTION_NOT_FOUND,
+        () -> all.current().registry().status(new TransactionRef("", id)));
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, held::commit);
     assertThat(read()).isNull();
   }

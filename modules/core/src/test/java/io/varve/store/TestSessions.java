@@ -11,7 +11,7 @@ import io.varve.mvcc.recovery.ReopenState;
 import io.varve.storage.StorageService;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.PageSnapshots;
-import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TestManager;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.interactive.TransactionRegistry;
@@ -103,7 +103,7 @@ public final class TestSessions {
 
   private static StoreSession over(
       MvccStore store, TransactionSettings transactions, LongSupplier nanoTime) {
-    var manager = StoreTransactionManager.start(store, transactions, nanoTime);
+    var manager = TestManager.start(store, transactions, nanoTime);
     return new StoreSession(
         store,
         manager,

@@ -107,7 +107,10 @@ final class CloseUnderLoadTest {
               .manager()
               .read(
                   ReadPoint.LATEST,
-                  view -> view.scan(KeyRange.ALL, ScanOptions.last(20)).entries().size());
+                  view ->
+                      view.scan(KeyRange.ALL, new ScanOptions(20, Long.MAX_VALUE, true))
+                          .entries()
+                          .size());
       case 1 -> store.manager().history(key, 5);
       case 2 -> store.store().flush();
       case 3 -> store.store().prune(PruneRequest.scheduled(Duration.ofSeconds(1)));

@@ -279,7 +279,8 @@ final class ConflictDetectorTest {
             InMemoryStorageService.create(),
             TransactionFixture.settings(
                 Files.createTempDirectory(directory, "other"), Durability.FLUSH_ONLY),
-            TransactionFixture.SETTINGS.with(new TransactionLimits(16, 64, 1_000, 10_000, 3)));
+            TransactionFixture.withLimits(
+                TransactionFixture.SETTINGS, new TransactionLimits(16, 64, 1_000, 10_000, 3)));
     try (Transaction late = fixture.begin()) {
       for (int i = 0; i < 40; i++) {
         late.put(Key.of("k" + i), ONE);

@@ -72,7 +72,7 @@ public final class ControlledManager implements AutoCloseable {
             () -> Instant.ofEpochMilli(clockMs.get()),
             StoreId.of(NEXT_ID.incrementAndGet()),
             listener);
-    this.transactions = StoreTransactionManager.start(store, transactionSettings, nanoTime::get);
+    this.transactions = TestManager.start(store, transactionSettings, nanoTime::get);
   }
 
   /** What a test may want to be different. */
@@ -115,7 +115,7 @@ public final class ControlledManager implements AutoCloseable {
     }
 
     public Builder with(TransactionLimits limits) {
-      transactions = transactions.with(limits);
+      transactions = TransactionFixture.withLimits(transactions, limits);
       return this;
     }
 

@@ -43,8 +43,7 @@ final class CrashedProcess {
     this.store =
         TestManager.openStore(
             directory, TestManager.smallSettings(directory, durability), Clock.systemUTC());
-    this.manager =
-        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    this.manager = TestManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     this.life = life;
   }
 

@@ -156,7 +156,8 @@ final class MirroredRangeManagerTest {
         .isEqualTo(Key.of("bank/1"));
 
     mirrors.detach("bank");
-    assertThat(new ExpiredKeyDeleter(fixture.store, fixture.manager).expireStep(10)).isEqualTo(10);
+    var deleter = new ExpiredKeyDeleter(fixture.store, fixture.manager);
+    assertThat(deleter.expire(deleter.next(10))).isEqualTo(10);
   }
 
   /** What is there belongs to other keys of the source. */

@@ -46,8 +46,7 @@ final class PageSnapshotsTest {
             InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);
-    transactions =
-        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, nanoTime::get);
+    transactions = TestManager.start(store, TransactionSettings.DEFAULTS, nanoTime::get);
     leases = new PageSnapshots(store, LEASE, 2, nanoTime::get);
   }
 
@@ -100,7 +99,7 @@ final class PageSnapshotsTest {
     assertThat(leases.expireOverdue()).isZero();
     nanoTime.addAndGet(1);
     assertThat(leases.expireOverdue()).isEqualTo(1);
-    assertThat(leases.size()).isZero();
+    assertThat(store.status().snapshots().open()).isZero();
     prune();
     assertThat(isReadable(first)).isFalse();
   }
@@ -113,7 +112,7 @@ final class PageSnapshotsTest {
     leases.renew(second);
     nanoTime.addAndGet(LEASE.toNanos() / 2);
     leases.renew(first);
-    assertThat(leases.size()).as("one lease a revision").isEqualTo(2);
+    assertThat(store.status().snapshots().open()).as("one lease a revision").isEqualTo(2);
     nanoTime.addAndGet(LEASE.toNanos() / 2);
     assertThat(leases.expireOverdue()).isEqualTo(1);
     put("3");
@@ -130,7 +129,7 @@ final class PageSnapshotsTest {
     leases.renew(first);
     leases.renew(second);
     leases.renew(third);
-    assertThat(leases.size()).isEqualTo(2);
+    assertThat(store.status().snapshots().open()).isEqualTo(2);
     put("4");
     prune();
     assertThat(isReadable(first)).isFalse();
@@ -141,7 +140,7 @@ final class PageSnapshotsTest {
   @Test
   void renew_unreadable_throws() {
     assertThatThrownBy(() -> leases.renew(new Revision(99))).isInstanceOf(StoreException.class);
-    assertThat(leases.size()).isZero();
+    assertThat(store.status().snapshots().open()).isZero();
   }
 
   @Test

@@ -62,8 +62,7 @@ final class PruneGivesWayTest {
     try (MvccStore store =
             MvccStoreFactory.open(
                 storage, settings(), Clock.systemUTC(), TestManager.ID, MvccListener.NONE);
-        var manager =
-            StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime)) {
+        var manager = TestManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime)) {
       putAll(manager);
       store.flush();
       putAll(manager);

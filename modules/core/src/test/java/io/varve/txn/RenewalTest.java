@@ -60,7 +60,7 @@ final class RenewalTest {
         TransactionFixture.store(
             RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),
             MvccSettings.defaults(directory).with(new Retention(1, Duration.ZERO)));
-    manager = StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    manager = TestManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
   }
 
   @AfterEach

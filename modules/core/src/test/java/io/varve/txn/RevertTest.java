@@ -149,7 +149,7 @@ final class RevertTest {
     ReadPoint pruned = new ReadPoint.AtTime(times.get(3));
     RevertRequest request = new RevertRequest.ToState(CONFIG, pruned, null, false);
 
-    try (Snapshot _ = fixture.store.snapshotAt(times.get(1))) {
+    try (Snapshot _ = fixture.store.snapshotEvenIfPruned(times.get(1)).requireAnyExact()) {
       var _ = fixture.store.flush();
       var _ =
           fixture.store.prune(

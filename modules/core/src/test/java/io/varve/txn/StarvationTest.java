@@ -63,7 +63,7 @@ final class StarvationTest {
     var patient =
         new TransactionSettings(
             TransactionLimits.DEFAULTS, 16, never, never, never, AdaptiveBatchSettings.DEFAULTS);
-    manager = StoreTransactionManager.start(store, patient, System::nanoTime);
+    manager = TestManager.start(store, patient, System::nanoTime);
   }
 
   @AfterEach

@@ -66,7 +66,7 @@ final class StoreTransactionManagerTest {
   void open() {
     open(
         TransactionFixture.settings(directory, Durability.SYNC_ON_COMMIT),
-        TransactionFixture.SETTINGS.with(LIMITS));
+        TransactionFixture.withLimits(TransactionFixture.SETTINGS, LIMITS));
   }
 
   private void open(MvccSettings settings, TransactionSettings transactions) {
@@ -236,7 +236,7 @@ final class StoreTransactionManagerTest {
 
     reopen(
         TransactionFixture.settings(directory, Durability.SYNC_ON_COMMIT),
-        TransactionFixture.SETTINGS.with(LIMITS));
+        TransactionFixture.withLimits(TransactionFixture.SETTINGS, LIMITS));
     assertThat(fixture.get("a")).isEqualTo("old");
     assertThat(fixture.put("a", "next")).as("no revision twice").isGreaterThan(5);
   }
@@ -438,7 +438,7 @@ final class StoreTransactionManagerTest {
     reopen(
         TransactionFixture.settings(directory, Durability.FLUSH_ONLY)
             .with(new Retention(1, Duration.ZERO)),
-        TransactionFixture.SETTINGS.with(LIMITS));
+        TransactionFixture.withLimits(TransactionFixture.SETTINGS, LIMITS));
     int each = 3_000;
     var done = new AtomicInteger();
     List<Future<?>> workers = new ArrayList<>();
@@ -509,7 +509,7 @@ final class StoreTransactionManagerTest {
     reopen(
         TransactionFixture.settings(directory, Durability.FLUSH_ONLY)
             .with(new MemTableLimits(300, 1_000, 400)),
-        TransactionFixture.SETTINGS.with(LIMITS));
+        TransactionFixture.withLimits(TransactionFixture.SETTINGS, LIMITS));
     fixture.put("a", "x".repeat(100));
     fixture.put("b", "x".repeat(100));
 

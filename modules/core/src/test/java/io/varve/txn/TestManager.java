@@ -1,5 +1,6 @@
 package io.varve.txn;
 
+import io.varve.backpressure.WriteAdmission;
 import io.varve.log.LogRetention;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
@@ -15,6 +16,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.txn.event.TransactionListener;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.txn.simulation.SimulatedStore;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +44,7 @@ public final class TestManager implements AutoCloseable {
 
   private TestManager(MvccStore store, boolean withMaintenance) {
     this.store = store;
-    this.manager =
-        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    this.manager = start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     this.maintenance = withMaintenance ? Thread.ofPlatform().start(this::flushAndPrune) : null;
   }
 
@@ -147,6 +149,14 @@ public final class TestManager implements AutoCloseable {
 
   /** Deletes the first expired key. Returns how many keys it deleted, or {@link #NOTHING_DUE}. */
   public static int expireOneKey(MvccStore store, StoreTransactionManager manager) {
-    return new ExpiredKeyDeleter(store, manager).expireStep(1);
+    var deleter = new ExpiredKeyDeleter(store, manager);
+    return deleter.expire(deleter.next(1));
+  }
+
+  /** Starts transactions over {@code store} that admit every write and have no listener. */
+  public static StoreTransactionManager start(
+      MvccStore store, TransactionSettings settings, LongSupplier nanoTime) {
+    return StoreTransactionManager.start(
+        store, settings, nanoTime, new WriteAdmission(), TransactionListener.NONE);
   }
 }

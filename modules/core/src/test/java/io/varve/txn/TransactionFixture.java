@@ -52,7 +52,7 @@ public final class TransactionFixture implements AutoCloseable {
   public TransactionFixture(
       StorageService storage, MvccSettings mvccSettings, TransactionSettings settings) {
     store = store(storage, mvccSettings);
-    manager = StoreTransactionManager.start(store, settings, nanos::get);
+    manager = TestManager.start(store, settings, nanos::get);
   }
 
   public static MvccStore store(StorageService storage, MvccSettings settings) {
@@ -119,5 +119,16 @@ public final class TransactionFixture implements AutoCloseable {
   @Override
   public void close() {
     manager.close();
+  }
+
+  public static TransactionSettings withLimits(
+      TransactionSettings settings, TransactionLimits limits) {
+    return new TransactionSettings(
+        limits,
+        settings.maxAttempts(),
+        settings.syncInterval(),
+        settings.stallTimeout(),
+        settings.commitTimeout(),
+        settings.batch());
   }
 }

@@ -200,9 +200,9 @@ final class TransactionTest {
       transaction.put(Key.of("d"), Value.of("4"));
       transaction.delete(Key.of("e"));
 
-      ScanPage first = transaction.scan(KeyRange.ALL, ScanOptions.last(2));
+      ScanPage first = transaction.scan(KeyRange.ALL, new ScanOptions(2, Long.MAX_VALUE, true));
       assertThat(first.entries()).extracting(ControlledManager::text).containsExactly("d=4", "c=3");
-      ScanPage second = transaction.scan(rest(first), ScanOptions.last(2));
+      ScanPage second = transaction.scan(rest(first), new ScanOptions(2, Long.MAX_VALUE, true));
       assertThat(second.entries())
           .extracting(ControlledManager::text)
           .containsExactly("b=2", "a=1");
@@ -277,7 +277,8 @@ final class TransactionTest {
   void scan_limitedBackwardsTracksWhatItLookedAt(String key, boolean conflicts) {
     putAll("a=1", "b=1", "c=1", "d=1");
 
-    assertThat(conflicts(t -> t.scan(KeyRange.ALL, ScanOptions.last(2)), key)).isEqualTo(conflicts);
+    assertThat(conflicts(t -> t.scan(KeyRange.ALL, new ScanOptions(2, Long.MAX_VALUE, true)), key))
+        .isEqualTo(conflicts);
   }
 
   @ParameterizedTest
@@ -314,7 +315,7 @@ final class TransactionTest {
             conflicts(
                 t -> {
                   t.put(Key.of("c"), Value.of("own"));
-                  assertThat(scan(t, KeyRange.ALL, ScanOptions.last(2)))
+                  assertThat(scan(t, KeyRange.ALL, new ScanOptions(2, Long.MAX_VALUE, true)))
                       .containsExactly("d=1", "c=own");
                 },
                 key))

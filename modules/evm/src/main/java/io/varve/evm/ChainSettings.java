@@ -34,21 +34,6 @@ public record ChainSettings(
   /** The maximum size of the code that can be assigned to an account without a transaction. */
   public static final int MAX_GIVEN_CODE_BYTES = 256 << 10;
 
-  /** Returns the default settings of a dev chain. */
-  public static ChainSettings dev(String name) {
-    return new ChainSettings(
-        name,
-        Key.of("evm/" + name + "/"),
-        31_337,
-        Fork.OSAKA,
-        true,
-        false,
-        Map.of(),
-        Blocks.DEFAULTS,
-        Pool.DEFAULTS,
-        Calls.DEFAULTS);
-  }
-
   /**
    * The settings of blocks.
    *

@@ -8,7 +8,6 @@ import io.varve.evm.model.Rlp;
 import io.varve.evm.model.StateChanges;
 import io.varve.evm.model.StateChanges.AccountChange;
 import io.varve.evm.model.Word;
-import io.varve.log.WriteSet;
 import io.varve.model.Key;
 import io.varve.txn.ReadView;
 import java.util.List;
@@ -41,13 +40,6 @@ public final class FlatStateLayout {
   /** Returns the state that {@code view} shows. It is thread-safe if the view is. */
   public WorldState state(ReadView view) {
     return new Stored(new ChainStorage(keys, view));
-  }
-
-  /** Returns the writes that apply {@code changes} to the state {@code before}. */
-  public WriteSet writes(WorldState before, StateChanges changes) {
-    ChainWriteBatch writes = new ChainWriteBatch();
-    write(before, changes, writes);
-    return writes.toWriteSet();
   }
 
   void write(WorldState before, StateChanges changes, ChainWriteBatch writes) {

@@ -416,7 +416,7 @@ final class ChainTest {
   @Test
   void block_runsAgainAfterADirectWrite() {
     AtomicInteger turns = new AtomicInteger();
-    Value rich = Value.copyOf(Rlp.list(Rlp.number(0), Rlp.number(100)));
+    Value rich = Value.wrap(Rlp.list(Rlp.number(0), Rlp.number(100)), null);
     try (Sequencer sequencer =
         new Sequencer(SETTINGS, test::transactions, test.clock, ChainListener.NONE)) {
       sequencer

@@ -11,6 +11,7 @@ import io.varve.evm.model.Transaction;
 import io.varve.evm.model.Word;
 import io.varve.log.file.MemoryLogs;
 import io.varve.log.segment.ControlledLogs;
+import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.history.Retention;
@@ -40,7 +41,18 @@ import org.jspecify.annotations.Nullable;
 /** A chain on RocksDB, with a clock and a log that the test controls. Its miner is not started. */
 public final class TestChain implements AutoCloseable {
   public static final BigInteger GWEI = BigInteger.TEN.pow(9);
-  public static final ChainSettings DEV = ChainSettings.dev("dev");
+  public static final ChainSettings DEV =
+      new ChainSettings(
+          "dev",
+          Key.of("evm/dev/"),
+          31_337,
+          Fork.OSAKA,
+          true,
+          false,
+          Map.of(),
+          ChainSettings.Blocks.DEFAULTS,
+          ChainSettings.Pool.DEFAULTS,
+          ChainSettings.Calls.DEFAULTS);
   static final Duration KEEP_AGE = Duration.ofMinutes(5);
 
   private static final List<Address> ACCOUNTS = List.copyOf(DevAccounts.keys().keySet());

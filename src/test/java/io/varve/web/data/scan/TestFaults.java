@@ -72,6 +72,7 @@ public final class TestFaults {
   @PostMapping("/test/hold")
   void hold(@RequestParam String transaction) {
     sessions
+        .current()
         .registry()
         .call(
             new TransactionRef("", transaction),

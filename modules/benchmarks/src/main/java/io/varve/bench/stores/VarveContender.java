@@ -13,7 +13,6 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
 import io.varve.model.history.Retention;
-import io.varve.model.history.RetentionPolicy;
 import io.varve.model.status.StorageStats;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -121,16 +120,10 @@ public final class VarveContender implements Contender {
   }
 
   private static MvccSettings settings(Path directory, Durability durability) {
-    MvccSettings defaults = MvccSettings.defaults(directory);
-    return new MvccSettings(
-        directory,
-        durability,
-        defaults.memTableLimits(),
-        READ_CACHE_BYTES,
-        RetentionPolicy.of(new Retention(1, Duration.ZERO)),
-        defaults.log(),
-        false,
-        defaults.revisionBlock());
+    return MvccSettings.defaults(directory)
+        .with(durability)
+        .withCacheMaxBytes(READ_CACHE_BYTES)
+        .with(new Retention(1, Duration.ZERO));
   }
 
   /** A bulk load waits for a flush as long as it takes: nobody is there who would try again. */

@@ -160,12 +160,6 @@ public final class BatchCodec {
     public int length() {
       return Integer.BYTES + bytes.remaining();
     }
-
-    /** Decodes the record. Throws as {@link Records#next} does. */
-    public LogRecord decode() {
-      ByteBuffer logged = bytes.duplicate();
-      return LogRecordCodec.read(logged.getLong(), logged);
-    }
   }
 
   /** Reads the records of a batch, one after the other. */

@@ -64,10 +64,6 @@ public final class ReadCache {
     return stamps.get(stampOf(hash(key)));
   }
 
-  @Nullable Cached get(Key key) {
-    return get(key, Integer.MAX_VALUE);
-  }
-
   /** Decodes only the first {@code maxBytes} of the row, so the value may be cut off. */
   @Nullable Cached get(Key key, int maxBytes) {
     int hash = hash(key);

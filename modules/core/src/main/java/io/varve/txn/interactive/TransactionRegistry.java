@@ -112,13 +112,6 @@ public final class TransactionRegistry {
    * as {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or
    * too long, {@code TOO_MANY_REQUESTS} if open transactions take too much heap, and {@code
    * STORE_UNAVAILABLE} if there is no capacity for its outcome.
-   */
-  public TransactionStatus begin(String owner, TransactionOptions options, ReadPoint point) {
-    return begin(owner, options, point, false);
-  }
-
-  /**
-   * Begins a transaction as {@link #begin(String, TransactionOptions, ReadPoint)} does.
    *
    * @param isNumbered whether its commit will be a call in the slot of a client
    */
@@ -492,14 +485,6 @@ public final class TransactionRegistry {
     }
     ended.forgetOld();
     return expired;
-  }
-
-  public int openCount() {
-    return open.size();
-  }
-
-  public long openBytes() {
-    return openBytes.get();
   }
 
   /** Returns how many transactions are open and how much heap they take, with the limits. */

@@ -55,7 +55,7 @@ final class CacheStripeTest {
   @Test
   void put_tooLargeForgetsTheOldValue() {
     put(1, 1);
-    stripe.put(key(1), 1, 9, Value.copyOf(new byte[SEGMENT_BYTES / 2]));
+    stripe.put(key(1), 1, 9, Value.wrap(new byte[SEGMENT_BYTES / 2], null));
 
     assertThat(stripe.get(key(1), 1)).isNull();
   }
@@ -130,7 +130,7 @@ final class CacheStripeTest {
     return switch (random.nextInt(8)) {
       case 0 -> null;
       case 1 -> Value.wrap(RandomBytes.key(random, 20), "a/" + random.nextInt(1000));
-      default -> Value.copyOf(RandomBytes.key(random, 200));
+      default -> Value.wrap(RandomBytes.key(random, 200), null);
     };
   }
 
@@ -143,6 +143,6 @@ final class CacheStripeTest {
   }
 
   private static Value value() {
-    return Value.copyOf(new byte[VALUE_BYTES]);
+    return Value.wrap(new byte[VALUE_BYTES], null);
   }
 }

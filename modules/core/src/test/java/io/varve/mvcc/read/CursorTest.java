@@ -147,7 +147,7 @@ final class CursorTest {
     Map<String, Integer> calls = callsOfAScan(ScanOptions.first(1));
     assertThat(calls.get("next")).as("1000 without adapting").isLessThan(400);
     assertThat(calls.get("seek")).as("200 without trying to step again").isLessThan(120);
-    assertThat(callsOfAScan(ScanOptions.last(1)))
+    assertThat(callsOfAScan(new ScanOptions(1, Long.MAX_VALUE, true)))
         .as("one seek for each long history, in reverse too")
         .containsEntry("seek", 100)
         .doesNotContainKey("seekForPrev");
@@ -258,7 +258,7 @@ final class CursorTest {
     assertThat(bytes.entries()).as("it may exceed the bytes by one entry").hasSize(2);
     assertThat(bytes.rest()).isEqualTo(new KeyRange(Key.of("b").successor(), null));
 
-    ScanPage reverse = scan.page(KeyRange.ALL, ScanOptions.last(2), 1);
+    ScanPage reverse = scan.page(KeyRange.ALL, new ScanOptions(2, Long.MAX_VALUE, true), 1);
     assertThat(reverse.entries()).extracting(Entry::key).containsExactly(Key.of("c"), Key.of("b"));
     assertThat(reverse.rest()).isEqualTo(new KeyRange(null, Key.of("b")));
 

@@ -36,7 +36,7 @@ final class ReadCacheTest {
   void fill_nothingHappenedInBetween() {
     cache.fill(KEY, cache.stamp(KEY), OLD);
 
-    assertThat(cache.get(KEY)).isEqualTo(OLD);
+    assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(OLD);
   }
 
   @Test
@@ -45,7 +45,7 @@ final class ReadCacheTest {
     cache.replace(KEY, 2, NEW.value());
     cache.fill(KEY, stamp, OLD);
 
-    assertThat(cache.get(KEY)).isEqualTo(NEW);
+    assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(NEW);
   }
 
   @Test
@@ -53,29 +53,29 @@ final class ReadCacheTest {
     ReadCache none = new ReadCache(0);
     int stamp = none.stamp(KEY);
     none.replace(KEY, 2, NEW.value());
-    assertThat(none.get(KEY)).isNull();
+    assertThat(none.get(KEY, Integer.MAX_VALUE)).isNull();
     none.fill(KEY, stamp, OLD);
 
-    assertThat(none.get(KEY)).isNull();
+    assertThat(none.get(KEY, Integer.MAX_VALUE)).isNull();
   }
 
   @Test
   void fill_absence() {
-    assertThat(cache.get(KEY)).isNull();
+    assertThat(cache.get(KEY, Integer.MAX_VALUE)).isNull();
     cache.fill(KEY, cache.stamp(KEY), ReadCache.Cached.ABSENT);
 
-    assertThat(cache.get(KEY)).isEqualTo(ReadCache.Cached.ABSENT);
+    assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(ReadCache.Cached.ABSENT);
   }
 
   @Test
   void get_boundedBytes() {
     ReadCache small = new ReadCache(100_000);
     for (int i = 0; i < 1_000; i++) {
-      small.replace(Key.of("k" + i), 1, Value.copyOf(new byte[1_000]));
+      small.replace(Key.of("k" + i), 1, Value.wrap(new byte[1_000], null));
     }
     int held = 0;
     for (int i = 0; i < 1_000; i++) {
-      held += small.get(Key.of("k" + i)) == null ? 0 : 1;
+      held += small.get(Key.of("k" + i), Integer.MAX_VALUE) == null ? 0 : 1;
     }
 
     assertThat(held).isBetween(50, 99);
@@ -109,7 +109,9 @@ final class ReadCacheTest {
     VersionReader reader = store.reader(readers);
 
     assertThat(text(reader.get(KEY, 1))).isEqualTo("1");
-    assertThat(readers.get(KEY)).as("the newest is cached, not what was read").isNotNull();
+    assertThat(readers.get(KEY, Integer.MAX_VALUE))
+        .as("the newest is cached, not what was read")
+        .isNotNull();
     assertThat(text(reader.get(KEY, 2))).isEqualTo("1");
     assertThat(text(reader.get(KEY, 3))).isEqualTo("3");
     assertThat(reader.get(KEY, 0)).isNull();
@@ -124,7 +126,9 @@ final class ReadCacheTest {
     VersionReader reader = store.reader(readers);
 
     assertThat(text(reader.get(KEY, 2))).isEqualTo("1");
-    assertThat(readers.get(KEY)).as("its view holds the key, so it may not fill").isNull();
+    assertThat(readers.get(KEY, Integer.MAX_VALUE))
+        .as("its view holds the key, so it may not fill")
+        .isNull();
     assertThat(text(reader.get(KEY, 3))).isEqualTo("3");
   }
 

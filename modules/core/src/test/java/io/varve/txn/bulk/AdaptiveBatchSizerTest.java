@@ -157,10 +157,10 @@ final class AdaptiveBatchSizerTest {
   @Test
   void put_bytesEndAChunk() {
     AdaptiveBatchWriter writer = writer(settings(1_000, 100));
-    writer.put(Key.of("a"), Value.copyOf(new byte[60]));
-    writer.put(Key.of("a"), Value.copyOf(new byte[70]));
+    writer.put(Key.of("a"), Value.wrap(new byte[60], null));
+    writer.put(Key.of("a"), Value.wrap(new byte[70], null));
     assertThat(committed).as("71 bytes: the first value is replaced").isEmpty();
-    writer.put(Key.of("b"), Value.copyOf(new byte[28]));
+    writer.put(Key.of("b"), Value.wrap(new byte[28], null));
 
     assertThat(committed).extracting(List::size).containsExactly(2);
   }

@@ -148,7 +148,7 @@ final class TransactionRegistryRaceTest {
   }
 
   private String beginAndWrite(String value) {
-    String id = registry.begin(NOBODY, SERIALIZABLE, ReadPoint.LATEST).id();
+    String id = registry.begin(NOBODY, SERIALIZABLE, ReadPoint.LATEST, false).id();
     registry.call(
         of(id),
         view -> {
@@ -169,8 +169,8 @@ final class TransactionRegistryRaceTest {
         assertThat(Set.<Object>of(state)).as("the one end").containsAll(seen);
       }
     }
-    assertThat(registry.openCount()).isZero();
-    assertThat(registry.openBytes()).isZero();
+    assertThat(OpenTransactions.count(registry)).isZero();
+    assertThat(OpenTransactions.bytes(registry)).isZero();
     assertThat(manager.store.status().snapshots().open()).isZero();
     assertThat(manager.transactions.activeTransactions()).isZero();
   }

@@ -38,6 +38,7 @@ import io.varve.txn.CommitResult;
 import io.varve.txn.ControlledManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TestManager;
 import io.varve.txn.TransactionState;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
@@ -107,7 +108,7 @@ final class TransactionRegistryTest {
   }
 
   private String begin(TransactionOptions options) {
-    return registry.begin(NOBODY, options, ReadPoint.LATEST).id();
+    return registry.begin(NOBODY, options, ReadPoint.LATEST, false).id();
   }
 
   private String begin() {
@@ -156,8 +157,8 @@ final class TransactionRegistryTest {
 
   /** Nothing is left of any transaction. */
   private void assertNothingOpen() {
-    assertThat(registry.openCount()).isZero();
-    assertThat(registry.openBytes()).isZero();
+    assertThat(OpenTransactions.count(registry)).isZero();
+    assertThat(OpenTransactions.bytes(registry)).isZero();
     assertThat(manager.store.status().snapshots().open()).isZero();
     assertThat(manager.transactions.activeTransactions()).isZero();
   }
@@ -175,7 +176,7 @@ final class TransactionRegistryTest {
     manager.put("a", "1");
 
     TransactionStatus begun =
-        registry.begin(NOBODY, SNAPSHOT.labelled("billing").with(MINUTE), ReadPoint.LATEST);
+        registry.begin(NOBODY, SNAPSHOT.labelled("billing").with(MINUTE), ReadPoint.LATEST, false);
 
     assertThat(begun.id()).matches("[0-9a-f]{32}");
     TransactionStatus.Lease lease =
@@ -185,7 +186,7 @@ final class TransactionRegistryTest {
         .isEqualTo(
             new TransactionStatus(begun.id(), TransactionState.ACTIVE, lease, null, List.of()));
     assertThat(registry.status(of(begun.id()))).isEqualTo(begun);
-    assertThat(registry.openCount()).isEqualTo(1);
+    assertThat(OpenTransactions.count(registry)).isEqualTo(1);
     registry.rollback(of(begun.id()));
     assertNothingOpen();
   }
@@ -209,14 +210,15 @@ final class TransactionRegistryTest {
     manager.put("a", "2");
     ReadPoint past = new ReadPoint.AtRevision(rev(1));
 
-    String id = registry.begin(NOBODY, READ_ONLY, past).id();
+    String id = registry.begin(NOBODY, READ_ONLY, past, false).id();
 
     assertThat(read(id, "a")).isEqualTo("1");
     assertThat(commit(id).revision()).isEqualTo(rev(1));
-    StoreFailure.expect(ErrorCode.MALFORMED_REQUEST, () -> registry.begin(NOBODY, SNAPSHOT, past));
+    StoreFailure.expect(
+        ErrorCode.MALFORMED_REQUEST, () -> registry.begin(NOBODY, SNAPSHOT, past, false));
     StoreFailure.expect(
         ErrorCode.REVISION_IN_FUTURE,
-        () -> registry.begin(NOBODY, READ_ONLY, new ReadPoint.AtRevision(rev(9))));
+        () -> registry.begin(NOBODY, READ_ONLY, new ReadPoint.AtRevision(rev(9)), false));
     assertNothingOpen();
   }
 
@@ -231,7 +233,7 @@ final class TransactionRegistryTest {
     assertThat(read(id, "a")).isEqualTo("1");
     assertThat(manager.value("a")).isEqualTo("0");
     assertThat(manager.value("b")).isNull();
-    assertThat(registry.openBytes()).isPositive();
+    assertThat(OpenTransactions.bytes(registry)).isPositive();
     CommittedTransaction done = commit(id);
     assertThat(done).isEqualTo(new CommittedTransaction(id, rev(2), true, rev(2), List.of()));
     assertThat(manager.value("a")).isEqualTo("1");
@@ -249,7 +251,7 @@ final class TransactionRegistryTest {
     String id = begin();
     put(id, "a", "1");
     put(id, "b", "1");
-    long before = registry.openBytes();
+    long before = OpenTransactions.bytes(registry);
 
     StoreFailure.expect(
         ErrorCode.KEY_TOO_LARGE,
@@ -264,7 +266,7 @@ final class TransactionRegistryTest {
                   return "";
                 }));
 
-    assertThat(registry.openBytes()).isEqualTo(before);
+    assertThat(OpenTransactions.bytes(registry)).isEqualTo(before);
     assertThat(read(id, "a")).isEqualTo("1");
     assertThat(read(id, "b")).isEqualTo("1");
     assertThat(read(id, "c")).isNull();
@@ -362,7 +364,7 @@ final class TransactionRegistryTest {
     assertThat(manager.put("a", "1")).as("closures have a limit of their own").isEqualTo(rev(1));
     registry.rollback(of(first));
     begin();
-    assertThat(registry.openCount()).isEqualTo(2);
+    assertThat(OpenTransactions.count(registry)).isEqualTo(2);
     pass(MINUTE);
     assertThat(registry.expireOverdue()).isEqualTo(2);
     assertNothingOpen();
@@ -377,7 +379,7 @@ final class TransactionRegistryTest {
     String small = begin();
     put(small, "b", "1");
     put(large, "a", "x".repeat(3_000));
-    assertThat(registry.openBytes()).isGreaterThan(3_000);
+    assertThat(OpenTransactions.bytes(registry)).isGreaterThan(3_000);
 
     StoreException full =
         StoreFailure.expect(ErrorCode.TOO_MANY_REQUESTS, () -> put(small, "b", "2"));
@@ -395,15 +397,15 @@ final class TransactionRegistryTest {
     start(Durability.SYNC_ON_COMMIT);
     String id = begin();
     read(id, "a".repeat(100));
-    long one = registry.openBytes();
+    long one = OpenTransactions.bytes(registry);
     assertThat(one).isGreaterThan(100);
     read(id, "a".repeat(100));
-    assertThat(registry.openBytes()).as("the same key").isEqualTo(one);
+    assertThat(OpenTransactions.bytes(registry)).as("the same key").isEqualTo(one);
     read(id, "b".repeat(100));
-    assertThat(registry.openBytes()).isEqualTo(2 * one);
+    assertThat(OpenTransactions.bytes(registry)).isEqualTo(2 * one);
     String snapshot = begin(SNAPSHOT);
     read(snapshot, "c");
-    assertThat(registry.openBytes()).as("nobody has to check that").isEqualTo(2 * one);
+    assertThat(OpenTransactions.bytes(registry)).as("nobody has to check that").isEqualTo(2 * one);
     registry.rollback(of(id));
     registry.rollback(of(snapshot));
     assertNothingOpen();
@@ -591,13 +593,13 @@ final class TransactionRegistryTest {
         ControlledManager.in(directory, state).with(new TransactionLimits(16, 64, 20, 256, 20)),
         SETTINGS);
     for (int i = 0; i < 18; i++) {
-      registry.begin("greedy", SERIALIZABLE, ReadPoint.LATEST);
+      registry.begin("greedy", SERIALIZABLE, ReadPoint.LATEST, false);
     }
 
     StoreFailure.expect(
         ErrorCode.TOO_MANY_TRANSACTIONS,
-        () -> registry.begin("greedy", SERIALIZABLE, ReadPoint.LATEST));
-    registry.begin("other", SERIALIZABLE, ReadPoint.LATEST);
+        () -> registry.begin("greedy", SERIALIZABLE, ReadPoint.LATEST, false));
+    registry.begin("other", SERIALIZABLE, ReadPoint.LATEST, false);
     assertThat(registry.usage().getFirst().used()).isEqualTo(19);
   }
 
@@ -621,7 +623,7 @@ final class TransactionRegistryTest {
     StoreFailure.expect(ErrorCode.WRITE_STALL, () -> commit(writer));
     StoreFailure.expect(ErrorCode.WRITE_STALL, () -> commit(reader));
     assertThat(registry.status(of(writer)).state()).isEqualTo(TransactionState.ACTIVE);
-    assertThat(registry.openCount()).isEqualTo(2);
+    assertThat(OpenTransactions.count(registry)).isEqualTo(2);
     put(writer, "b", "2");
     manager.store.flush();
     assertThat(commit(writer).revision()).isEqualTo(rev(2));
@@ -729,10 +731,10 @@ final class TransactionRegistryTest {
             MvccListener.NONE);
     String id;
     try (StoreTransactionManager failing =
-        StoreTransactionManager.start(store, ControlledManager.settings(), () -> 0)) {
+        TestManager.start(store, ControlledManager.settings(), () -> 0)) {
       TransactionRegistry first =
           new TransactionRegistry(store, failing, SETTINGS, new Random(8), clock);
-      id = first.begin(NOBODY, SERIALIZABLE, ReadPoint.LATEST).id();
+      id = first.begin(NOBODY, SERIALIZABLE, ReadPoint.LATEST, false).id();
       first.call(
           of(id),
           view -> {
@@ -821,7 +823,7 @@ final class TransactionRegistryTest {
     assertThat(registry.expireOverdue()).isZero();
 
     checkExpired(old);
-    assertThat(registry.openCount()).isEqualTo(1);
+    assertThat(OpenTransactions.count(registry)).isEqualTo(1);
     commit(young);
     assertNothingOpen();
   }
@@ -980,7 +982,7 @@ final class TransactionRegistryTest {
     start(Durability.SYNC_ON_COMMIT);
     TransactionRef mine =
         new TransactionRef(
-            "token:me", registry.begin("token:me", SERIALIZABLE, ReadPoint.LATEST).id());
+            "token:me", registry.begin("token:me", SERIALIZABLE, ReadPoint.LATEST, false).id());
     registry.call(
         mine,
         view -> {
@@ -1063,7 +1065,7 @@ final class TransactionRegistryTest {
         new RegistrySettings(MINUTE, 1 << 20, HOUR, 100, MINUTE, 1));
     StoreFailure.expect(
         ErrorCode.REVISION_IN_FUTURE,
-        () -> registry.begin(NOBODY, READ_ONLY, new ReadPoint.AtRevision(rev(99))));
+        () -> registry.begin(NOBODY, READ_ONLY, new ReadPoint.AtRevision(rev(99)), false));
     commit(begin());
     registry.rollback(of(begin()));
     begin();

@@ -219,8 +219,8 @@ final class ConditionalTxnTest {
 
   @Test
   void ofValue_comparesUnsignedBytes() {
-    Entry entry = new Entry(A, Value.copyOf(new byte[] {(byte) 0x80}), new Revision(5));
-    Value lower = Value.copyOf(new byte[] {0x7F});
+    Entry entry = new Entry(A, Value.wrap(new byte[] {(byte) 0x80}, null), new Revision(5));
+    Value lower = Value.wrap(new byte[] {0x7F}, null);
     assertThat(new Condition.OfValue(A, Comparison.GT, lower).holds(entry)).isTrue();
   }
 

@@ -326,7 +326,10 @@ final class IsolationTest {
                   String first = TestManager.text(reader.get(keys.getFirst()));
                   String last = TestManager.text(reader.get(keys.getLast()));
                   assertThat(last).isEqualTo(first);
-                  assertThat(reader.scan(KeyRange.ALL, ScanOptions.last(10)).entries())
+                  assertThat(
+                          reader
+                              .scan(KeyRange.ALL, new ScanOptions(10, Long.MAX_VALUE, true))
+                              .entries())
                       .extracting(TestManager::text)
                       .allMatch(token -> token.equals(first));
                 }
@@ -373,7 +376,8 @@ final class IsolationTest {
                 try (Transaction reader = store.begin(isolation)) {
                   boolean isFull = reader.get(Key.of("group/0")) != null;
                   assertThat(reader.get(Key.of("group/7")) != null).isEqualTo(isFull);
-                  assertThat(reader.scan(group, ScanOptions.last(100)).entries())
+                  assertThat(
+                          reader.scan(group, new ScanOptions(100, Long.MAX_VALUE, true)).entries())
                       .hasSize(isFull ? GROUP_KEYS : 0);
                   assertThat(reader.count(group, Long.MAX_VALUE).keys())
                       .isEqualTo(isFull ? GROUP_KEYS : 0);

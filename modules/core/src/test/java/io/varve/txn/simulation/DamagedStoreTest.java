@@ -199,7 +199,7 @@ final class DamagedStoreTest {
           .isThrownBy(() -> store.put(keys.getFirst(), "refused"))
           .matches(e -> e.code() == ErrorCode.STORE_UNAVAILABLE);
     }
-    try (TestManager store = TestManager.open(copy, settings(copy).acceptingDataLoss())) {
+    try (TestManager store = TestManager.open(copy, settings(copy).withAcceptDataLoss(true))) {
       assertThat(store.store().visible().value()).isEqualTo(recovered);
       assertThat(compareEverything(store)).isEmpty();
       store.put(keys.getFirst(), "new");

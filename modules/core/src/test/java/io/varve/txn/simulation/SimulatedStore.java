@@ -21,6 +21,7 @@ import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.StoreFiles;
 import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TestManager;
 import io.varve.txn.TransactionSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -116,7 +117,7 @@ public final class SimulatedStore {
             clock,
             ID,
             listener);
-    manager = StoreTransactionManager.start(store, transactions, clock::nanoTime);
+    manager = TestManager.start(store, transactions, clock::nanoTime);
     feed = new ChangeFeed(store.commitReader(), TIGHT, new SplittableRandom(SEGMENT_BYTES));
   }
 

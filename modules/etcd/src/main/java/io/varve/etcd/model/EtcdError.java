@@ -60,10 +60,6 @@ public enum EtcdError {
     this.text = text;
   }
 
-  public Status.Code code() {
-    return code;
-  }
-
   public String text() {
     return text;
   }

@@ -64,10 +64,6 @@ record Fp2(Fp re, Fp im) implements FieldElement<Fp2> {
     return re.isZero() && im.isZero();
   }
 
-  Fp2 negated() {
-    return ZERO.minus(this);
-  }
-
   /** Returns the conjugate, which is the p-th power. */
   Fp2 conjugate() {
     return new Fp2(re, im.negated());

@@ -1,7 +1,5 @@
 package io.varve.evm.model;
 
-import io.varve.evm.crypto.Keccak;
-import io.varve.evm.crypto.Secp256k1;
 import io.varve.evm.crypto.Secp256k1.Signature;
 import java.math.BigInteger;
 import java.util.List;
@@ -17,22 +15,12 @@ import org.jspecify.annotations.Nullable;
 public record Authorization(BigInteger chainId, Address address, long nonce, Signature signature) {
   private static final byte MAGIC = 5;
 
-  /** Returns an authorization by the owner of the private {@code key}. */
-  public static Authorization sign(
-      BigInteger chainId, Address address, long nonce, BigInteger key) {
-    return new Authorization(
-        chainId,
-        address,
-        nonce,
-        Secp256k1.sign(Keccak.hash(message(chainId, address, nonce)), key));
-  }
-
   /** Recovers the account that has signed; null if the signature is invalid. */
   public @Nullable Address authority() {
     return Address.ofSigner(message(chainId, address, nonce), signature);
   }
 
-  private static byte[] message(BigInteger chainId, Address address, long nonce) {
+  static byte[] message(BigInteger chainId, Address address, long nonce) {
     return Arrays.prepend(
         Rlp.list(Rlp.number(chainId), Rlp.address(address), Rlp.number(nonce)), MAGIC);
   }

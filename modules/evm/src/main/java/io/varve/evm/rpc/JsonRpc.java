@@ -4,7 +4,6 @@ import io.varve.model.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -68,11 +67,6 @@ public final class JsonRpc {
   /** Returns the limits. The transport enforces the limit on the size of a request. */
   public RpcLimits limits() {
     return limits;
-  }
-
-  /** Returns the names of all methods. */
-  public Set<String> methodNames() {
-    return methods.keySet();
   }
 
   /**

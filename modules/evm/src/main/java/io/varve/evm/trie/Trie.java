@@ -63,16 +63,6 @@ public final class Trie {
     return new Trie(_ -> null);
   }
 
-  /**
-   * Returns the root hash of {@code entries}. Keys are not hashed; an entry with an empty value is
-   * ignored.
-   */
-  public static Word root(Map<Data, Data> entries) {
-    Trie trie = empty();
-    entries.forEach((key, value) -> trie.put(key.array(), value));
-    return trie.commit((_, _) -> {}, _ -> {});
-  }
-
   /** Returns the root hash of a block's transactions or receipts: each is keyed by its index. */
   public static Word orderedRoot(List<byte[]> items) {
     Trie trie = empty();

@@ -10,6 +10,7 @@ import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;
+import io.varve.evm.model.Authorizations;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Word;
@@ -25,7 +26,7 @@ final class DelegationTest {
   private static final Address WALLET = Address.of(0xaa);
 
   private static Authorization to(Address target, long nonce) {
-    return Authorization.sign(BigInteger.ZERO, target, nonce, KEY);
+    return Authorizations.sign(BigInteger.ZERO, target, nonce, KEY);
   }
 
   @Test
@@ -42,7 +43,7 @@ final class DelegationTest {
         new Scenario(
             Fork.PRAGUE, "SSTORE(0, CODESIZE) SSTORE(1, EXTCODESIZE(ADDRESS)) BALANCE(0xc0)");
     scenario.authorizing(
-                Authorization.sign(
+                Authorizations.sign(
                     BigInteger.valueOf(Scenario.CHAIN_ID), CONTRACT, 1, Scenario.SENDER_KEY))
             .to =
         SENDER;
@@ -88,7 +89,7 @@ final class DelegationTest {
     var badParity = new Secp256k1.Signature(low.yParity() + 2, low.r(), low.s());
     BigInteger otherChain = BigInteger.valueOf(Scenario.CHAIN_ID).setBit(64);
 
-    assertSkipped(Authorization.sign(otherChain, WALLET, 0, KEY), 0, "", 2600);
+    assertSkipped(Authorizations.sign(otherChain, WALLET, 0, KEY), 0, "", 2600);
     assertSkipped(new Authorization(BigInteger.ZERO, WALLET, 0, high), 0, "", 2600);
     assertSkipped(new Authorization(BigInteger.ZERO, WALLET, 0, badParity), 0, "", 2600);
     assertSkipped(to(WALLET, -1), -1, "", 2600);

@@ -6,6 +6,7 @@ import io.varve.evm.machine.ExecutionResult.Done;
 import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;
+import io.varve.evm.model.Authorizations;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Transaction;
 import io.varve.evm.model.Word;
@@ -115,7 +116,7 @@ final class MachineFuzzTest {
   private static Authorization authorization(Random random) {
     int chainId = random.nextInt(10) == 0 ? 9 : Scenario.CHAIN_ID * random.nextInt(2);
     Address target = random.nextInt(4) == 0 ? Address.of(random.nextInt(3)) : account(random);
-    return Authorization.sign(
+    return Authorizations.sign(
         BigInteger.valueOf(chainId),
         target,
         random.nextInt(3),

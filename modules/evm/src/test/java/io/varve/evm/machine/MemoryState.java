@@ -10,7 +10,7 @@ import io.varve.evm.model.Data;
 import io.varve.evm.model.Rlp;
 import io.varve.evm.model.StateChanges.AccountChange;
 import io.varve.evm.model.Word;
-import io.varve.evm.trie.Trie;
+import io.varve.evm.trie.Tries;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
@@ -85,7 +85,7 @@ public final class MemoryState implements WorldState {
     Map<Data, Data> leaves = new HashMap<>();
     accounts.forEach(
         (address, account) -> leaves.put(hashed(address.toBytes()), leaf(address, account)));
-    return Trie.root(leaves);
+    return Tries.root(leaves);
   }
 
   private Data leaf(Address address, Account account) {
@@ -98,7 +98,7 @@ public final class MemoryState implements WorldState {
         Rlp.list(
             Rlp.number(account.nonce()),
             Rlp.number(account.balance()),
-            Rlp.word(Trie.root(leaves)),
+            Rlp.word(Tries.root(leaves)),
             Rlp.word(account.codeHash())));
   }
 

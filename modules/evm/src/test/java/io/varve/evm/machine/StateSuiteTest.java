@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.evm.crypto.Secp256k1;
-import io.varve.evm.model.Authorization;
+import io.varve.evm.model.Authorizations;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Log;
@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class StateSuiteTest {
 
   private static String fixture() {
-    var authorization = Authorization.sign(BigInteger.ZERO, Scenario.CONTRACT, 0, BigInteger.TWO);
+    var authorization = Authorizations.sign(BigInteger.ZERO, Scenario.CONTRACT, 0, BigInteger.TWO);
     Scenario scenario = new Scenario(Fork.PRAGUE, "LOG0(PUSH0, PUSH0)").authorizing(authorization);
     Data encoded = scenario.transaction().sign(Scenario.SENDER_KEY).encoded();
     Word logs = Word.keccak(Rlp.list(scenario.run().logs(), Log::encoded));

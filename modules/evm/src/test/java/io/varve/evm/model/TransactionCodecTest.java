@@ -101,7 +101,7 @@ final class TransactionCodecTest {
         type == Transaction.Type.BLOB ? TEN : ZERO,
         type == Transaction.Type.BLOB ? List.of(Word.of(1)) : List.of(),
         type == Transaction.Type.SET_CODE
-            ? List.of(Authorization.sign(ZERO, TO, 3, KEY))
+            ? List.of(Authorizations.sign(ZERO, TO, 3, KEY))
             : List.of());
   }
 }

@@ -70,7 +70,7 @@ final class MethodsTest {
                 .results()
                 .map(name -> name.group(1))
                 .flatMap(name -> Stream.of(name, name.replaceFirst("^(hardhat|evm)_", "anvil_"))))
-        .hasSameElementsAs(endpoint.server.methodNames());
+        .hasSameElementsAs(endpoint.methods.stream().map(RpcMethod::name).toList());
   }
 
   @Test

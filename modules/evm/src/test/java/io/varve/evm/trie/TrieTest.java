@@ -39,7 +39,7 @@ final class TrieTest {
       entries.put(Data.wrap(parts[0].getBytes(US_ASCII)), Data.wrap(parts[1].getBytes(US_ASCII)));
     }
 
-    assertThat(Trie.root(entries)).isEqualTo(Word.parse(root));
+    assertThat(Tries.root(entries)).isEqualTo(Word.parse(root));
   }
 
   @Test
