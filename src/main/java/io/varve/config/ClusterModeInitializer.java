@@ -1,9 +1,12 @@
 package io.varve.config;
 
 import io.varve.cluster.StandaloneMode;
+import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.config.settings.ClusterProperties;
 import io.varve.config.settings.StoreProperties;
+import io.varve.store.DataDirectory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +39,8 @@ final class ClusterModeInitializer
               + ClusterProperties.ENABLED
               + " and varve.cluster.members, or remove the file from the settings.");
     }
-    List<String> ids = cluster.readMembersFile(0).members().stream().map(Member::id).toList();
+    DesiredMembersFile file = cluster.readMembersFile(0);
+    List<String> ids = file.members().stream().map(Member::id).toList();
     if (!ids.contains(cluster.nodeId())) {
       throw new FailureAnalyzedException(
           "This is node %s (varve.cluster.node-id), but %s lists only %s. It would start a separate store."
@@ -48,9 +52,30 @@ final class ClusterModeInitializer
     boolean isCluster =
         !StandaloneMode.applies(
             ids.size(), store.dataDir(), cluster.directory(store), store.recovery().leaveCluster());
+    if (!isCluster) {
+      requireStoreOrMarker(store, file.newStoreMarker());
+    }
     environment
         .getPropertySources()
         .addFirst(
             new MapPropertySource("cluster-mode", Map.of(ClusterProperties.ENABLED, isCluster)));
+  }
+
+  /**
+   * Refuses to create a store unasked. From its own disk, a lone node cannot tell a new
+   * installation from a cluster whose list was shortened to a node that has lost its data.
+   */
+  private static void requireStoreOrMarker(StoreProperties store, Path marker) {
+    if (!DataDirectory.hasStore(store.dataDir())
+        && !Files.exists(marker)
+        && !store.recovery().leaveCluster()) {
+      throw new FailureAnalyzedException(
+          "The members file lists only this node, and %s has no store. If this node was in a cluster, only the other nodes have the data."
+              .formatted(store.dataDir()),
+          ("To keep the data of a cluster, list its other nodes again and start them. To begin a"
+                  + " new store, create the empty file %s. The Helm chart creates that file in an"
+                  + " upgrade once the volume claims of the other pods are deleted.")
+              .formatted(marker));
+    }
   }
 }

@@ -51,9 +51,9 @@ public record DirectoryPreparation(
       restores = willRestore();
       if (!restores) {
         DataDirectory.requireKnownFormat(dataDirectory);
-        if (replication == null && forceStandalone == null && !mayLeaveCluster) {
-          requireStandalone();
-        }
+      }
+      if (replication == null && forceStandalone == null && !mayLeaveCluster) {
+        requireStandalone();
       }
       checkpoints.clearUnfinished();
       if (replication != null) {

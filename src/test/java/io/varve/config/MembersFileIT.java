@@ -105,6 +105,7 @@ final class MembersFileIT {
   @Test
   void singleStore_becomesACluster_andASingleStoreAgain() throws Exception {
     list(1);
+    Files.createFile(temp.resolve("members.new-store"));
     var single = start(0);
     assertThat(new Api(ports.get(0)).put("/v1/kv/key", "value").status()).isEqualTo(201);
 
@@ -184,6 +185,7 @@ final class MembersFileIT {
   /** Makes a checkpoint of a single store, and deletes that store. */
   private String checkpointOfValue() throws IOException {
     list(1);
+    Files.createFile(temp.resolve("members.new-store"));
     String id;
     try (var _ = start(0, "--varve.checkpoint.dir=" + temp.resolve("checkpoints"))) {
       Api api = new Api(ports.get(0));
@@ -202,6 +204,22 @@ final class MembersFileIT {
                 assertThat(
                         node.get("/v1/admin/mirrors").json().at("/mirrors/0/reason").asString(""))
                     .contains(reason));
+  }
+
+  @Test
+  void loneNodeWithAnEmptyDisk_createsAStoreOnlyOnce_andOnlyWhenAsked() throws IOException {
+    list(1);
+    assertThatThrownBy(() -> start(0)).hasMessageContaining("has no store");
+    assertThatThrownBy(() -> start(0, RESTORE_OF_NOTHING)).hasMessageContaining("has no store");
+    assertThat(temp.resolve("n0")).doesNotExist();
+
+    Path marker = Files.createFile(temp.resolve("members.new-store"));
+    try (var _ = start(0)) {
+      await().atMost(PATIENCE).until(() -> Files.notExists(marker));
+    }
+    FileSystemUtils.deleteRecursively(temp.resolve("n0"));
+
+    assertThatThrownBy(() -> start(0)).hasMessageContaining("has no store");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.embedded.Options;
 import io.varve.embedded.Varve;
 import io.varve.log.CommitLog;
@@ -139,6 +140,7 @@ final class StoreOpenerTest {
   void nodeWhoseRaftLogIsElsewhere_opensStandaloneOnlyIfToldToLeave() {
     try (var server = new StoreFixture(directory, InstantSource.system(), List.of())) {
       StoreCommits.commit(server.start(), WRITE);
+      String checkpoint = server.checkpoints().create(CheckpointOrigin.MANUAL).id();
       server.stop();
       try (MvccStore node = opener(Durability.SYNC_ON_COMMIT, own -> own).open(server, null)) {
         node.replica().storePosition(new byte[] {1});
@@ -149,6 +151,9 @@ final class StoreOpenerTest {
           .withMessageContaining("belongs to a node of a cluster");
       assertThatExceptionOfType(StoreException.class)
           .isThrownBy(server::start)
+          .withMessageContaining("Set varve.cluster.dir");
+      assertThatExceptionOfType(StoreException.class)
+          .isThrownBy(() -> server.start("varve.restore=" + checkpoint))
           .withMessageContaining("Set varve.cluster.dir");
 
       server.start("varve.recovery.leave-cluster=true");

@@ -70,6 +70,7 @@ public final class StandaloneMode {
    * false if the mode cannot be ended, which is logged.
    */
   public boolean awaitEnd() throws InterruptedException {
+    deleteNewStoreMarker();
     writeMarker();
     awaitOtherNodes();
     try {
@@ -82,6 +83,18 @@ public final class StandaloneMode {
           marker,
           e);
       return false;
+    }
+  }
+
+  /** The store exists now, so the permission to create a store must not apply to a later start. */
+  private void deleteNewStoreMarker() {
+    try {
+      Files.deleteIfExists(file.newStoreMarker());
+    } catch (IOException _) {
+      log.info(
+          "Cannot delete {}. Remove it before this server becomes a cluster; the Helm chart does"
+              + " that by itself",
+          file.newStoreMarker());
     }
   }
 

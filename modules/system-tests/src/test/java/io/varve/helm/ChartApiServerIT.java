@@ -323,12 +323,14 @@ final class ChartApiServerIT {
   void replicaCount_changesTheMembers_andNoPod() throws Exception {
     Release release = running("scale");
     Node template = template(release);
+    assertThat(allowsNewStore(release)).isTrue();
     release.assertRefused("change replicaCount alone", THREE, CHANGE);
     for (int count : new int[] {3, 5, 3, 1}) {
       release.apply("replicaCount=" + count);
       assertThat(template(release)).isEqualTo(template);
       String members = release.get("ConfigMap", "varve-members").at("data", "members").text();
       assertThat(members.split(",", -1)).hasSize(count);
+      assertThat(allowsNewStore(release)).isFalse();
       release.rollOut();
     }
     release.assertRefused("delete pvc data-varve-1 data-varve-2", THREE);
@@ -358,9 +360,14 @@ final class ChartApiServerIT {
     Release release = running("reinstall", THREE);
     assertThat(release.helm("uninstall varve").succeeded()).isTrue();
     release.apply();
+    assertThat(allowsNewStore(release)).isFalse();
     release.rollOut();
     release.setReady(0, false);
     release.apply(THREE);
+  }
+
+  private static boolean allowsNewStore(Release release) {
+    return release.get("ConfigMap", "varve-members").at("data", "members.new-store").exists();
   }
 
   @Test

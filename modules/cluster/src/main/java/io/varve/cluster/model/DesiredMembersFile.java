@@ -33,6 +33,14 @@ public final class DesiredMembersFile {
     return List.copyOf(parser.apply(Files.readString(path)));
   }
 
+  /**
+   * Returns the path of the marker beside this file, by which an operator allows a lone node to
+   * create a store.
+   */
+  public Path newStoreMarker() {
+    return path.resolveSibling(path.getFileName() + ".new-store");
+  }
+
   /** Returns the last valid list. */
   public List<Member> members() {
     return members;
