@@ -57,7 +57,7 @@ final class MirrorTest {
         Mirror mirror = follow(source, sessions)) {
       mirror.start();
       HttpExchange first = accept();
-      send(first, "{\"snapshotEnd\":7}");
+      send(first, "{\"snapshotEnd\":7,\"entries\":0}");
       await().atMost(PATIENCE).until(() -> mirror.state() == MirrorState.FOLLOWING);
       now = now.plusSeconds(3);
       assertThat(mirror.lagMs()).as("no report is overdue").isZero();
@@ -139,7 +139,7 @@ final class MirrorTest {
         Mirror mirror = follow(source, sessions)) {
       mirror.start();
       HttpExchange first = accept();
-      send(first, "{\"snapshotEnd\":7}");
+      send(first, "{\"snapshotEnd\":7,\"entries\":0}");
       await().atMost(PATIENCE).until(() -> mirror.state() == MirrorState.FOLLOWING);
 
       var _ = sessions.whileClosed(_ -> true);

@@ -48,7 +48,7 @@ final class RangeCacheTest {
     server.stream(
         A1,
         B1,
-        "{'snapshotEnd':5}",
+        "{'snapshotEnd':5,'entries':2}",
         "{'revision':6,'time':'2026-12-18T12:00:00Z','changes':["
             + "{'key':'a','deleted':true},{'key':'b','value':'2'},{'key':'c','value':'1'}]}",
         "{'progress':9}");
@@ -69,7 +69,8 @@ final class RangeCacheTest {
     BlockingQueue<NavigableMap<VarveKey, Optional<VarveEntry>>> changes =
         new LinkedBlockingQueue<>();
     CountDownLatch isHalfReplaced = new CountDownLatch(1);
-    server.stream(A1, B1, "{'snapshotEnd':5}", "{'goaway':'STORE_REPLACED','retryMs':0}");
+    server.stream(
+        A1, B1, "{'snapshotEnd':5,'entries':2}", "{'goaway':'STORE_REPLACED','retryMs':0}");
     try (RangeCache cache = client.cache(Scan.all())) {
       cache.await(5, PATIENCE);
       cache.onChange(changes::add);
@@ -85,7 +86,8 @@ final class RangeCacheTest {
       assertThat(cache.isCurrent()).isFalse();
       assertThat(cache.snapshot().values()).containsExactly(entry("a", "1", 1), entry("b", "1", 1));
 
-      server.stream(B1, "{'entry':{'key':'c','value':'1','revision':2}}", "{'snapshotEnd':4}");
+      server.stream(
+          B1, "{'entry':{'key':'c','value':'1','revision':2}}", "{'snapshotEnd':4,'entries':2}");
       assertThat(changes.take())
           .isEqualTo(
               Map.of(
@@ -112,7 +114,7 @@ final class RangeCacheTest {
                   assertThatThrownBy(() -> cache.awaitCurrent(Duration.ZERO))
                       .hasMessageStartingWith(Problem.CACHE_BEHIND)
                       .hasCauseInstanceOf(VarveException.class));
-      server.stream(A1, "{'snapshotEnd':5}");
+      server.stream(A1, "{'snapshotEnd':5,'entries':1}");
       cache.awaitCurrent(PATIENCE);
       assertThat(cache.get("a")).contains(entry("a", "1", 1));
     }
@@ -137,7 +139,7 @@ final class RangeCacheTest {
                   assertThatThrownBy(() -> cache.awaitCurrent(Duration.ZERO))
                       .hasMessageContaining(Problem.NO_HEADERS)
                       .hasRootCauseMessage("The vault is closed."));
-      server.stream(A1, "{'snapshotEnd':5}");
+      server.stream(A1, "{'snapshotEnd':5,'entries':1}");
       isVaultOpen.set(true);
       cache.awaitCurrent(PATIENCE);
       assertThat(cache.get("a")).contains(entry("a", "1", 1));
@@ -154,7 +156,7 @@ final class RangeCacheTest {
           throw new IllegalStateException("thrown by a listener, as the test wants");
         });
     cache.onChange(changes -> sizes.add(changes.size()));
-    server.stream(A1, B1, "{'snapshotEnd':5}");
+    server.stream(A1, B1, "{'snapshotEnd':5,'entries':2}");
     assertThat(sizes.take()).isEqualTo(2);
     cache.close();
     assertThat(cache.snapshot()).hasSize(2);

@@ -178,9 +178,9 @@ final class WatchTest {
         .brokenStream("{'entry':{'key':'a','value':'v','revision':2}}\n")
         .stream(
             "{'entry':{'key':'b','value':'v','revision':4}}",
-            "{'snapshotEnd':5}",
+            "{'snapshotEnd':5,'entries':1}",
             "{'problem':{'status':410,'code':'" + code + "'}}")
-        .stream("{'snapshotEnd':9}");
+        .stream("{'snapshotEnd':9,'entries':0}");
     try (WatchStream events = watch.snapshot().open()) {
       assertThat(events.next()).isEqualTo(new SnapshotStart());
       assertThat(events.next()).isEqualTo(entry("a", 2));

@@ -158,7 +158,6 @@ public final class ExpiredKeyDeleter {
   }
 
   /** Returns the first expired versions that a commit may be able to delete, sorted by key. */
-  /** Returns up to {@code keys} of the first expired versions. */
   List<Expiry> next(int keys) {
     Predicate<Expiry> isMirrored = inMirroredRange();
     List<Expiry> due =
