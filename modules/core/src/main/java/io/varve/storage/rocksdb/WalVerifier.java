@@ -63,12 +63,13 @@ final class WalVerifier {
    * @param isWhole whether all records are valid
    * @param hasForeignType whether the first invalid record is of a type that RocksDB does not write
    *     with the options of Varve
-   * @param hasLaterRecord whether a valid write follows the first invalid record
+   * @param hasWholeRecord whether a valid write follows the first invalid record, or that record is
+   *     complete and only its length is wrong
    */
-  record Content(long validBytes, boolean isWhole, boolean hasForeignType, boolean hasLaterRecord) {
+  record Content(long validBytes, boolean isWhole, boolean hasForeignType, boolean hasWholeRecord) {
     /** Whether an invalid record is not due to a crash. */
     boolean isDamaged() {
-      return hasForeignType || hasLaterRecord;
+      return hasForeignType || hasWholeRecord;
     }
   }
 
@@ -141,12 +142,12 @@ final class WalVerifier {
         int end = followsBrokenLog ? 0 : end(block);
         if (end < block.limit()) {
           boolean hasForeignType = hasForeignType(block, end);
-          boolean hasLaterRecord = holdsRecord(block, end);
+          boolean hasWholeRecord = holdsRecord(block, end) || hasWrongLength(block, end);
           long left = bytes - start - BLOCK_BYTES;
-          for (; !hasLaterRecord && fill(block, content, left); left -= BLOCK_BYTES) {
-            hasLaterRecord = holdsRecord(block, 0);
+          for (; !hasWholeRecord && fill(block, content, left); left -= BLOCK_BYTES) {
+            hasWholeRecord = holdsRecord(block, 0);
           }
-          return new Content(start + end, false, hasForeignType, hasLaterRecord);
+          return new Content(start + end, false, hasForeignType, hasWholeRecord);
         }
         start += block.limit();
       }
@@ -190,17 +191,29 @@ final class WalVerifier {
     return false;
   }
 
+  /**
+   * Whether the checksum of an invalid record fits the rest of the block. RocksDB takes a last
+   * record whose length is too large for a write that a crash has cut off.
+   */
+  private static boolean hasWrongLength(ByteBuffer block, int at) {
+    return hasHead(block, at) && !isRecord(block, at) && hasChecksum(block, at, block.limit());
+  }
+
   private static boolean isRecord(ByteBuffer block, int at) {
-    if (at + HEAD_BYTES > block.limit() || block.get(at + TYPE_AT) == 0) {
-      return false;
-    }
-    int bytes = 1 + contentBytes(block, at);
-    int end = at + TYPE_AT + bytes;
+    return hasHead(block, at) && hasChecksum(block, at, at + HEAD_BYTES + contentBytes(block, at));
+  }
+
+  private static boolean hasHead(ByteBuffer block, int at) {
+    return at + HEAD_BYTES <= block.limit() && block.get(at + TYPE_AT) != 0;
+  }
+
+  /** Whether the record at {@code at} has the right checksum if it ends at {@code end}. */
+  private static boolean hasChecksum(ByteBuffer block, int at, int end) {
     if (end > block.limit()) {
       return false;
     }
     CRC32C crc = new CRC32C();
-    crc.update(block.slice(at + TYPE_AT, bytes));
+    crc.update(block.slice(at + TYPE_AT, end - at - TYPE_AT));
     return Integer.rotateRight((int) crc.getValue(), CRC_ROTATION) + CRC_OFFSET == block.getInt(at);
   }
 

@@ -296,15 +296,19 @@ final class RocksDbDamageTest {
         () -> RocksDbTestStore.open(directory).close(), file.getFileName().toString());
   }
 
-  @ParameterizedTest
-  @ValueSource(doubles = {0.01, 0.1, 0.3, 0.5, 0.7, 0.9})
-  void damagedManifest_stopsTheOpen(double share) throws Exception {
+  /** A wrong length of the last record must not pass for a write that a crash has cut off. */
+  @Test
+  void damagedManifest_inAnyByte_stopsTheOpen() throws Exception {
     Path directory = temporary.resolve("db");
     Path manifest = closedStoreWithManifest(directory);
-    RocksDbTestStore.damage(manifest, share);
+    byte[] intact = Files.readAllBytes(manifest);
+    for (int at = 0; at < intact.length; at++) {
+      Files.write(manifest, intact);
+      RocksDbTestStore.damage(manifest, (double) at / intact.length);
 
-    assertThatDamaged(
-        () -> RocksDbTestStore.open(directory).close(), manifest.getFileName().toString());
+      assertThatDamaged(
+          () -> RocksDbTestStore.open(directory).close(), manifest.getFileName().toString());
+    }
   }
 
   @ParameterizedTest
