@@ -3,6 +3,7 @@ package io.varve.web.calls;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
+import jakarta.servlet.ServletContext;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
@@ -16,7 +17,7 @@ import org.springframework.http.HttpHeaders;
 
 /**
  * A call of a shared request, as a request of its own. It copies the caller, the remote address and
- * the context path from the shared request. A method that is not overridden here throws. For one
+ * the servlet context from the shared request. A method that is not overridden here throws. For one
  * thread at a time.
  */
 final class CallRequest extends HttpServletRequestWrapper {
@@ -25,6 +26,7 @@ final class CallRequest extends HttpServletRequestWrapper {
 
   private final Caller caller;
   private final String remoteAddress;
+  private final ServletContext context;
   private final String contextPath;
   private final String method;
   private final String path;
@@ -40,6 +42,7 @@ final class CallRequest extends HttpServletRequestWrapper {
     int mark = target.indexOf('?');
     this.caller = shared.caller();
     this.remoteAddress = shared.getRemoteAddr();
+    this.context = shared.getServletContext();
     this.contextPath = shared.getContextPath();
     this.method = method;
     this.path = mark < 0 ? target : target.substring(0, mark);
@@ -57,6 +60,11 @@ final class CallRequest extends HttpServletRequestWrapper {
   @Override
   public String getRemoteAddr() {
     return remoteAddress;
+  }
+
+  @Override
+  public ServletContext getServletContext() {
+    return context;
   }
 
   @Override

@@ -149,6 +149,7 @@ final class ReplicaTest {
    */
   @Test
   void safePointOfAllKeys_isApplied() throws InterruptedException {
+    leader.replica().initializeLeader();
     overwriteBoth();
 
     MetadataChange change =

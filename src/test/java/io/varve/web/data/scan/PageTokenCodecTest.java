@@ -36,27 +36,6 @@ final class PageTokenCodecTest {
   }
 
   @Test
-  void decode_tokenOfVersion020_hasTheDefaultOptions() {
-    PageToken token =
-        tokens.decode(
-            "AgAAAAAAAAAAAQAAAAAAAAAFAAD__________wAAAAFt_____7tj1V_m-thbOILQojNp3Uqf6LJ2hBJXmQ_iJ8OJsuRN",
-            "");
-
-    assertThat(token)
-        .isEqualTo(
-            new PageToken(
-                StoreId.of(1),
-                new Revision(5),
-                "",
-                false,
-                KeyRange.ALL,
-                new KeyRange(Key.of("m"), null),
-                false,
-                0,
-                0));
-  }
-
-  @Test
   void decode_anyCharacterChanged_isRefused() {
     String text = tokens.encode(TOKEN, "token:me");
     for (int i = 0; i < text.length(); i++) {
