@@ -21,6 +21,8 @@
 # ----------------------------------------------------------------------------
 # Apache Maven Wrapper startup batch script, version 3.3.4
 #
+# Changed for Varve where a comment begins with "Varve:". Keep these changes when you update the wrapper.
+#
 # Optional ENV vars
 # -----------------
 #   JAVA_HOME - location of a JDK home dir, required when download maven via java source
@@ -108,11 +110,17 @@ trim() {
 scriptDir="$(dirname "$0")"
 scriptName="$(basename "$0")"
 
+# Varve: Maven runs on the JDK that packaging/jdk finds or fetches.
+JAVA_HOME="$("$scriptDir/packaging/jdk")"
+export JAVA_HOME
+
 # parse distributionUrl and optional distributionSha256Sum, requires .mvn/wrapper/maven-wrapper.properties
 while IFS="=" read -r key value; do
   case "${key-}" in
   distributionUrl) distributionUrl=$(trim "${value-}") ;;
   distributionSha256Sum) distributionSha256Sum=$(trim "${value-}") ;;
+  # Varve: the .tar.gz has its own checksum.
+  distributionTarSha256Sum) distributionTarSha256Sum=$(trim "${value-}") ;;
   esac
 done <"$scriptDir/.mvn/wrapper/maven-wrapper.properties"
 [ -n "${distributionUrl-}" ] || die "cannot read distributionUrl property in $scriptDir/.mvn/wrapper/maven-wrapper.properties"
@@ -161,14 +169,14 @@ case "${distributionUrl-}" in
 esac
 
 # prepare tmp dir
-if TMP_DOWNLOAD_DIR="$(mktemp -d)" && [ -d "$TMP_DOWNLOAD_DIR" ]; then
+# Varve: the directory is beside MAVEN_HOME, because a move between file systems can be interrupted halfway.
+mkdir -p -- "${MAVEN_HOME%/*}"
+if TMP_DOWNLOAD_DIR="$(mktemp -d "$MAVEN_HOME.XXXXXX")" && [ -d "$TMP_DOWNLOAD_DIR" ]; then
   clean() { rm -rf -- "$TMP_DOWNLOAD_DIR"; }
   trap clean HUP INT TERM EXIT
 else
   die "cannot create temp dir"
 fi
-
-mkdir -p -- "${MAVEN_HOME%/*}"
 
 # Download and Install Apache Maven
 verbose "Couldn't find MAVEN_HOME, downloading and installing it ..."
@@ -177,6 +185,9 @@ verbose "Downloading to: $TMP_DOWNLOAD_DIR/$distributionUrlName"
 
 # select .zip or .tar.gz
 if ! command -v unzip >/dev/null; then
+  # Varve: name the missing programs, and verify the file that is really downloaded.
+  { command -v tar && command -v gzip; } >/dev/null || die "Cannot unpack Maven. Install tar and gzip, or unzip."
+  distributionSha256Sum="${distributionTarSha256Sum:?is missing in maven-wrapper.properties}"
   distributionUrl="${distributionUrl%.zip}.tar.gz"
   distributionUrlName="${distributionUrl##*/}"
 fi

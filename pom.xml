@@ -103,11 +103,10 @@
 
     <!-- The default tier of tests. The profiles "system" and "lab" select the others. -->
     <varve.tier/>
-    <varve.tier.processes>2</varve.tier.processes>
+    <varve.test.processes>2</varve.test.processes>
     <varve.tags>!system &amp; !lab</varve.tags>
     <varve.tags.system>system | seeded</varve.tags.system>
     <varve.tags.smoke>(!system &amp; !lab) | smoke</varve.tags.smoke>
-    <varve.test.processes>1</varve.test.processes>
     <!-- A module that has tests with the tag "race" sets this to ${skipTests}. -->
     <varve.races.skip>true</varve.races.skip>
     <skipTests>false</skipTests>
@@ -159,17 +158,20 @@
 
   <build>
     <plugins>
-      <!-- Compile, test and run on a JDK 25 even when Maven itself runs on an older one. -->
+      <!-- ./mvnw chooses the JDK itself. This rule is for mvnw.cmd, an installed Maven and IDEs. -->
       <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Maven prints this id when no JDK is found, so it is the message. -->
-            <id>Varve-needs-a-JDK-25-or-newer--install-one-and-run-again</id>
-            <goals><goal>select-jdk-toolchain</goal></goals>
+            <id>jdk</id>
+            <goals><goal>enforce</goal></goals>
             <configuration>
-              <version>[25,)</version>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,26)</version>
+                  <message>Varve needs a JDK 25, but Maven runs on ${java.home}. Set JAVA_HOME to a JDK 25, or run ./mvnw on Linux or macOS.</message>
+                </requireJavaVersion>
+              </rules>
             </configuration>
           </execution>
         </executions>
@@ -198,10 +200,6 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing</arg>
             <arg>-Werror</arg>
-            <!-- For a javac in a process of its own: it ends before the second JIT compiler has paid for itself. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
-            <arg>-J-XX:+UseParallelGC</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -281,6 +279,7 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <include>modules/*/src/*/java/**/*.java</include>
+              <include>packaging/*.java</include>
               <include>samples/*/src/*/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
@@ -373,7 +372,7 @@
         <varve.tier>lab</varve.tier>
         <varve.tags>lab</varve.tags>
         <!-- Some of its tests need an idle machine. -->
-        <varve.tier.processes>1</varve.tier.processes>
+        <varve.test.processes>1</varve.test.processes>
       </properties>
     </profile>
     <!-- ./mvnw -Pbench -DskipTests package builds target/benchmarks.jar and target/fault-tests.jar. -->
@@ -442,14 +441,6 @@
         <test>no-unit-test</test>
       </properties>
     </profile>
-    <!-- Maven deals the tests out, and can read their classes only when it runs on 25 itself. -->
-    <profile>
-      <id>parallel-tests</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <properties>
-        <varve.test.processes>${varve.tier.processes}</varve.test.processes>
-      </properties>
-    </profile>
 
     <!-- Error Prone, NullAway, the format, and the rules for dependencies. -->
     <profile>
@@ -480,10 +471,6 @@
                 <goals><goal>enforce</goal></goals>
                 <configuration>
                   <rules>
-                    <requireJavaVersion>
-                      <version>[25,)</version>
-                      <message>Lint needs Maven itself on a JDK 25. Set JAVA_HOME to one.</message>
-                    </requireJavaVersion>
                     <banDuplicatePomDependencyVersions/>
                     <requireUpperBoundDeps/>
                     <bannedDependencies>

@@ -2,6 +2,7 @@
 <!--
   Makes target/varve-VERSION.jar and target/varve-VERSION.tar.gz of the jar that Spring Boot has repackaged. Maven runs
   this in the phase "package", see src/pom.xml. All times are fixed, so that two builds are byte for byte equal.
+  The target "launcher" runs earlier, directly after the compilation.
 -->
 <project name="packaging" default="all">
   <dirname property="packaging" file="${ant.file.packaging}"/>
@@ -22,6 +23,24 @@
 
   <target name="all" depends="clean, rocksdb, codemirror, lit-html, index, jar, archive">
     <delete dir="${work}"/>
+  </target>
+
+  <!--
+    Lets packaging/varve run the compiled classes. The class path has one entry in each line. A module appears as its
+    directory of classes, which is never older than its jar, and with a relative path, so that the clone may be moved.
+  -->
+  <target name="launcher">
+    <dirname property="clone" file="${target}"/>
+    <pathconvert property="entries" refid="maven.runtime.classpath" pathsep="&#10;" dirsep="/">
+      <map from="${clone}${file.separator}" to=""/>
+    </pathconvert>
+    <concat destfile="${target}/classpath.txt" outputencoding="UTF-8">
+      <string value="${entries}&#10;"/>
+      <filterchain><replaceregex pattern="^(modules/[^/]+/target)/.*\.jar$" replace="\1/classes"/></filterchain>
+    </concat>
+    <mkdir dir="${target}/bin"/>
+    <!-- Windows lets only some users make a link. -->
+    <symlink link="${target}/bin/varve" resource="../../packaging/varve" overwrite="true" failonerror="false"/>
   </target>
 
   <!-- Other versions go too: the Dockerfile and packaging/varve take whatever matches target/varve-*.jar. -->
@@ -139,6 +158,7 @@
 
   <target name="archive" depends="native, lib">
     <copy file="${packaging}/varve" todir="${home}/bin"/>
+    <copy file="${packaging}/jdk.sh" todir="${home}/bin"/>
     <copy file="${packaging}/memory.sh" todir="${home}/bin"/>
     <copy file="${packaging}/conf/application.yml" todir="${home}/conf"/>
     <copy file="${packaging}/systemd/varve.service" todir="${home}/systemd"/>

@@ -315,10 +315,21 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Turns the repackaged jar into target/varve-VERSION.jar and target/varve-VERSION.tar.gz. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- Makes target/bin/varve, in a phase that spring-boot:run includes. -->
+          <execution>
+            <id>launcher</id>
+            <phase>process-classes</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <ant antfile="${maven.multiModuleProjectDirectory}/packaging/build.xml" target="launcher" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <!-- Turns the repackaged jar into target/varve-VERSION.jar and target/varve-VERSION.tar.gz. -->
           <execution>
             <id>jar-and-archive</id>
             <phase>package</phase>

@@ -5,7 +5,8 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-java="${JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}"
+source packaging/jdk.sh
+java="${JAVA:-$(require_java java)/bin/java}"
 jar="${JAR:-$(find target -maxdepth 1 -name 'varve-*.jar' ! -name '*-client.jar' | head -n 1)}"
 [[ -f $jar ]] || { echo "Build first: ./mvnw -DskipTests package" >&2; exit 1; }
 work="$(mktemp -d)"

@@ -78,7 +78,7 @@ public final class TestCertificate {
     return new TestCertificate(store);
   }
 
-  X509Certificate certificate() throws GeneralSecurityException {
+  public X509Certificate certificate() throws GeneralSecurityException {
     return (X509Certificate) store.getCertificate(ALIAS);
   }
 

@@ -159,7 +159,7 @@ final class LauncherIT {
 
     Result result =
         run(
-            "JAVA_HOME=" + fakeJava("started", "99"),
+            "JAVA_HOME=" + fakeJava("started", "25"),
             "VARVE_JAR=" + script,
             "VARVE_CACHE_DIR=" + script.resolve("below a file"),
             script.toString(),
@@ -176,7 +176,7 @@ final class LauncherIT {
 
     Result result =
         run(
-            "JAVA_HOME=" + fakeJava("writes no cache", "99"),
+            "JAVA_HOME=" + fakeJava("writes no cache", "25"),
             "VARVE_JAR=" + script,
             "VARVE_CACHE_DIR=" + caches,
             script.toString(),
@@ -207,7 +207,7 @@ final class LauncherIT {
   @Test
   void serve_withoutACache_makesNone() throws Exception {
     copyOfScript();
-    fakeJava("fake", "99");
+    fakeJava("fake", "25");
 
     assertThat(withFakeCache("", "serve")).isEqualTo(new Result(0, "fake"));
     assertThat(directory.resolve("caches")).doesNotExist();
@@ -223,7 +223,7 @@ final class LauncherIT {
   private Path prepareFakeCache() throws Exception {
     copyOfScript();
     Files.writeString(
-        fakeJava("fake", "99").resolve("bin/java"),
+        fakeJava("fake", "25").resolve("bin/java"),
         """
         #!/bin/sh
         for word; do
@@ -264,7 +264,7 @@ final class LauncherIT {
   void memory_setsTheOptionsThatTheUserHasNot(
       String memory, String usersOptions, String expected, String absent) throws Exception {
     Path script = copyOfScript();
-    Path javaHome = fakeJava("prints its arguments", "99");
+    Path javaHome = fakeJava("prints its arguments", "25");
     Files.writeString(
         javaHome.resolve("bin/java"), "#!/bin/sh\necho MaxHeapSize=4294967296 \"$@\"\n");
 
@@ -297,6 +297,23 @@ final class LauncherIT {
   }
 
   @Test
+  void checkoutWithoutAJar_runsItsClasses() throws Exception {
+    copyOfScript();
+    Files.createDirectories(directory.resolve("target/bin"));
+    for (String shared : List.of("modules", "target/classes", "target/classpath.txt")) {
+      Files.createSymbolicLink(directory.resolve(shared), Path.of(shared).toAbsolutePath());
+    }
+    Path link = Path.of("target/bin/varve");
+    Path varve = Files.createSymbolicLink(directory.resolve(link), Files.readSymbolicLink(link));
+
+    assertThat(run(THIS_JAVA, varve.toString(), "--version"))
+        .isEqualTo(new Result(0, "varve (unpackaged)"));
+    assertThat(Path.of("target/classpath.txt"))
+        .content()
+        .containsSubsequence("\nmodules/cluster/target/classes\n", "ratis-common-");
+  }
+
+  @Test
   void unbuiltCheckout_saysWhatToRun() throws Exception {
     Path script = copyOfScript();
     Files.createFile(directory.resolve("mvnw"));
@@ -322,31 +339,33 @@ final class LauncherIT {
   }
 
   @Test
-  void java_isTheFirstThatIsNewEnough() throws Exception {
+  void java_isTheFirstOfTheRequiredVersion() throws Exception {
     Path old = fakeJava("old one", "17.0.15");
     Path first = fakeJava("first one", "99");
-    Path second = fakeJava("second one", "100.0.1");
+    Path second = fakeJava("second one", "99.0.1");
     Path shim = fakeJava("shim", "99.0.1");
     Files.delete(shim.resolve("release"));
+    Path managed = fakeJava("behind the shim", "99.0.1");
+    Files.writeString(
+        shim.resolve("bin/java"), "#!/bin/sh\necho '    java.home = " + managed + "' >&2\n");
 
     assertThat(chooseJava(first, second)).isEqualTo(new Result(0, "first one"));
     assertThat(chooseJava(old, second)).isEqualTo(new Result(0, "second one"));
-    assertThat(chooseJava(old, shim)).isEqualTo(new Result(0, "shim"));
+    assertThat(chooseJava(old, shim)).isEqualTo(new Result(0, "behind the shim"));
     fakeJava(".sdkman/candidates/java/99-tem", "99");
     assertThat(chooseJava(old, old)).isEqualTo(new Result(0, ".sdkman/candidates/java/99-tem"));
   }
 
   @Test
-  void javaThatIsTooOld_isRefusedInOneLine() throws Exception {
+  void javaOfAnotherVersion_isRefusedInOneLine() throws Exception {
     assertFailsInOneLine(
-        chooseJava(fakeJava("8", "1.8.0_452"), fakeJava("17", "17.0.15")),
-        "Varve needs Java 99 or newer");
+        chooseJava(fakeJava("8", "1.8.0_452"), fakeJava("100", "100.0.1")), "Varve needs Java 99,");
   }
 
   /** Runs a script that needs Java 99, so that no Java of this machine is chosen. */
   private Result chooseJava(Path javaHome, Path onPath) throws Exception {
     Path script = copyOfScript();
-    replace(script, "required_java=25\n", "required_java=99\n");
+    replace(script.resolveSibling("jdk.sh"), "required_java=25\n", "required_java=99\n");
     return run(
         "HOME=" + directory,
         "SDKMAN_DIR=",
@@ -357,20 +376,12 @@ final class LauncherIT {
         "status");
   }
 
-  /**
-   * Creates a Java home whose {@code java} prints its version if asked to, and otherwise its name.
-   */
+  /** Creates a Java home whose {@code java} prints its name. */
   private Path fakeJava(String name, String version) throws IOException {
     Path home = directory.resolve(name);
     Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
-    Files.writeString(
-        java,
-        """
-        #!/bin/sh
-        if [ "$1" = -version ]; then echo 'openjdk version "%s"' >&2; else echo '%s'; fi
-        """
-            .formatted(version, name));
+    Files.writeString(java, "#!/bin/sh\necho '" + name + "'\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
     return home;
   }
@@ -378,10 +389,12 @@ final class LauncherIT {
   private Path copyOfScript() throws IOException {
     Path copy = Files.createDirectories(directory.resolve("packaging")).resolve("varve");
     Files.deleteIfExists(copy);
-    Files.copy(
-        SCRIPT.resolveSibling("memory.sh"),
-        copy.resolveSibling("memory.sh"),
-        StandardCopyOption.REPLACE_EXISTING);
+    for (String sourced : List.of("jdk.sh", "memory.sh")) {
+      Files.copy(
+          SCRIPT.resolveSibling(sourced),
+          copy.resolveSibling(sourced),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
     return Files.copy(SCRIPT, copy);
   }
 

@@ -79,7 +79,8 @@ public final class UserProject {
   /** Runs Maven, and returns its output. */
   public String maven(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of("mvnw").toAbsolutePath().toString());
+    // Not ./mvnw, which would replace the JDK of this project with a JDK 25.
+    command.add(System.getProperty("varve.maven.home") + "/bin/mvn");
     command.addAll(List.of("--batch-mode", "--no-transfer-progress"));
     command.add("-Dmaven.repo.local=" + repository);
     command.add("-Dmaven.repo.local.tail=" + System.getProperty("varve.maven.repository"));
