@@ -69,12 +69,14 @@
 
     <archunit.version>1.5.0</archunit.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
     <xz.version>1.12</xz.version>
     <codemirror.version>5.65.21</codemirror.version>
     <lit-html.version>3.3.2</lit-html.version>
     <commons-io.version>2.22.0</commons-io.version>
     <error-prone.version>2.52.0</error-prone.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.8.1</rocksdb.version>

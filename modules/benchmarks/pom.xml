@@ -20,7 +20,7 @@
     <varve.tags.smoke>smoke</varve.tags.smoke>
     <maven.install.skip>true</maven.install.skip>
     <!-- Error Prone reads the programs that judge correctness, not those that only measure. -->
-    <error-prone.module>-XepExcludedPaths:.*/(?:bench|measure|stores|worker|compare|tuning|evm|http|servers)/[^/]+</error-prone.module>
+    <error-prone.module>-XepExcludedPaths:.*/(?:bench|measure|stores|worker|compare|tuning|evm|servers)/[^/]+</error-prone.module>
   </properties>
 
   <dependencies>
@@ -62,7 +62,22 @@
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
     </dependency>
-    <!-- The libraries that the command `clients` compares VarveClient with. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-csv</artifactId>
+      <version>${commons-csv.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>${commons-io.version}</version>
+    </dependency>
+    <!-- The clients of the servers that Varve is compared with. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>

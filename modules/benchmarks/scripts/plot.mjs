@@ -139,7 +139,7 @@ function serverSpecification(csv) {
     .filter((row) => row.workload !== "first-puts")
     .map((row) => ({
       ...row,
-      load: `${row.workload}, ${row.connections} connection${row.connections === "1" ? "" : "s"}`,
+      load: `${row.workload}, ${row.threads} thread${row.threads === "1" ? "" : "s"}`,
       label: `${row.server} ${row.version}`.trim(),
       rate: Number(row.requests_per_second),
       min: Number(row.min_per_second),
@@ -153,7 +153,7 @@ function serverSpecification(csv) {
       text: `Puts and gets of ${first.value_bytes} bytes, ${Number(first.keys).toLocaleString("en-US")} keys`,
       subtitle: [
         `Median of ${first.rounds} rounds of ${Number(first.seconds)} s; lines from least to most`,
-        `${first.processor}, ${first.cores} cores shared with the load generator; ${first.time.slice(0, 10)}`,
+        `${first.processor}, ${first.cores} cores shared with the Java clients; ${first.time.slice(0, 10)}`,
       ],
       anchor: "start",
       offset: 14,

@@ -39,6 +39,12 @@
         <include>io.projectreactor:reactor-core</include>
         <include>org.reactivestreams:reactive-streams</include>
         <include>redis.clients.authentication:redis-authx-core</include>
+        <include>io.etcd:*</include>
+        <include>io.vertx:*</include>
+        <include>dev.failsafe:failsafe</include>
+        <include>org.apache.commons:commons-csv</include>
+        <include>commons-io:commons-io</include>
+        <include>commons-codec:commons-codec</include>
         <include>org.hdrhistogram:HdrHistogram</include>
         <include>info.picocli:picocli</include>
         <include>tools.jackson.core:jackson-core</include>

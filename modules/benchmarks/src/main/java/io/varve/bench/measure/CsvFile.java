@@ -7,7 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
+import org.apache.commons.csv.CSVFormat;
 
 /** A CSV file to which runs append rows. */
 public final class CsvFile {
@@ -37,13 +37,10 @@ public final class CsvFile {
   }
 
   private static String line(List<?> cells) {
-    return cells.stream().map(CsvFile::cell).collect(Collectors.joining(","));
+    return CSVFormat.RFC4180.format(cells.stream().map(CsvFile::cell).toArray());
   }
 
   private static String cell(Object value) {
-    String text =
-        value instanceof Double number ? String.format(Locale.ROOT, "%.4f", number) : "" + value;
-    boolean isPlain = text.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
-    return isPlain ? text : '"' + text.replace("\"", "\"\"") + '"';
+    return value instanceof Double number ? String.format(Locale.ROOT, "%.4f", number) : "" + value;
   }
 }

@@ -3,7 +3,7 @@ package io.varve.bench.servers;
 import static io.varve.bench.servers.ServerResults.whole;
 
 import io.varve.bench.measure.RoundStatistics;
-import io.varve.bench.servers.ClientWorkload.Result;
+import io.varve.bench.servers.CallLoop.Result;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

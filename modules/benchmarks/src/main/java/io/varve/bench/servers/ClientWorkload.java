@@ -1,17 +1,10 @@
 package io.varve.bench.servers;
 
-import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /** The calls that {@link ClientsCommand} measures. Each call picks its keys at random. */
 enum ClientWorkload {
@@ -21,18 +14,6 @@ enum ClientWorkload {
 
   private static final int KEYS = 20_000;
   private static final String VALUE = "x".repeat(100);
-  private static final OperatingSystemMXBean SYSTEM =
-      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-
-  /**
-   * The result of one run.
-   *
-   * @param rate successful calls per second
-   * @param clientMicros processor time of this process per successful call; null if none succeeded
-   * @param errors the number of calls that threw
-   */
-  record Result(
-      double rate, @Nullable Double clientMicros, long errors, @Nullable Exception firstError) {}
 
   /** Returns the keys and accounts that the workloads expect in a store. */
   static Map<String, String> initialEntries() {
@@ -44,34 +25,8 @@ enum ClientWorkload {
     return entries;
   }
 
-  /** Makes calls from {@code threads} platform threads, each of which waits for its results. */
-  Result run(StoreClient client, int threads, double seconds) {
-    LongAdder calls = new LongAdder();
-    LongAdder errors = new LongAdder();
-    AtomicReference<@Nullable Exception> firstError = new AtomicReference<>();
-    long cpuBefore = SYSTEM.getProcessCpuTime();
-    long started = System.nanoTime();
-    try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-      for (int i = 0; i < threads; i++) {
-        int thread = i;
-        pool.execute(
-            () -> {
-              while (System.nanoTime() - started < seconds * 1e9) {
-                try {
-                  call(client, thread);
-                  calls.increment();
-                } catch (SQLException | RuntimeException e) {
-                  errors.increment();
-                  firstError.compareAndSet(null, e);
-                }
-              }
-            });
-      }
-    }
-    double rate = calls.sum() * 1e9 / (System.nanoTime() - started);
-    double micros = (SYSTEM.getProcessCpuTime() - cpuBefore) / 1e3;
-    return new Result(
-        rate, calls.sum() == 0 ? null : micros / calls.sum(), errors.sum(), firstError.get());
+  CallLoop.Result run(StoreClient client, int threads, double seconds) {
+    return CallLoop.run(threads, seconds, thread -> call(client, thread));
   }
 
   private void call(StoreClient client, int thread) throws SQLException {

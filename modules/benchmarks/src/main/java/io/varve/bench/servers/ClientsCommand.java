@@ -1,15 +1,13 @@
 package io.varve.bench.servers;
 
 import io.varve.bench.measure.RunDirectory;
-import io.varve.bench.servers.ClientWorkload.Result;
+import io.varve.bench.servers.CallLoop.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,16 +24,11 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     showDefaultValues = true,
     description = {
-      "Compares VarveClient with JDBC on PostgreSQL and Lettuce on Valkey, in alternating rounds.",
+      "Compares VarveClient with JDBC, Lettuce and jetcd, also at transactions, in alternating"
+          + " rounds.",
       "One server runs at a time; the others are suspended. Failed calls are counted."
     })
 public final class ClientsCommand implements Callable<Integer> {
-  private static final Set<ServerKind> KINDS =
-      EnumSet.of(ServerKind.VARVE, ServerKind.POSTGRESQL, ServerKind.VALKEY);
-
-  /** The probe for the readiness of a peer writes one key, with a value of this length. */
-  private static final int PROBE_VALUE_BYTES = 100;
-
   private static final int WARMUP_PASSES = 12;
 
   @Parameters(
@@ -45,7 +38,7 @@ public final class ClientsCommand implements Callable<Integer> {
       showDefaultValue = Visibility.NEVER,
       description = {
         "NAME=COMMAND: a Varve, such as 'varve=packaging/varve serve'.",
-        "postgresql, valkey: the peers.",
+        "postgresql, valkey, etcd: the peers.",
         "The ratios compare the first server with each other server."
       })
   private List<ServerSpec> specs = List.of();
@@ -72,10 +65,10 @@ public final class ClientsCommand implements Callable<Integer> {
   @Option(names = "--lead-in", description = "Seconds of load before each measurement.")
   private double leadIn = 0.5;
 
-  @Option(names = "--warmup", description = "Seconds of load for each Varve before the rounds.")
+  @Option(names = "--warmup", description = "Seconds of warm-up for each Varve and for etcd.")
   private double warmup = 120;
 
-  @Option(names = "--peer-warmup", description = "Seconds of load for each peer and its library.")
+  @Option(names = "--peer-warmup", description = "Seconds of warm-up for each other server.")
   private double peerWarmup = 30;
 
   @Option(names = "--dir", description = "Where the servers keep their data.")
@@ -86,8 +79,6 @@ public final class ClientsCommand implements Callable<Integer> {
 
   @Spec private CommandSpec command;
 
-  private record Contender(Server server, StoreClient client) {}
-
   @Override
   public Integer call() throws IOException, InterruptedException, SQLException {
     checkOptions();
@@ -96,29 +87,24 @@ public final class ClientsCommand implements Callable<Integer> {
     ClientResults results = new ClientResults(System.out, located.getFirst());
     RunDirectory directory = RunDirectory.in(parent);
     List<Server> servers = new ArrayList<>();
-    List<Contender> contenders = new ArrayList<>();
     try {
       for (ServerSpec spec : located) {
         System.out.println(("Starting " + spec.name() + " " + spec.version()).strip());
-        Server server = new Server(spec, 1, directory.next(), 1, PROBE_VALUE_BYTES);
+        Server server = new Server(spec, 1, directory.next());
         servers.add(server);
         server.awaitReady();
-        StoreClient client = StoreClient.connect(server, Collections.max(threads));
-        contenders.add(new Contender(server, client));
-        client.preload(ClientWorkload.initialEntries());
+        server.connect(Collections.max(threads));
+        server.client().makeSerializable();
+        server.client().preload(ClientWorkload.initialEntries());
         server.suspend();
       }
-      warmUp(contenders);
+      warmUp(servers);
       for (int round = 1; round <= rounds; round++) {
         System.out.printf("%nRound %s of %s%n", round, rounds);
-        measureRound(contenders, results);
-        Collections.rotate(contenders, -1);
+        measureRound(servers, results);
+        Collections.rotate(servers, -1);
       }
       results.printMedians();
-      for (Contender contender : contenders) {
-        contender.server().resume();
-        contender.client().close();
-      }
     } finally {
       servers.forEach(Server::close);
     }
@@ -132,9 +118,6 @@ public final class ClientsCommand implements Callable<Integer> {
     require(
         specs.stream().map(ServerSpec::name).distinct().count() == specs.size(),
         "Two servers have the same name.");
-    require(
-        specs.stream().map(ServerSpec::kind).allMatch(KINDS::contains),
-        "Each server must be NAME=COMMAND, postgresql or valkey.");
   }
 
   private void require(boolean holds, String otherwise) {
@@ -147,33 +130,32 @@ public final class ClientsCommand implements Callable<Integer> {
    * Warms the servers up in turns. A server that was warmed up before the others would share the
    * processors with the compilation of this process, and would be slower in the rounds.
    */
-  private void warmUp(List<Contender> contenders) throws IOException, InterruptedException {
+  private void warmUp(List<Server> servers) throws IOException, InterruptedException {
     for (int pass = 1; pass <= WARMUP_PASSES; pass++) {
       System.out.printf("Warm-up %s of %s%n", pass, WARMUP_PASSES);
-      for (Contender contender : contenders) {
-        double total = contender.server().spec().kind().isJava() ? warmup : peerWarmup;
+      for (Server server : servers) {
+        double total = server.spec().kind().needsLongWarmup() ? warmup : peerWarmup;
         double each = total / (WARMUP_PASSES * workloads.size() * threads.size());
-        contender.server().resume();
+        server.resume();
         for (ClientWorkload workload : workloads) {
           for (int count : threads) {
-            run(contender, workload, count, each);
+            run(server, workload, count, each);
           }
         }
-        contender.server().suspend();
+        server.suspend();
       }
-      Collections.rotate(contenders, -1);
+      Collections.rotate(servers, -1);
     }
   }
 
-  private void measureRound(List<Contender> contenders, ClientResults results)
+  private void measureRound(List<Server> servers, ClientResults results)
       throws IOException, InterruptedException {
     for (ClientWorkload workload : workloads) {
       for (int count : threads) {
-        for (Contender contender : contenders) {
-          Server server = contender.server();
+        for (Server server : servers) {
           server.resume();
-          run(contender, workload, count, leadIn);
-          results.add(server.spec(), workload, count, run(contender, workload, count, seconds));
+          run(server, workload, count, leadIn);
+          results.add(server.spec(), workload, count, run(server, workload, count, seconds));
           server.suspend();
         }
       }
@@ -181,13 +163,12 @@ public final class ClientsCommand implements Callable<Integer> {
   }
 
   /** Runs a workload and prints its errors, so that errors outside a measurement appear too. */
-  private static Result run(
-      Contender contender, ClientWorkload workload, int threads, double seconds) {
-    Result result = workload.run(contender.client(), threads, seconds);
+  private static Result run(Server server, ClientWorkload workload, int threads, double seconds) {
+    Result result = workload.run(server.client(), threads, seconds);
     if (result.errors() > 0) {
       System.out.printf(
           "%s: %s calls of %s failed, the first with %s%n",
-          contender.server().spec().name(), result.errors(), workload, result.firstError());
+          server.spec().name(), result.errors(), workload, result.firstError());
     }
     return result;
   }

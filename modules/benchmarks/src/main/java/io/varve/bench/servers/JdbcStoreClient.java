@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Calls PostgreSQL through JDBC, with a serializable connection for each thread. */
+/** Calls PostgreSQL through JDBC, with a connection for each thread. */
 final class JdbcStoreClient implements StoreClient {
   private static final String SELECT = "SELECT v FROM entries WHERE k = ?";
   private static final String UPSERT =
@@ -22,10 +22,20 @@ final class JdbcStoreClient implements StoreClient {
   private final List<Connection> connections = new ArrayList<>();
 
   JdbcStoreClient(int port, int threads) throws SQLException {
-    String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
     for (int thread = 0; thread < threads; thread++) {
-      connections.add(DriverManager.getConnection(url, "postgres", ""));
-      connections.getLast().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+      connections.add(open(port));
+    }
+  }
+
+  static Connection open(int port) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:" + port + "/postgres", "postgres", "");
+  }
+
+  @Override
+  public void makeSerializable() throws SQLException {
+    for (Connection connection : connections) {
+      connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
     }
   }
 

@@ -1,19 +1,19 @@
 package io.varve.bench.servers;
 
-import io.varve.bench.http.LoadResult;
-import io.varve.bench.http.LoadRun;
-import io.varve.bench.http.LoadWorkload;
 import io.varve.bench.measure.ProcessTree;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +34,6 @@ final class Server implements AutoCloseable {
   private final ServerSpec spec;
   private final Path log;
   private final @Nullable Cluster cluster;
-  private final int keys;
-  private final int valueBytes;
   private final long startedNanos;
   private final Process process;
   private final ProcessTree tree;
@@ -43,14 +41,15 @@ final class Server implements AutoCloseable {
   /** The port that gets the load. In a cluster, {@link #awaitReady} sets it to the leader's. */
   private int port;
 
-  Server(ServerSpec spec, int nodes, Path directory, int keys, int valueBytes) throws IOException {
+  /** Null before {@link #connect}. It is volatile because the shutdown hook closes the client. */
+  private volatile @Nullable StoreClient client;
+
+  Server(ServerSpec spec, int nodes, Path directory) throws IOException {
     List<Integer> ports = FreePorts.find(2);
     this.spec = spec;
     this.log = Files.createDirectory(directory).resolve("server.log");
     this.port = ports.getFirst();
     this.cluster = nodes == 1 ? null : new Cluster(spec, nodes);
-    this.keys = keys;
-    this.valueBytes = valueBytes;
     String script = cluster == null ? spec.kind().script(spec.command()) : cluster.script();
     ProcessBuilder builder = new ProcessBuilder("bash", "-ec", script);
     builder.environment().put("DATA", directory.resolve("data").toAbsolutePath().toString());
@@ -89,49 +88,84 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private boolean isReady() throws InterruptedException {
+  private boolean isReady() {
     try {
       if (cluster != null) {
         port = cluster.leaderPort();
-      }
-      if (cluster != null || !spec.kind().isJava()) {
-        load().preload(1, 1);
         return true;
       }
-      URI probe = URI.create("http://127.0.0.1:" + port + "/readyz");
-      var connection = (HttpURLConnection) probe.toURL().openConnection(Proxy.NO_PROXY);
-      connection.setReadTimeout((int) START_TIMEOUT.toMillis());
-      try {
-        return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-      } finally {
-        connection.disconnect();
+      switch (spec.kind()) {
+        case VARVE -> probe("/readyz");
+        case ETCD -> probe("/health");
+        case POSTGRESQL -> JdbcStoreClient.open(port).close();
+        case VALKEY -> new Socket("127.0.0.1", port).close();
       }
-    } catch (IOException _) {
+      return true;
+    } catch (IOException | SQLException _) {
       return false;
     }
   }
 
-  private LoadRun load() {
-    return LoadRun.onLoopback(spec.kind().api(), port, process.pid(), keys, valueBytes);
-  }
-
-  void preload(int connections) throws IOException, InterruptedException {
-    load().preload(keys, connections);
-  }
-
-  /** Loads the server. Throws unless every response is good, and a cluster has kept its leader. */
-  LoadResult run(
-      LoadWorkload workload, int connections, int round, double warmupSeconds, double seconds)
-      throws IOException, InterruptedException {
-    LoadResult result = load().run(workload, connections, round, warmupSeconds, seconds);
-    if (!result.failures().isEmpty()) {
-      throw failure("failed at %s: %s".formatted(workload, result.failures()));
+  /** Throws unless a GET of {@code path} succeeds. */
+  private void probe(String path) throws IOException {
+    URI probe = URI.create("http://127.0.0.1:" + port + path);
+    var connection = (HttpURLConnection) probe.toURL().openConnection(Proxy.NO_PROXY);
+    connection.setReadTimeout((int) START_TIMEOUT.toMillis());
+    try {
+      connection.getInputStream().close();
+    } finally {
+      connection.disconnect();
     }
+  }
+
+  /** Opens the client of a ready server. The client is closed with the server. */
+  void connect(int threads) throws SQLException {
+    client = StoreClient.connect(this, threads);
+  }
+
+  StoreClient client() {
+    return Objects.requireNonNull(client, "The server is not connected.");
+  }
+
+  /** Loads the server. Throws unless every call succeeds, and a cluster has kept its leader. */
+  LoadResult run(LoadWorkload workload, Entries entries, int threads, double leadIn, double seconds)
+      throws IOException {
+    if (leadIn > 0) {
+      call(workload, entries, threads, leadIn);
+    }
+    double cpuBefore = tree.cpuSeconds();
+    CallLoop.Result calls = call(workload, entries, threads, seconds);
+    var result =
+        new LoadResult(
+            threads, seconds, calls, tree.cpuSeconds() - cpuBefore, tree.residentBytes());
     // The former leader would forward the requests, and the new leader's code is not warm.
     if (cluster != null && cluster.leaderPort() != port) {
       throw failure("has changed its leader");
     }
     return result;
+  }
+
+  private CallLoop.Result call(LoadWorkload workload, Entries entries, int threads, double seconds)
+      throws IOException {
+    CallLoop.Result calls = CallLoop.run(threads, seconds, workload.callOf(client(), entries));
+    if (calls.errors() > 0) {
+      throw failure(
+          "failed %s calls of %s, the first with %s"
+              .formatted(calls.errors(), workload, calls.firstError()));
+    }
+    return calls;
+  }
+
+  private void disconnect() {
+    StoreClient open = client;
+    client = null;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (SQLException | RuntimeException e) {
+      System.err.println("Cannot close the client of " + spec.name() + ": " + e);
+    }
   }
 
   private IOException failure(String what) throws IOException {
@@ -182,10 +216,12 @@ final class Server implements AutoCloseable {
   @Override
   public void close() {
     if (!process.isAlive()) {
+      disconnect();
       return;
     }
     try {
       resume();
+      disconnect(); // PostgreSQL does not stop while it has connections
       process.destroy();
       process.waitFor(STOP_TIMEOUT);
     } catch (IOException e) {

@@ -1,21 +1,16 @@
 package io.varve.bench.servers;
 
-import io.varve.bench.http.LoadRun;
-import io.varve.bench.http.LoadRun.Api;
-
 /**
  * The programs that can be measured. Each has a shell script that becomes the server, with its data
  * in {@code $DATA} and listening on {@code $PORT}. Settings that it does not name are the defaults.
  */
 enum ServerKind {
   VARVE(
-      Api.VARVE,
       """
       exec %s --server.address=127.0.0.1 --server.port=$PORT --varve.data-dir="$DATA"
       """),
   /** It refuses to run as root. By default, it syncs every commit. */
   POSTGRESQL(
-      Api.POSTGRESQL,
       """
       PATH=$(dirname "$(command -v %1$s)"):$PATH
       mkdir "$DATA"
@@ -27,19 +22,15 @@ enum ServerKind {
         user='setpriv --reuid=65534 --regid=65534 --clear-groups'
       fi
       $user initdb --username=postgres --auth=trust --locale=C .
-      echo 'TABLE' | $user postgres --single -D . postgres
       exec $user %1$s -D . -h 127.0.0.1 -p $PORT -k ''
-      """
-          .replace("TABLE", LoadRun.POSTGRESQL_TABLE)),
+      """),
   VALKEY(
-      Api.RESP,
       """
       mkdir "$DATA"
       exec %s --bind 127.0.0.1 --port $PORT --dir "$DATA" \
         --appendonly yes --appendfsync always --save ''
       """),
   ETCD(
-      Api.ETCD_GRPC,
       """
       client=http://127.0.0.1:$PORT peer=http://127.0.0.1:$SECOND_PORT
       exec %s --data-dir "$DATA" --log-level error \
@@ -47,16 +38,10 @@ enum ServerKind {
         --listen-peer-urls $peer --initial-advertise-peer-urls $peer --initial-cluster default=$peer
       """);
 
-  private final Api api;
   private final String script;
 
-  ServerKind(Api api, String script) {
-    this.api = api;
+  ServerKind(String script) {
     this.script = script;
-  }
-
-  Api api() {
-    return api;
   }
 
   /** Returns the script that starts the server with {@code command}. */
@@ -68,8 +53,13 @@ enum ServerKind {
     return this == VARVE || this == ETCD;
   }
 
-  /** Whether it runs on a JVM. It then has {@code /readyz}, and needs a long warm-up. */
+  /** Whether the server or its client has much Java code to compile, as jetcd has with gRPC. */
+  boolean needsLongWarmup() {
+    return this == VARVE || this == ETCD;
+  }
+
+  /** Whether the server runs on a JVM. */
   boolean isJava() {
-    return api == Api.VARVE;
+    return this == VARVE;
   }
 }

@@ -1,7 +1,5 @@
 package io.varve.bench.servers;
 
-import io.varve.bench.http.LoadResult;
-import io.varve.bench.http.LoadWorkload;
 import io.varve.bench.measure.CsvFile;
 import io.varve.bench.measure.RoundStatistics;
 import io.varve.bench.measure.RunEnvironment;
@@ -22,33 +20,29 @@ final class ServerResults {
   private static final String FIRST_PUTS = "first-puts";
 
   private static final double MEBIBYTE = 1 << 20;
-  private static final String COLUMNS = "%-10s %11s  %-16s %10s %18s %10s %10s %8s%n";
+  private static final String COLUMNS = "%-10s %7s  %-16s %10s %18s %10s %10s %8s%n";
 
   private final PrintStream out;
   private final Map<Row, List<Round>> rounds = new LinkedHashMap<>();
 
-  private record Row(String workload, int connections, ServerSpec server) {}
+  private record Row(String workload, int threads, ServerSpec server) {}
 
   /** The last two figures are those of a start, and null for a warm server. */
   private record Round(LoadResult load, @Nullable Double readyMillis, @Nullable Double readyMib) {
     double rate() {
-      return load.requestsPerSecond();
+      return load.calls().rate();
     }
 
     @Nullable Double serverMicros() {
-      return micros(load.serverCpuSeconds());
+      return load.calls().microsPerCall(load.serverCpuSeconds());
     }
 
     @Nullable Double clientMicros() {
-      return micros(load.clientCpuSeconds());
+      return load.calls().clientMicros();
     }
 
     @Nullable Double residentMib() {
       return mebibytes(load.serverResidentBytes());
-    }
-
-    private @Nullable Double micros(double seconds) {
-      return rate() == 0 ? null : seconds * 1e6 / (rate() * load.seconds());
     }
   }
 
@@ -57,12 +51,12 @@ final class ServerResults {
   }
 
   void add(ServerSpec server, LoadWorkload workload, LoadResult load) {
-    add(new Row(workload.toString(), load.connections(), server), new Round(load, null, null));
+    add(new Row(workload.toString(), load.threads(), server), new Round(load, null, null));
   }
 
   void addStart(ServerSpec server, Duration ready, @Nullable Long readyBytes, LoadResult load) {
     Round round = new Round(load, (double) ready.toMillis(), mebibytes(readyBytes));
-    add(new Row(FIRST_PUTS, load.connections(), server), round);
+    add(new Row(FIRST_PUTS, load.threads(), server), round);
   }
 
   private void add(Row row, Round round) {
@@ -75,7 +69,7 @@ final class ServerResults {
     out.printf(
         COLUMNS,
         "workload",
-        "connections",
+        "threads",
         "server",
         "requests/s",
         "range",
@@ -111,7 +105,7 @@ final class ServerResults {
     out.printf(
         COLUMNS,
         row.workload(),
-        row.connections(),
+        row.threads(),
         row.server().name(),
         whole(rate.median()),
         some.size() == 1 ? "" : whole(rate.min()) + " to " + whole(rate.max()),
@@ -120,7 +114,7 @@ final class ServerResults {
         whole(median(some, Round::residentMib)));
   }
 
-  /** Writes a line for each workload, number of connections and server. */
+  /** Writes a line for each workload, number of threads and server. */
   void write(CsvFile csv, RunEnvironment environment, int nodes, int keys, int valueBytes)
       throws IOException {
     for (Row row : rounds.keySet()) {
@@ -141,14 +135,14 @@ final class ServerResults {
     RoundStatistics rate = RoundStatistics.of(all, Round::rate);
     Map<String, Object> cells = new LinkedHashMap<>();
     cells.put("workload", row.workload());
-    cells.put("connections", row.connections());
+    cells.put("threads", row.threads());
     cells.put("server", row.server().name());
     cells.put("kind", row.server().kind().name().toLowerCase(Locale.ROOT));
     cells.put("version", row.server().version());
     cells.put("requests_per_second", rate.median());
     cells.put("min_per_second", rate.min());
     cells.put("max_per_second", rate.max());
-    cells.put("p99_ms", median(all, round -> round.load().p99Millis()));
+    cells.put("p99_ms", median(all, round -> round.load().calls().p99Millis()));
     cells.put("server_cpu_us", median(all, Round::serverMicros));
     cells.put("client_cpu_us", median(all, Round::clientMicros));
     cells.put("resident_mib", median(all, Round::residentMib));
@@ -162,7 +156,7 @@ final class ServerResults {
   }
 
   private double shareOfWarmRate(Row first) {
-    Row warm = new Row(LoadWorkload.PUT.toString(), first.connections(), first.server());
+    Row warm = new Row(LoadWorkload.PUT.toString(), first.threads(), first.server());
     return median(rounds.get(first), Round::rate) / median(rounds.get(warm), Round::rate);
   }
 

@@ -1,13 +1,12 @@
 package io.varve.bench.servers;
 
-import io.varve.bench.http.LoadResult;
-import io.varve.bench.http.LoadWorkload;
 import io.varve.bench.measure.CsvFile;
 import io.varve.bench.measure.RunDirectory;
 import io.varve.bench.measure.RunEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,15 +29,18 @@ import picocli.CommandLine.Spec;
     showDefaultValues = true,
     description = {
       "Compares servers at single puts and gets over loopback, in alternating rounds.",
+      "Each server is called through its Java client: VarveClient, JDBC, Lettuce or jetcd.",
       "One server runs at a time; the others are suspended, or idle if they are clusters.",
       "A bad response or a change of leader ends the run."
     })
 public final class ServersCommand implements Callable<Integer> {
+  /** A value holds its key. */
+  private static final int MIN_VALUE_BYTES = Entries.KEY_BYTES;
 
-  /** A value holds its key, and fits into one frame of HTTP/2. */
-  private static final int MIN_VALUE_BYTES = 12;
-
+  /** A batch of the preload must fit into one request. */
   private static final int MAX_VALUE_BYTES = 16_000;
+
+  private static final int WARMUP_PASSES = 12;
 
   @Parameters(
       arity = "1..*",
@@ -63,12 +65,8 @@ public final class ServersCommand implements Callable<Integer> {
       description = "put, get or both.")
   private List<LoadWorkload> workloads = List.of();
 
-  @Option(
-      names = "--connections",
-      split = ",",
-      defaultValue = "1,32",
-      description = "Connections at once.")
-  private List<Integer> connections = List.of();
+  @Option(names = "--threads", split = ",", defaultValue = "1,32", description = "Calling threads.")
+  private List<Integer> threads = List.of();
 
   @Option(names = "--rounds", description = "Rounds, of which the median is reported.")
   private int rounds = 3;
@@ -79,11 +77,11 @@ public final class ServersCommand implements Callable<Integer> {
   @Option(names = "--lead-in", description = "Seconds of load before each measurement.")
   private double leadIn = 0.5;
 
-  @Option(names = "--warmup", description = "Seconds of load for each JVM before the rounds.")
+  @Option(names = "--warmup", description = "Seconds of warm-up for each Varve and for etcd.")
   private double warmup = 120;
 
-  @Option(names = "--peer-warmup", description = "Seconds of load for each other server.")
-  private double peerWarmup = 4;
+  @Option(names = "--peer-warmup", description = "Seconds of warm-up for each other server.")
+  private double peerWarmup = 30;
 
   @Option(names = "--starts", description = "Timed starts of each Varve, after the rounds.")
   private int starts = 3;
@@ -118,12 +116,13 @@ public final class ServersCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException, InterruptedException, SQLException {
     checkOptions();
     RunEnvironment environment = RunEnvironment.current("servers", List.of());
     RunDirectory directory = RunDirectory.in(parent);
-    measureWarm(directory);
-    measureStarts(directory);
+    Entries entries = new Entries(keys, valueBytes);
+    measureWarm(directory, entries);
+    measureStarts(directory, entries);
     results.printMedians();
     if (csv != null) {
       results.write(new CsvFile(csv), environment, nodes, keys, valueBytes);
@@ -137,12 +136,8 @@ public final class ServersCommand implements Callable<Integer> {
         csv == null || Files.isDirectory(csv.toAbsolutePath().getParent()),
         "The directory of " + csv + " does not exist.");
     require(
-        rounds > 0
-            && seconds > 0
-            && firstSeconds > 0
-            && keys > 0
-            && Collections.min(connections) > 0,
-        "--rounds, --seconds, --first-seconds, --keys and --connections must be positive.");
+        rounds > 0 && seconds > 0 && firstSeconds > 0 && keys > 0 && Collections.min(threads) > 0,
+        "--rounds, --seconds, --first-seconds, --keys and --threads must be positive.");
     require(
         valueBytes >= MIN_VALUE_BYTES && valueBytes <= MAX_VALUE_BYTES,
         "--value-bytes must be %s to %s.".formatted(MIN_VALUE_BYTES, MAX_VALUE_BYTES));
@@ -164,15 +159,22 @@ public final class ServersCommand implements Callable<Integer> {
     }
   }
 
-  private void measureWarm(RunDirectory directory) throws IOException, InterruptedException {
+  private void measureWarm(RunDirectory directory, Entries entries)
+      throws IOException, InterruptedException, SQLException {
     List<Server> servers = new ArrayList<>();
     try {
       for (ServerSpec spec : specs) {
-        servers.add(new Server(spec, nodes, directory.next(), keys, valueBytes));
-        warmUp(servers.getLast());
+        System.out.println(("Starting " + spec.name() + " " + spec.version()).strip());
+        Server server = new Server(spec, nodes, directory.next());
+        servers.add(server);
+        server.awaitReady();
+        server.connect(Collections.max(threads));
+        server.client().preload(entries.all());
+        server.suspend();
       }
+      warmUp(servers, entries);
       for (int round = 1; round <= rounds; round++) {
-        measureRound(servers, round);
+        measureRound(servers, entries, round);
         Collections.rotate(servers, -1);
       }
     } finally {
@@ -180,34 +182,42 @@ public final class ServersCommand implements Callable<Integer> {
     }
   }
 
-  /** Goes through all workloads twice, since a JIT compiler discards code when the load changes. */
-  private void warmUp(Server server) throws IOException, InterruptedException {
-    System.out.println("Starting and warming up " + server.spec().name());
-    server.awaitReady();
-    server.preload(Collections.max(connections));
-    double total = server.spec().kind().isJava() ? warmup : peerWarmup;
-    double each = total / (2 * workloads.size() * connections.size());
-    for (int pass = 0; pass < 2 && each > 0; pass++) {
-      for (LoadWorkload workload : workloads) {
-        for (int count : connections) {
-          server.run(workload, count, -pass, 0, each);
+  /**
+   * Warms the servers and their clients up in turns, because a JIT compiler discards code when the
+   * load changes, and all clients share the compiler of this process.
+   */
+  private void warmUp(List<Server> servers, Entries entries)
+      throws IOException, InterruptedException {
+    for (int pass = 1; pass <= WARMUP_PASSES; pass++) {
+      System.out.printf("Warm-up %s of %s%n", pass, WARMUP_PASSES);
+      for (Server server : servers) {
+        double total = server.spec().kind().needsLongWarmup() ? warmup : peerWarmup;
+        double each = total / (WARMUP_PASSES * workloads.size() * threads.size());
+        server.resume();
+        for (LoadWorkload workload : workloads) {
+          for (int count : threads) {
+            server.run(workload, entries, count, 0, each);
+          }
         }
+        server.suspend();
       }
     }
-    server.awaitQuiet();
-    server.suspend();
+    for (Server server : servers) {
+      server.awaitQuiet();
+    }
   }
 
-  private void measureRound(List<Server> servers, int round)
+  private void measureRound(List<Server> servers, Entries entries, int round)
       throws IOException, InterruptedException {
     results.printHeader("Round %s of %s".formatted(round, rounds));
     double idleCores = 0;
     for (LoadWorkload workload : workloads) {
-      for (int count : connections) {
+      for (int count : threads) {
         for (Server server : servers) {
           double idleBefore = cpuSecondsOfOthers(servers, server);
           server.resume();
-          results.add(server.spec(), workload, server.run(workload, count, round, leadIn, seconds));
+          results.add(
+              server.spec(), workload, server.run(workload, entries, count, leadIn, seconds));
           server.suspend();
           double idleSeconds = cpuSecondsOfOthers(servers, server) - idleBefore;
           idleCores = Math.max(idleCores, idleSeconds / (leadIn + seconds));
@@ -226,17 +236,19 @@ public final class ServersCommand implements Callable<Integer> {
         .sum();
   }
 
-  /** Comes last, when the generator is warm. */
-  private void measureStarts(RunDirectory directory) throws IOException, InterruptedException {
+  /** Comes last, when the code of the client is warm. */
+  private void measureStarts(RunDirectory directory, Entries entries)
+      throws IOException, InterruptedException, SQLException {
     List<ServerSpec> varves = specs.stream().filter(s -> s.kind() == ServerKind.VARVE).toList();
     for (int round = 1; round <= starts && !varves.isEmpty(); round++) {
       results.printHeader("Start %s of %s".formatted(round, starts));
       for (ServerSpec spec : varves) {
-        try (Server server = new Server(spec, nodes, directory.next(), keys, valueBytes)) {
+        try (Server server = new Server(spec, nodes, directory.next())) {
           Duration ready = server.awaitReady();
           Long readyBytes = server.tree().residentBytes();
+          server.connect(Collections.max(threads));
           LoadResult puts =
-              server.run(LoadWorkload.PUT, Collections.max(connections), round, 0, firstSeconds);
+              server.run(LoadWorkload.PUT, entries, Collections.max(threads), 0, firstSeconds);
           results.addStart(spec, ready, readyBytes, puts);
         }
       }

@@ -14,10 +14,14 @@ interface StoreClient extends AutoCloseable {
       case VARVE -> new VarveStoreClient(server.port());
       case POSTGRESQL -> new JdbcStoreClient(server.port(), threads);
       case VALKEY -> new LettuceStoreClient(server.port(), threads);
-      case ETCD ->
-          throw new IllegalArgumentException("There is no client for " + server.spec().name());
+      case ETCD -> new JetcdStoreClient(server.port());
     };
   }
+
+  /**
+   * Prepares the client for {@link #transfer}, if its transactions are not serializable by default.
+   */
+  default void makeSerializable() throws SQLException {}
 
   /** Fills the empty store with {@code entries}. */
   void preload(Map<String, String> entries) throws SQLException;

@@ -8,7 +8,7 @@ import java.util.stream.Gatherers;
 
 /** Calls Varve through one {@link VarveClient}, which all threads share. */
 final class VarveStoreClient implements StoreClient {
-  private static final int PRELOAD_BATCH = 1000;
+  private static final int PRELOAD_BATCH = 250;
 
   private final VarveClient client;
 

@@ -1,7 +1,4 @@
-/**
- * Compares Varve with other servers: at the level of their protocols ({@code servers}), and through
- * their Java libraries ({@code clients}).
- */
+/** Compares Varve with other servers, each through its usual Java client. */
 @NullMarked
 package io.varve.bench.servers;
 
