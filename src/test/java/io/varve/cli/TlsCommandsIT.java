@@ -8,6 +8,7 @@ import io.varve.security.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -39,6 +40,7 @@ final class TlsCommandsIT {
     Files.writeString(temp.resolve("sec1.key"), sec1(read("ada.key")));
     Files.writeString(
         temp.resolve("secret.key"), read("ada.key").replace(" PRI", " ENCRYPTED PRI"));
+    writeUnusualFiles();
     String bundle = "--spring.ssl.bundle.pem.server.";
     server =
         ServerProcess.start(
@@ -54,6 +56,23 @@ final class TlsCommandsIT {
             "--varve.security.tokens.ada.certificate-subject=CN=ada",
             "--varve.security.tokens.ada.roles=writer");
     url = "https://127.0.0.1:" + server.port();
+  }
+
+  private void writeUnusualFiles() throws Exception {
+    Files.writeString(
+        temp.resolve("indented.pem"),
+        "Bag Attributes\n" + read("both.pem").indent(2).replace("\n", "\r\n"));
+    Files.writeString(temp.resolve("spaces.pem"), read("both.pem").replace("\n", " "));
+    Files.writeString(temp.resolve("joined.pem"), read("both.pem").replace("\n", ""));
+    Files.writeString(temp.resolve("joined.crt"), read("bundle.crt").replace("\n", ""));
+    Files.writeString(temp.resolve("cut.key"), read("ada.key").replaceFirst("\n.{8}", "\n"));
+    Files.writeString(temp.resolve("cut.crt"), read("ada.crt").replaceFirst("\n.{8}", "\n"));
+    byte[] other =
+        KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate().getEncoded();
+    Files.writeString(
+        temp.resolve("ed25519.key"),
+        read("ada.key")
+            .replaceFirst("\n[^-]+", "\n" + Base64.getEncoder().encodeToString(other) + "\n"));
   }
 
   private String read(String file) throws IOException {
@@ -88,6 +107,12 @@ final class TlsCommandsIT {
           --cert ada.crt                                      | 2 | has no private key
           --key ada.key                                       | 2 | needs its certificate
           --cert ada.crt --key secret.key                     | 2 | is encrypted
+          --cacert server.crt --cert indented.pem             | 0 | ''
+          --cacert server.crt --cert spaces.pem               | 0 | ''
+          --cacert joined.crt --cert joined.pem               | 0 | ''
+          --cacert cut.crt                                    | 2 | has an invalid certificate
+          --cert ada.crt --key cut.key                        | 2 | has no valid EC key
+          --cert ada.crt --key ed25519.key                    | 2 | has no valid EC key
           """)
   void options_connectOrNameTheRemedy(String options, int code, String message) {
     Stream<String> files =

@@ -3,6 +3,7 @@ package io.varve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.security.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +69,7 @@ final class LauncherIT {
           .isZero();
       assertThat(run(THIS_JAVA, cache, url, link.toString(), "get", "a key"))
           .isEqualTo(new Result(0, "a value"));
+      assertThatCommandsLoadLibrariesOnDemand(link.toString(), url);
       // This one needs more than the jars of the client.
       assertThat(run(THIS_JAVA, cache, url, link.toString(), "backup", "file.tar").status())
           .isZero();
@@ -81,6 +83,35 @@ final class LauncherIT {
     assertThat(home.resolve("systemd/varve.service"))
         .content()
         .contains("ExecStart=/opt/varve/bin/varve serve\n");
+  }
+
+  /** The script names the jars of the commands, so the script can miss a library. */
+  private void assertThatCommandsLoadLibrariesOnDemand(String varve, String url) throws Exception {
+    assertThat(
+            run(THIS_JAVA, url, "VARVE_JAVA_OPTIONS=-verbose:class", varve, "history", "a key")
+                .output())
+        .contains("KubernetesObject")
+        .doesNotContain("org.apache.commons.", "com.google.protobuf.", "org.springframework.");
+
+    String pod = "k8s\0\n\5\22\3Pod\22\7\n\5\n\3web";
+    Path csv = directory.resolve("pod.csv");
+    Files.writeString(csv, "key,value\npod,\"" + pod + "\"\n,done: 1 entries\n");
+    assertThat(run(THIS_JAVA, url, varve, "import", csv.toString()).status()).isZero();
+    assertThat(run(THIS_JAVA, url, varve, "export", "--format=csv").output())
+        .contains("a key,a value");
+    assertThat(run(THIS_JAVA, url, varve, "history", "pod").output())
+        .contains("Pod web")
+        .doesNotContain("WARNING");
+
+    TestCertificate identity = TestCertificate.make(directory, "ada");
+    Path certificate = directory.resolve("ada.crt");
+    Path key = directory.resolve("ada.key");
+    identity.writeCertificate(certificate);
+    identity.writeKey(key);
+    // The command reads both files before it fails to connect, because this server has no TLS.
+    String https = url.replace("http:", "https:");
+    Result tls = run(THIS_JAVA, https, varve, "get", "k", "--cert=" + certificate, "--key=" + key);
+    assertThat(tls.status()).as(tls.output()).isEqualTo(5);
   }
 
   /** The jar of the cluster shadows a class of Ratis. */

@@ -1,9 +1,9 @@
 package io.varve.cli.connection;
 
+import static java.util.Objects.requireNonNull;
+
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,34 +14,29 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.pem.PemContent;
 
 /**
- * The PEM files for a TLS connection.
+ * The PEM files for a TLS connection. They are read by the same parser as the files of the server,
+ * which accepts keys in PKCS#8, PKCS#1 and SEC 1.
  *
  * @param authorities the certificates to trust; null for those of the JDK
  * @param certificate the client certificate, followed by its chain; null for none
  * @param key the private key of the client certificate; null if it is in the same file
  */
 public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
-  private static final int DER_OCTET_STRING = 0x04;
-  private static final int DER_SEQUENCE = 0x30;
-  private static final int DER_LONG_LENGTH = 0x80;
-
   /** Returns a copy of these files in which each missing file is taken from {@code defaults}. */
   TlsFiles or(TlsFiles defaults) {
     Path trusted = authorities == null ? defaults.authorities : authorities;
@@ -84,7 +79,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
 
   private static KeyManager[] identity(Path certificate, Path key)
       throws GeneralSecurityException, IOException {
-    List<Certificate> chain = certificates(certificate);
+    List<X509Certificate> chain = certificates(certificate);
     KeyStore store = emptyStore();
     char[] noPassword = {};
     PrivateKey secret = privateKey(key, chain.getFirst().getPublicKey());
@@ -104,21 +99,16 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     return store;
   }
 
-  private static List<Certificate> certificates(Path file) {
-    List<Certificate> all = new ArrayList<>();
-    Matcher block = blocks("CERTIFICATE", text(file));
-    try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      while (block.find()) {
-        all.add(factory.generateCertificate(new ByteArrayInputStream(content(block))));
-      }
-    } catch (CertificateException | IllegalArgumentException _) {
-      throw usage(file + " has an invalid certificate. Copy the file again.");
-    }
-    if (all.isEmpty()) {
+  private static List<X509Certificate> certificates(Path file) {
+    String text = text(file);
+    if (!text.contains("BEGIN CERTIFICATE-")) {
       throw usage(file + " has no certificate. Name a PEM file with BEGIN CERTIFICATE.");
     }
-    return all;
+    try {
+      return pem(text).getCertificates();
+    } catch (IllegalStateException | IllegalArgumentException _) {
+      throw usage(file + " has an invalid certificate. Copy the file again.");
+    }
   }
 
   private static PrivateKey privateKey(Path file, PublicKey publicKey) {
@@ -126,17 +116,13 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     if (text.contains("ENCRYPTED PRIVATE KEY") || text.contains("4,ENCRYPTED")) {
       throw usage("The key in " + file + " is encrypted. Decrypt it with 'openssl pkey'.");
     }
-    Matcher block = blocks("(?:RSA |EC )?PRIVATE KEY", text);
-    if (!block.find()) {
+    if (!text.contains("PRIVATE KEY-")) {
       throw usage(file + " has no private key. Name the PEM file of the private key with --key.");
     }
     try {
-      byte[] encoded =
-          block.group(1).equals("PRIVATE KEY") ? content(block) : pkcs8(content(block), publicKey);
-      return KeyFactory.getInstance(publicKey.getAlgorithm())
-          .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+      return forCertificate(requireNonNull(pem(text).getPrivateKey()), publicKey);
     } catch (GeneralSecurityException
-        | IllegalArgumentException _) { // their messages may quote the key
+        | IllegalStateException _) { // their messages may quote the key
       throw usage(
           "%s has no valid %s key, which the certificate needs. Check --cert and --key."
               .formatted(file, publicKey.getAlgorithm()));
@@ -144,40 +130,22 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   }
 
   /**
-   * Converts a key from PKCS#1 or SEC 1, which cert-manager and cfssl write, to PKCS#8. PKCS#8 is a
-   * sequence of the version 0, the algorithm identifier, and the key. The algorithm identifier is
-   * copied from the start of the public key.
+   * Returns the key for the algorithm of a certificate, or throws if the key has another algorithm.
+   * An EC key gets the curve of the certificate, because the parser assumes P-384 if a key in SEC 1
+   * names no curve.
    */
-  private static byte[] pkcs8(byte[] key, PublicKey publicKey) {
-    byte[] info = publicKey.getEncoded();
-    int start = 2 + ((info[1] & DER_LONG_LENGTH) == 0 ? 0 : (info[1] & 0x7f));
-    var sequence = new ByteArrayOutputStream();
-    sequence.writeBytes(new byte[] {2, 1, 0});
-    sequence.writeBytes(Arrays.copyOfRange(info, start, start + 2 + info[start + 1]));
-    sequence.writeBytes(der(DER_OCTET_STRING, key));
-    return der(DER_SEQUENCE, sequence.toByteArray());
+  private static PrivateKey forCertificate(PrivateKey key, PublicKey publicKey)
+      throws GeneralSecurityException {
+    return KeyFactory.getInstance(publicKey.getAlgorithm())
+        .generatePrivate(
+            key instanceof ECPrivateKey secret && publicKey instanceof ECPublicKey certified
+                ? new ECPrivateKeySpec(secret.getS(), certified.getParams())
+                : new PKCS8EncodedKeySpec(key.getEncoded()));
   }
 
-  private static byte[] der(int tag, byte[] content) {
-    var out = new ByteArrayOutputStream();
-    out.write(tag);
-    if (content.length > 0xff) {
-      out.write(DER_LONG_LENGTH | 2);
-      out.write(content.length >> 8);
-    } else if (content.length >= DER_LONG_LENGTH) {
-      out.write(DER_LONG_LENGTH | 1);
-    }
-    out.write(content.length);
-    out.writeBytes(content);
-    return out.toByteArray();
-  }
-
-  private static Matcher blocks(String label, String text) {
-    return Pattern.compile("-----BEGIN (" + label + ")-----([^-]*)-----END ").matcher(text);
-  }
-
-  private static byte[] content(Matcher block) {
-    return Base64.getMimeDecoder().decode(block.group(2));
+  /** Restores the line breaks that PEM loses in an unquoted shell variable, and parses the text. */
+  private static PemContent pem(String text) {
+    return PemContent.of(text.replaceAll("[ \t]|(?<=KEY-----|CERTIFICATE-----)", "\n"));
   }
 
   private static String text(Path file) {

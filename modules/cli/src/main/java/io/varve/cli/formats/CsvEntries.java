@@ -5,20 +5,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.csv.CSVException;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes entries as CSV. A file has a header, a row for each entry, and finally the end
- * mark, which is a row without a key.
+ * Reads and writes entries as CSV (RFC 4180). A file has a header, a row for each entry, and
+ * finally the end mark, which is a row without a key.
  */
 final class CsvEntries implements EntrySource {
   private static final String KEY = "key";
@@ -29,15 +35,18 @@ final class CsvEntries implements EntrySource {
   private static final Pattern MARK = Pattern.compile("done: (\\d{1,18}) entries");
   private static final List<String> BLANK = List.of("");
 
-  private final CsvRows rows;
+  private final CSVParser parser;
+  private final Iterator<CSVRecord> rows;
   private final List<String> columns;
   private final EndMarkValidator mark;
 
-  /** Reads the header. */
+  /** Reads the header, which may follow a byte-order mark. */
   CsvEntries(InputStream in, EndMarkValidator mark) throws IOException {
-    this.rows = new CsvRows(new BufferedReader(new InputStreamReader(in, UTF_8.newDecoder())));
+    InputStream text = BOMInputStream.builder().setInputStream(in).get();
+    this.parser = CSVFormat.RFC4180.parse(new InputStreamReader(text, UTF_8.newDecoder()));
+    this.rows = parser.iterator();
     this.mark = mark;
-    List<String> names = rows.next();
+    List<String> names = nextRow();
     if (names == null
         || !COLUMNS.containsAll(names)
         || !names.containsAll(List.of(KEY, VALUE))
@@ -50,16 +59,15 @@ final class CsvEntries implements EntrySource {
   }
 
   static String header() {
-    return CsvRows.write(COLUMNS);
+    return line(COLUMNS.toArray());
   }
 
   static String row(VarveEntry entry) {
-    return CsvRows.write(
-        List.of(
-            KeyEscaping.write(entry.key().bytes()),
-            KeyEscaping.write(entry.value().bytes()),
-            entry.value().declaredContentType().map(CsvEntries::typeCell).orElse(""),
-            entry.value().expiresAt().map(Instant::toString).orElse("")));
+    return line(
+        KeyEscaping.write(entry.key().bytes()),
+        KeyEscaping.write(entry.value().bytes()),
+        entry.value().declaredContentType().map(CsvEntries::typeCell).orElse(""),
+        entry.value().expiresAt().map(Instant::toString).orElse(""));
   }
 
   /**
@@ -72,12 +80,17 @@ final class CsvEntries implements EntrySource {
   }
 
   static String endMark(long entries) {
-    return CsvRows.write(List.of("", "done: " + entries + " entries", "", ""));
+    // Commons CSV would put an empty string into quotes at the start of a row.
+    return line(null, "done: " + entries + " entries", "", "");
+  }
+
+  private static String line(@Nullable Object... cells) {
+    return CSVFormat.RFC4180.format(cells) + '\n';
   }
 
   @Override
   public VarveOperation.@Nullable Put next() throws IOException {
-    for (List<String> row = rows.next(); row != null; row = rows.next()) {
+    for (List<String> row = nextRow(); row != null; row = nextRow()) {
       if (row.equals(BLANK)) {
         continue;
       }
@@ -94,6 +107,23 @@ final class CsvEntries implements EntrySource {
     }
     mark.onEnd();
     return null;
+  }
+
+  /** Returns the cells of the next row, or null at the end of the input. */
+  private @Nullable List<String> nextRow() throws IOException {
+    long line = parser.getCurrentLineNumber() + 1;
+    try {
+      return rows.hasNext() ? rows.next().toList() : null;
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof CSVException) {
+        throw new IllegalArgumentException(
+            "The row at line "
+                + line
+                + " has a cell with no closing quote, or with characters after its closing quote.",
+            e);
+      }
+      throw e.getCause();
+    }
   }
 
   private VarveOperation.Put entry(List<String> row) {

@@ -1,8 +1,9 @@
 package io.varve.cli.output;
 
-import java.nio.ByteBuffer;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -27,30 +28,20 @@ record KubernetesObject(String title, List<String> texts) {
   private static final int SHOWN_TEXTS = 8;
   private static final int SHOWN_CHARACTERS = 60;
 
-  /** A field that has a length: a string, bytes or a message. */
-  private record Field(int number, ByteBuffer content) {
-    String text() {
-      return StandardCharsets.UTF_8.decode(content.duplicate()).toString();
-    }
-  }
-
   /** Parses a value. Returns null if the value is not a Kubernetes object in Protocol Buffers. */
   static @Nullable KubernetesObject of(byte[] value) {
     if (value.length < MAGIC.length
         || !Arrays.equals(value, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       return null;
     }
-    List<Field> envelope =
-        fieldsOf(ByteBuffer.wrap(value, MAGIC.length, value.length - MAGIC.length));
-    List<Field> object = child(envelope, 2);
-    String kind = text(child(envelope, 1), 2);
-    String name = text(child(object, 1), 1);
-    String namespace = text(child(object, 1), 3);
-    List<String> texts =
-        object.stream()
-            .filter(field -> field.number != 1)
-            .flatMap(field -> textsOf(field, 0))
-            .toList();
+    Message envelope =
+        Message.parse(ByteString.copyFrom(value, MAGIC.length, value.length - MAGIC.length));
+    Message object = envelope.child(2);
+    Message metadata = object.child(1);
+    String kind = envelope.child(1).text(2);
+    String name = metadata.text(1);
+    String namespace = metadata.text(3);
+    List<String> texts = object.without(1).texts(0).toList();
     String title = kind + ' ' + (namespace.isEmpty() ? "" : namespace + '/') + name;
     return kind.isEmpty()
         ? null
@@ -80,65 +71,50 @@ record KubernetesObject(String title, List<String> texts) {
     return KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Returns the strings in a field. Because there is no schema, a field counts as a string if it
-   * contains only text characters, and otherwise as a nested message.
-   */
-  private static Stream<String> textsOf(Field field, int depth) {
-    if (TEXT.matcher(field.text()).matches()) {
-      return Stream.of(field.text());
-    }
-    return depth == MAX_DEPTH
-        ? Stream.empty()
-        : fieldsOf(field.content).stream().flatMap(inner -> textsOf(inner, depth + 1));
-  }
-
-  private static List<Field> child(List<Field> fields, int number) {
-    return fields.stream()
-        .filter(field -> field.number == number)
-        .findFirst()
-        .map(field -> fieldsOf(field.content))
-        .orElse(List.of());
-  }
-
-  private static String text(List<Field> fields, int number) {
-    return fields.stream()
-        .filter(field -> field.number == number)
-        .findFirst()
-        .map(Field::text)
-        .orElse("");
-  }
-
-  /**
-   * Parses the fields of a message. Returns an empty list if the bytes are not a message.
-   * Kubernetes uses only the varint and length-delimited wire types.
-   */
-  private static List<Field> fieldsOf(ByteBuffer message) {
-    ByteBuffer rest = message.duplicate();
-    List<Field> fields = new ArrayList<>();
-    while (rest.hasRemaining()) {
-      long tag = readVarint(rest);
-      long lengthOrNumber = readVarint(rest);
-      if ((tag & 7) == 2 && lengthOrNumber >= 0 && lengthOrNumber <= rest.remaining()) {
-        fields.add(new Field((int) (tag >>> 3), rest.slice(rest.position(), (int) lengthOrNumber)));
-        rest.position(rest.position() + (int) lengthOrNumber);
-      } else if ((tag & 7) != 0) {
-        return List.of();
+  /** A message without a schema. Only its strings, bytes and nested messages are read. */
+  private record Message(UnknownFieldSet fields) {
+    /** Parses a message. The result has no fields if the bytes are not a message. */
+    static Message parse(ByteString bytes) {
+      try {
+        return new Message(UnknownFieldSet.parseFrom(bytes));
+      } catch (InvalidProtocolBufferException _) {
+        return new Message(UnknownFieldSet.getDefaultInstance());
       }
     }
-    return fields;
-  }
 
-  /** Reads a varint. Returns -1 if the bytes end before the varint does. */
-  private static long readVarint(ByteBuffer rest) {
-    long value = 0;
-    for (int shift = 0; shift < Long.SIZE && rest.hasRemaining(); shift += 7) {
-      byte next = rest.get();
-      value |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return value;
-      }
+    Message child(int number) {
+      return parse(first(number));
     }
-    return -1;
+
+    String text(int number) {
+      return first(number).toStringUtf8();
+    }
+
+    Message without(int number) {
+      return new Message(fields.toBuilder().clearField(number).build());
+    }
+
+    Stream<String> texts(int depth) {
+      return fields.asMap().values().stream()
+          .flatMap(field -> field.getLengthDelimitedList().stream())
+          .flatMap(content -> textsOf(content, depth));
+    }
+
+    /**
+     * Returns the strings in a field. Because there is no schema, a field counts as a string if it
+     * contains only text characters, and otherwise as a nested message.
+     */
+    private static Stream<String> textsOf(ByteString content, int depth) {
+      String text = content.toStringUtf8();
+      if (TEXT.matcher(text).matches()) {
+        return Stream.of(text);
+      }
+      return depth == MAX_DEPTH ? Stream.empty() : parse(content).texts(depth + 1);
+    }
+
+    private ByteString first(int number) {
+      List<ByteString> all = fields.getField(number).getLengthDelimitedList();
+      return all.isEmpty() ? ByteString.EMPTY : all.getFirst();
+    }
   }
 }

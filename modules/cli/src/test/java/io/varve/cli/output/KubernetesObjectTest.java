@@ -32,6 +32,20 @@ final class KubernetesObjectTest {
   }
 
   @Test
+  void texts_areInOrderAndWithoutMetadata() {
+    assertThat(object("Pod", "shop", "web:2").texts()).containsExactly("app", "web:2");
+  }
+
+  @Test
+  void hugeLengthOrEndlessNesting_isNoObject() {
+    String fieldOfTwoGigabytes = "\n\377\377\377\377\7";
+    String startsOfGroups = "\13".repeat(100_000);
+
+    assertThat(KubernetesObject.of(("k8s\0" + fieldOfTwoGigabytes).getBytes(ISO_8859_1))).isNull();
+    assertThat(KubernetesObject.of(("k8s\0" + startsOfGroups).getBytes(ISO_8859_1))).isNull();
+  }
+
+  @Test
   void secret_showsNoContent() {
     assertThat(object("Secret", "shop", "new").contrastedWith(object("Secret", "shop", "old")))
         .isEqualTo("Secret shop/web");
