@@ -86,6 +86,9 @@
     <!-- Patch releases that are newer than those that Spring Boot manages. -->
     <grpc-java.version>1.84.3</grpc-java.version>
     <jackson-bom.version>3.1.10</jackson-bom.version>
+    <!-- From 3.6 on, runOrder also sorts the methods of a class, and some classes that share a server fail in that order. -->
+    <maven-surefire-plugin.version>3.5.6</maven-surefire-plugin.version>
+    <maven-failsafe-plugin.version>3.5.6</maven-failsafe-plugin.version>
     <!-- Spring Boot names 5.1.13, which did not resolve. -->
     <protobuf-maven-plugin.version>5.1.12</protobuf-maven-plugin.version>
 

@@ -165,7 +165,7 @@ public record EndpointInputSpec(
   /** Whether the original request has a body. A decompressed request has no length to check. */
   private static boolean hasBody(HttpServletRequest request) {
     ServletRequest sent = request;
-    while (sent instanceof ServletRequestWrapper wrapper) {
+    while (sent.getContentLengthLong() < 0 && sent instanceof ServletRequestWrapper wrapper) {
       sent = wrapper.getRequest();
     }
     return sent.getContentLengthLong() > 0

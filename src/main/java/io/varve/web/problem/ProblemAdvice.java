@@ -110,8 +110,9 @@ public final class ProblemAdvice {
               "The response is " + supportedTypes(other) + ", which Accept does not allow.");
       case MethodArgumentTypeMismatchException mismatch ->
           StoreErrors.malformed(mismatch.getName(), "This has the wrong type.");
-      case InvalidMimeTypeException _ ->
-          StoreErrors.malformed(HttpHeaders.ACCEPT, "This header must be a list of media types.");
+      case InvalidMimeTypeException _ -> malformedAccept();
+      case NullPointerException _ when isActuatorRequest(request) && acceptsNoType(request) ->
+          malformedAccept();
       case IllegalArgumentException _ when isWildcardType(request.getContentType()) ->
           StoreErrors.of(
               ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type must name exactly one type.");
@@ -135,6 +136,19 @@ public final class ProblemAdvice {
     return request.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
             instanceof HandlerMethod method
         && method.getBeanType().getName().startsWith(ACTUATOR);
+  }
+
+  private static StoreException malformedAccept() {
+    return StoreErrors.malformed(HttpHeaders.ACCEPT, "This header must be a list of media types.");
+  }
+
+  /**
+   * Whether {@code Accept} is an empty list, for which the Actuator of Spring Boot 4.2 selects no
+   * format.
+   */
+  private static boolean acceptsNoType(HttpServletRequest request) {
+    String accept = request.getHeader(HttpHeaders.ACCEPT);
+    return accept != null && accept.replace(",", "").isBlank();
   }
 
   /** The media types that the resource accepts or produces. */

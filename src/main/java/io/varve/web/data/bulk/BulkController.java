@@ -14,6 +14,7 @@ import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.bulk.AdaptiveBatchReport;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.web.auth.Requires;
 import io.varve.web.compression.DecompressingInputStream;
 import io.varve.web.http.FieldValidation;
@@ -147,18 +148,15 @@ final class BulkController {
             request.getInputStream(), request.getContentLengthLong(), limits.requestBytes());
     awaitFirst(lines);
     var _ = bulkheads.bulkLoad(() -> true); // a refusal here still sets the status
-    BulkResponse progress = BulkResponse.start(NdjsonOutput.to(response, writer));
+    var progress = new BulkResponse(NdjsonOutput.to(response, writer));
+    AdaptiveBatchWriter chunks =
+        transactions.bulkWriter(expected, label, attribution, progress::add);
+    progress.start();
     LoadResult result;
     try (progress) {
       BulkLoad load =
           new BulkLoad(
-              bulkheads,
-              request.budget(),
-              request.caller(),
-              clock,
-              reader,
-              progress,
-              transactions.bulkWriter(expected, label, attribution, progress::add));
+              bulkheads, request.budget(), request.caller(), clock, reader, progress, chunks);
       result = run(load, lines, expected);
     }
     StoreException failure = progress.failure();

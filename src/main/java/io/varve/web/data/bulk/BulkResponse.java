@@ -70,16 +70,14 @@ final class BulkResponse implements AutoCloseable {
   /** The failure that prevents further writes to the client, or null. */
   private volatile @Nullable IOException writeFailure;
 
-  private BulkResponse(NdjsonOutput out) {
+  BulkResponse(NdjsonOutput out) {
     this.out = out;
   }
 
   /** Sends the headers of the response and starts its thread. */
-  static BulkResponse start(NdjsonOutput out) throws IOException {
+  void start() throws IOException {
     out.flush();
-    BulkResponse response = new BulkResponse(out);
-    response.thread.start();
-    return response;
+    thread.start();
   }
 
   /** Adds a chunk whose commit is in progress. All earlier chunks are already committed. */

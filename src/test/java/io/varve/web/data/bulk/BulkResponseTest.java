@@ -30,7 +30,9 @@ final class BulkResponseTest {
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
   private BulkResponse begin() throws IOException {
-    return BulkResponse.start(NdjsonOutput.to(response, NdjsonOutput.writer(JSON)));
+    var progress = new BulkResponse(NdjsonOutput.to(response, NdjsonOutput.writer(JSON)));
+    progress.start();
+    return progress;
   }
 
   private static AdaptiveBatchChunk chunk(int number, long entries, Supplier<Revision> revision) {

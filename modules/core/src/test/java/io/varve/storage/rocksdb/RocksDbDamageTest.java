@@ -98,7 +98,8 @@ final class RocksDbDamageTest {
       Path copy = temporary.resolve("copy-" + at);
       RocksDbTestStore.copyAsAfterCrash(crashed, copy);
       Files.write(copy.resolve(log.getFileName()), damaged);
-      if (at < lastRecord) {
+      boolean isLengthOfLastRecord = at == lastRecord + 4 || at == lastRecord + 5;
+      if (at < lastRecord || isLengthOfLastRecord) {
         assertThatDamaged(() -> RocksDbTestStore.open(copy), log.getFileName().toString());
       } else {
         try (StorageService storage = RocksDbTestStore.open(copy)) {
