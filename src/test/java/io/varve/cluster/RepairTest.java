@@ -126,7 +126,8 @@ final class RepairTest {
       Revision forged = diverge(cluster, bad);
 
       awaitRepaired(bad);
-      assertThatThrownBy(() -> bad.sessions().store().commitReader().commit(forged, KeyRanges.ALL, 1))
+      assertThatThrownBy(
+              () -> bad.sessions().store().commitReader().commit(forged, KeyRanges.ALL, 1))
           .as("the forged commit is not in the log any more")
           .isInstanceOf(StoreException.class);
       assertHealthy(cluster, bad);

@@ -1,9 +1,9 @@
 package io.varve.web.calls;
 
-import io.varve.security.Identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.security.Identity;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;

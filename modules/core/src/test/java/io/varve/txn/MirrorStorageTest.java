@@ -127,7 +127,7 @@ final class MirrorStorageTest {
     }
   }
 
-  private final class Cluster implements LogReplication {
+  private static final class Cluster implements LogReplication {
 
     @Override
     public CommitLog over(CommitLog own) {
