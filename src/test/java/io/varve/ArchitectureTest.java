@@ -213,6 +213,7 @@ final class ArchitectureTest {
               "web.calls",
               Set.of(
                   "model",
+                  "store",
                   "security",
                   "security.access",
                   "web.limits",

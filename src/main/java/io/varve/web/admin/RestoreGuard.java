@@ -90,6 +90,7 @@ final class RestoreGuard {
     Runnable precondition =
         () -> {
           replaced.check(stores.storeId());
+          stores.requireSameStore();
           if (backup != null && !isForced) {
             var _ = backup.catchUp(); // to refuse before a long download
           }

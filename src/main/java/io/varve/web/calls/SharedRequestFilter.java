@@ -3,6 +3,7 @@ package io.varve.web.calls;
 import io.varve.evm.Chain;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.store.SessionScope;
 import io.varve.web.auth.AuthenticationFilter;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.input.BodySizeLimit;
@@ -41,9 +42,11 @@ public final class SharedRequestFilter implements ApiFilter {
       new EndpointInputSpec(Set.of(), Set.of(), true, false);
 
   private final Filter callFilters;
+  private final SessionScope session;
 
   /** Passes each call to {@code callFilters}, the first of which is {@link #identifyCaller}. */
-  public SharedRequestFilter(Filter callFilters) {
+  public SharedRequestFilter(Filter callFilters, SessionScope session) {
+    this.session = session;
     this.callFilters = callFilters;
   }
 
@@ -61,6 +64,7 @@ public final class SharedRequestFilter implements ApiFilter {
       chain.proceed(response);
       return;
     }
+    ScopedValue.Carrier store = session.binding(); // before the body, which may arrive slowly
     List<CallRequest> calls = read(request);
     request.caller().markAuthorized(); // each call is authorized by itself
     response.setContentType(MEDIA_TYPE);
@@ -69,7 +73,7 @@ public final class SharedRequestFilter implements ApiFilter {
     for (int index = 0; index < calls.size(); index++) {
       CallRequest call = calls.get(index);
       var own = new CallResponse(frames, index);
-      Thread.startVirtualThread(() -> serve(call, own, frames));
+      Thread.startVirtualThread(() -> store.run(() -> serve(call, own, frames)));
     }
     frames.flushUntilEnded();
   }

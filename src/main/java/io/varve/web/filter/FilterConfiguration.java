@@ -89,7 +89,9 @@ final class FilterConfiguration {
     filters.add(beans.getBean(AuditLog.class));
     filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
     filters.addAll(filtersOfACall(beans, false));
-    return new SharedRequestFilter(new ApiFilterChain(filters, beans.getBean(ByteBudget.class)));
+    return new SharedRequestFilter(
+        new ApiFilterChain(filters, beans.getBean(ByteBudget.class)),
+        beans.getBean(SessionScope.class));
   }
 
   /** The last filters, which every call passes, whether or not it has a request of its own. */

@@ -205,6 +205,16 @@ final class DataApiBeansIT {
     assertThat(response.etag()).contains(replaced);
   }
 
+  /** The first call of a request reads the store id for the headers of the response. */
+  @ParameterizedTest
+  @CsvSource({"erase, {\"key\":\"k\"}", "holds, {}", "prune, {}"})
+  void administration_overtakenByARestore_neverReachesTheRestoredStore(String path, String body) {
+    beans.before.put("storeId", this::restore);
+
+    assertThat(new Api(port).post("/v1/admin/" + path, body).body())
+        .contains("A restore has replaced the store");
+  }
+
   @Test
   void statusHealthAndMeters_readTheStorageService() {
     Api api = new Api(port);

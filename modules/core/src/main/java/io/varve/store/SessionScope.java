@@ -9,10 +9,11 @@ import java.util.function.Supplier;
  * so that a request sees one store from its start to its end (ADR 44). Thread-safe.
  *
  * <p>A thread that is not {@linkplain #binding bound} uses the session that is open at each call. A
- * bound thread is refused once its session has ended, and never reaches the next session.
+ * bound thread is refused once its session has ended, and never reaches the next session through
+ * the beans. Through {@link StoreManager}, a bound thread may reach a reopened store, but never a
+ * restored store.
  */
 public final class SessionScope {
-  private final ScopedValue<StoreSession> bound = ScopedValue.newInstance();
   private final Supplier<StoreManager> stores;
 
   /** Creates a scope, which asks {@code stores} for the manager at each call and not before. */
@@ -25,7 +26,7 @@ public final class SessionScope {
    * on any thread, stays with that session.
    */
   public ScopedValue.Carrier binding() {
-    return ScopedValue.where(bound, latest());
+    return ScopedValue.where(stores.get().bound, latest());
   }
 
   /**
@@ -40,15 +41,15 @@ public final class SessionScope {
   @SuppressWarnings("ReferenceEquality") // each opening creates one session
   StoreSession current() {
     StoreSession open = stores.get().current();
-    if (bound.orElse(open) != open) {
+    if (stores.get().bound.orElse(open) != open) {
       throw StoreErrors.unavailable(
-          "The store was reopened or restored during this request. Send the request again.");
+          "The store was reopened during this request. Send the request again.");
     }
     return open;
   }
 
   /** Returns this thread's session, even if the session has ended. */
   StoreSession latest() {
-    return bound.orElse(stores.get().latest());
+    return stores.get().bound.orElse(stores.get().latest());
   }
 }

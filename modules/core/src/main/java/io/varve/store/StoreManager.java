@@ -68,6 +68,9 @@ public final class StoreManager implements AutoCloseable {
 
   private volatile Current current;
 
+  /** The session in which the request of a thread began; see {@link SessionScope}. */
+  final ScopedValue<StoreSession> bound = ScopedValue.newInstance();
+
   @GuardedBy("this")
   private boolean closed;
 
@@ -174,13 +177,33 @@ public final class StoreManager implements AutoCloseable {
     }
   }
 
-  /** Returns the session in use. Throws STORE_UNAVAILABLE while there is none. */
+  /**
+   * Returns the session in use. Throws STORE_UNAVAILABLE while there is none, and as {@link
+   * #requireSameStore()} does.
+   */
   public StoreSession current() {
     Current now = current;
     if (now.outage() != null) {
       throw StoreErrors.unavailable(now.outage().reason());
     }
+    requireSameStore(now.session());
     return now.session();
+  }
+
+  /**
+   * Throws STORE_UNAVAILABLE if the request of this thread began in a store that a restore has
+   * replaced since.
+   */
+  public void requireSameStore() {
+    requireSameStore(latest());
+  }
+
+  private void requireSameStore(StoreSession open) {
+    if (!bound.orElse(open).store().storeId().equals(open.store().storeId())) {
+      throw StoreErrors.unavailable(
+          "A restore has replaced the store during this request. Send the request again if it also"
+              + " applies to the restored store.");
+    }
   }
 
   /**

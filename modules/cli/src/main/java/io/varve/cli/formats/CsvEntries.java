@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
@@ -115,6 +116,10 @@ final class CsvEntries implements EntrySource {
     try {
       return rows.hasNext() ? rows.next().toList() : null;
     } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof CharacterCodingException) {
+        throw new IllegalArgumentException(
+            "The file is not in UTF-8. Convert it, for instance with iconv.", e);
+      }
       if (e.getCause() instanceof CSVException) {
         throw new IllegalArgumentException(
             "The row at line "

@@ -40,7 +40,8 @@ final class CsvEntriesTest {
   @Test
   void next_invalidUtf8_throws() {
     assertThatThrownBy(() -> open("key,value\na,\377\n".getBytes(ISO_8859_1)).next())
-        .isInstanceOf(CharacterCodingException.class);
+        .hasMessageContaining("not in UTF-8")
+        .hasRootCauseInstanceOf(CharacterCodingException.class);
   }
 
   @Test
