@@ -7,9 +7,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.bootstrap.DefaultBootstrapContext;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.util.unit.DataSize;
 
 /** The flush thresholds that the profiles {@code wal-on} and {@code wal-off} show. */
@@ -18,7 +20,8 @@ final class WalProfilesTest {
 
   private static StandardEnvironment environment(String profile, Map<String, Object> derived) {
     var environment = new StandardEnvironment();
-    ConfigDataEnvironmentPostProcessor.applyTo(environment, null, null, profile);
+    ConfigDataEnvironmentPostProcessor.applyTo(
+        environment, new DefaultResourceLoader(), new DefaultBootstrapContext(), profile);
     environment.getPropertySources().addLast(SmallMemoryDefaults.toPropertySource(derived));
     return environment;
   }

@@ -1,6 +1,8 @@
 package io.varve.web.data;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.checkpoint.CheckpointService;
@@ -10,8 +12,11 @@ import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.VarveServer;
+import io.varve.web.limits.ByteBudget;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -213,6 +218,29 @@ final class DataApiBeansIT {
 
     assertThat(new Api(port).post("/v1/admin/" + path, body).body())
         .contains("A restore has replaced the store");
+  }
+
+  @Test
+  void sharedRequest_whoseBodyArrivesAfterARestore_writesNothing(@Autowired ByteBudget budget)
+      throws IOException {
+    String call = "\0\3PUT" + "\0\13/v1/kv/late" + "\0\0" + "\0\0\0\1v";
+    String head =
+        "POST /v1/calls HTTP/1.0\r\n"
+            + "Host: localhost\r\n"
+            + "Content-Type: application/vnd.varve.calls\r\n";
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      await().until(() -> budget.held() == 0);
+      socket
+          .getOutputStream()
+          .write((head + "Content-Length: " + call.length() + "\r\n\r\n").getBytes(US_ASCII));
+      await().until(() -> budget.held() > 0); // the server waits for the body
+
+      restore();
+      socket.getOutputStream().write(call.getBytes(US_ASCII));
+
+      assertThat(socket.getInputStream()).asString(US_ASCII).contains("STORE_UNAVAILABLE");
+    }
+    assertThat(new Api(port).get("/v1/kv/late").status()).isEqualTo(404);
   }
 
   @Test

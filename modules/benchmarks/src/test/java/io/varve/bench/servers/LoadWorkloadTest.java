@@ -3,6 +3,7 @@ package io.varve.bench.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,7 @@ final class LoadWorkloadTest {
 
     @Override
     public String get(int thread, String key) {
-      return store.get(key);
+      return Objects.requireNonNull(store.get(key));
     }
 
     @Override
