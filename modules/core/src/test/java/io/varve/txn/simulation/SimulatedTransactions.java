@@ -509,6 +509,8 @@ final class SimulatedTransactions {
     ModelTransaction twin =
         new ModelTransaction(isolation, model.visible(), sim.clock.millis(), Long.MAX_VALUE);
     boolean givesUp = random.nextInt(10) == 0;
+    // Without this draw, the recorded seeds of SimulationTest would take other steps.
+    var _ = random.nextBoolean();
     boolean onlyReads = !records.isEmpty() && random.nextInt(3) == 0;
     try {
       Simulation.Outcome<Executed<Long>> outcome =
