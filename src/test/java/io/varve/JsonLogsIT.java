@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("system")
 final class JsonLogsIT {
   /** Logged with a stack, since nothing listens there. */
-  private static final String FAILED = "Failed to export spans";
+  private static final String FAILED = "spans. The request could not be executed";
 
   private static final int TRACE_ID = 3;
   private static final int SPAN_ID = 36;

@@ -23,7 +23,7 @@ final class TracingProcessIT {
   /** Nothing listens there. */
   private static final String NOWHERE = ENDPOINT + "http://127.0.0.1:1/v1/traces";
 
-  private static final String FAILED = "Failed to export spans";
+  private static final String FAILED = "spans. The request could not be executed";
   private static final Duration STOP = Duration.ofSeconds(15);
   private static final int REQUESTS = 200;
 
