@@ -14,6 +14,7 @@
   <property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar"/>
   <property name="codemirror" value="codemirror-${codemirror.version}.jar"/>
   <property name="lit-html" value="lit-html-${lit-html.version}.jar"/>
+  <basename property="swagger-ui" file="${org.webjars:swagger-ui:jar}"/>
 
   <!-- A zip file has local times. Ant reads this format as a local time, so it writes the same time in every zone. -->
   <loadresource property="zip.time">
@@ -21,7 +22,7 @@
     <filterchain><replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 AM"/></filterchain>
   </loadresource>
 
-  <target name="all" depends="clean, rocksdb, codemirror, lit-html, index, jar, archive">
+  <target name="all" depends="clean, rocksdb, codemirror, lit-html, swagger-ui, index, jar, archive">
     <delete dir="${work}"/>
   </target>
 
@@ -50,9 +51,9 @@
     <delete><fileset dir="${target}" includes="varve-*.jar varve-*.tar.gz"/></delete>
   </target>
 
-  <!-- RocksDB with five of its fifteen native libraries. Level 1 is three times as fast as the default, for 2 MB. -->
+  <!-- RocksDB with five of its fifteen native libraries. -->
   <target name="rocksdb">
-    <zip destfile="${work}/${rocksdb}" level="1" zip64Mode="never" modificationtime="${zip.time}">
+    <zip destfile="${work}/${rocksdb}" zip64Mode="never" modificationtime="${zip.time}">
       <zipfileset src="${org.rocksdb:rocksdbjni:jar}">
         <include name="META-INF/"/>
         <include name="org/"/>
@@ -76,6 +77,13 @@
     </unzip>
     <zip destfile="${home}/lib/${rocksdb}" level="1" zip64Mode="never" modificationtime="${zip.time}">
       <zipfileset src="${work}/${rocksdb}" excludes="librocksdbjni-linux*"/>
+    </zip>
+  </target>
+
+  <!-- Swagger UI without its builds for bundlers, which its page does not load. -->
+  <target name="swagger-ui">
+    <zip destfile="${work}/${swagger-ui}" zip64Mode="never" modificationtime="${zip.time}">
+      <zipfileset src="${org.webjars:swagger-ui:jar}" excludes="**/swagger-ui-es-bundle* **/swagger-ui.js"/>
     </zip>
   </target>
 
@@ -117,7 +125,7 @@
   </target>
 
   <!--
-    The repackaged jar with the three smaller libraries and the index. `java -jar` follows the order of the entries, so
+    The repackaged jar with the four smaller libraries and the index. `java -jar` follows the order of the entries, so
     varve-cluster is the first library here too. Spring Boot reads nested jars in place, so they are not compressed.
   -->
   <target name="jar">
@@ -127,8 +135,9 @@
       <zipfileset src="${repackaged}" includes="BOOT-INF/lib/varve-cluster-*"/>
       <zipfileset src="${repackaged}"
                   excludes="META-INF/MANIFEST.MF BOOT-INF/classpath.idx BOOT-INF/lib/varve-cluster-*
-                            **/${rocksdb} **/${codemirror} **/${lit-html}"/>
+                            **/${rocksdb} **/${codemirror} **/${lit-html} **/${swagger-ui}"/>
       <zipfileset file="${index}" prefix="BOOT-INF"/>
+      <zipfileset file="${work}/${swagger-ui}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${work}/${rocksdb}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${codemirror}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${lit-html}" prefix="BOOT-INF/lib"/>
