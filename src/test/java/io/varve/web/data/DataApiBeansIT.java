@@ -212,7 +212,7 @@ final class DataApiBeansIT {
 
   /** The first call of a request reads the store id for the headers of the response. */
   @ParameterizedTest
-  @CsvSource({"erase, {\"key\":\"k\"}", "holds, {}", "prune, {}"})
+  @CsvSource({"erase, {\"key\":\"k\"}", "holds, '{\"revision\":0,\"ttl\":\"PT1H\"}'", "prune, {}"})
   void administration_overtakenByARestore_neverReachesTheRestoredStore(String path, String body) {
     beans.before.put("storeId", this::restore);
 

@@ -114,7 +114,7 @@ final class Chart {
         }
         Files.writeString(file, renamed);
       }
-      for (String name : List.of("_guard.tpl", "secrets.yaml")) {
+      for (String name : List.of("_guard.tpl", "configmap-members.yaml", "secrets.yaml")) {
         Path file = to.resolve("templates").resolve(name);
         Files.writeString(file, Files.readString(file).replace("lookup \"", "pick (dict) \""));
       }
