@@ -225,9 +225,11 @@ final class DataApiBeansIT {
       throws IOException {
     String call = "\0\3PUT" + "\0\13/v1/kv/late" + "\0\0" + "\0\0\0\1v";
     String head =
-        "POST /v1/calls HTTP/1.0\r\n"
-            + "Host: localhost\r\n"
-            + "Content-Type: application/vnd.varve.calls\r\n";
+        """
+        POST /v1/calls HTTP/1.0\r
+        Host: localhost\r
+        Content-Type: application/vnd.varve.calls\r
+        """;
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       await().until(() -> budget.held() == 0);
       socket
