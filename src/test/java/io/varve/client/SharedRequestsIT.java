@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -138,22 +137,17 @@ final class SharedRequestsIT {
   }
 
   @Test
-  void largeResponses_arriveWhole_andAfterASmallOne() {
+  void largeResponses_arriveWhole_besideASmallOne() {
     byte[] large = new byte[8 << 20];
     new Random(1).nextBytes(large);
     client.put("large", VarveValue.of(large));
-    List<Integer> ends = new CopyOnWriteArrayList<>();
 
     var responses =
-        raw.share(
-            ends::add,
-            Call.read("/v1/kv/large"),
-            Call.read("/v1/kv/large"),
-            Call.read("/v1/kv/none"));
+        raw.share(Call.read("/v1/kv/large"), Call.read("/v1/kv/large"), Call.read("/v1/kv/none"));
 
-    assertThat(responses.get(0).join().body()).isEqualTo(large);
-    assertThat(responses.get(1).join().body()).isEqualTo(large);
-    assertThat(ends).startsWith(2);
+    assertThat(responses.get(0).body()).isEqualTo(large);
+    assertThat(responses.get(1).body()).isEqualTo(large);
+    assertThat(responses.get(2).status()).isEqualTo(404);
   }
 
   @Test
