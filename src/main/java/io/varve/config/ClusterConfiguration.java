@@ -7,8 +7,10 @@ import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.config.settings.ClusterProperties;
+import io.varve.config.settings.SharedSettings;
 import io.varve.config.settings.StoreProperties;
 import io.varve.metrics.ClusterMeters;
+import io.varve.security.TokenAuthenticator;
 import io.varve.store.StoreManager;
 import io.varve.web.forward.ForwardingTlsSettings;
 import io.varve.web.watch.ReadinessMonitor;
@@ -20,10 +22,13 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.WebServerSslBundle;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Configures this node as a member of a cluster. Not loaded for a standalone store. */
@@ -52,6 +57,24 @@ final class ClusterConfiguration {
     return new ReplicatedStore(store.dataDir(), settings);
   }
 
+  @Bean
+  LocalNodeProfile localNodeProfile(
+      Environment environment,
+      TokenAuthenticator tokens,
+      ServerProperties server,
+      SslBundles bundles) {
+    var profile = new LocalNodeProfile(SharedSettings.of(environment), tokens);
+    Ssl ssl = server.getSsl();
+    if (ssl != null && ssl.isEnabled()) {
+      profile.setApiBundle(WebServerSslBundle.get(ssl, bundles));
+      String name = ssl.getBundle();
+      if (name != null && !name.isBlank()) {
+        bundles.addBundleUpdateHandler(name, profile::setApiBundle);
+      }
+    }
+    return profile;
+  }
+
   /** Creates the node, which {@link ClusterLifecycle} starts and closes. */
   @Bean(destroyMethod = "")
   ClusterNode clusterNode(
@@ -59,9 +82,10 @@ final class ClusterConfiguration {
       ReplicatedStore replicated,
       StoreClock clock,
       CheckpointEngine engine,
-      WriteAdmission admission) {
+      WriteAdmission admission,
+      LocalNodeProfile profile) {
     return new ClusterNode(
-        settings, replicated, clock, engine, () -> admission.policy().isDiskFull());
+        settings, replicated, clock, engine, () -> admission.policy().isDiskFull(), profile);
   }
 
   /**
@@ -70,7 +94,7 @@ final class ClusterConfiguration {
    */
   @Bean
   ForwardingTlsSettings clusterHttpSettings(
-      ClusterProperties cluster, ServerProperties server, SslBundles bundles) {
+      ClusterNode node, ClusterProperties cluster, ServerProperties server, SslBundles bundles) {
     if (server.getSsl() == null || !server.getSsl().isEnabled()) {
       return new ForwardingTlsSettings(null);
     }
@@ -82,7 +106,8 @@ final class ClusterConfiguration {
               + " leader. Set it to the name of a bundle below spring.ssl.bundle.");
     }
     return new ForwardingTlsSettings(
-        ClusterProperties.certificates(bundles, cluster.sslBundle()).forHttp());
+        ClusterProperties.certificates(bundles, cluster.sslBundle())
+            .forHttp(node::isApiCertificate));
   }
 
   @Bean(name = READINESS_SCHEDULER, defaultCandidate = false)

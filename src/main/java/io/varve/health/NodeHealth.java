@@ -3,6 +3,7 @@ package io.varve.health;
 import io.varve.backup.ContinuousBackup;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.replica.Divergence;
 import io.varve.model.status.StoreState;
 import io.varve.store.StoreManager;
 import java.time.Duration;
@@ -79,6 +80,7 @@ public final class NodeHealth implements HealthIndicator {
                 Stream.ofNullable(writeProblem()),
                 Stream.ofNullable(backupProblem()),
                 memberProblems(),
+                failoverProblems(),
                 jobProblems(),
                 Stream.ofNullable(historyProblem()))
             .flatMap(Function.identity())
@@ -90,7 +92,9 @@ public final class NodeHealth implements HealthIndicator {
 
   private @Nullable String outage() {
     StoreState state = stores.state();
-    if (state != StoreState.OPEN
+    if (cluster != null && cluster.state() == MemberState.DIVERGED) {
+      return Divergence.REFUSAL;
+    } else if (state != StoreState.OPEN
         && state != StoreState.FOLLOWING
         && state != StoreState.READ_ONLY) {
       return "The store is %s. %s".formatted(state, stores.stateReason()).strip();
@@ -135,6 +139,19 @@ public final class NodeHealth implements HealthIndicator {
                     "Node %s is %s."
                         .formatted(
                             member.member().id(), Objects.toString(member.state(), "unreachable")));
+  }
+
+  /** Names no address, because the health endpoint needs no token. */
+  private Stream<String> failoverProblems() {
+    if (cluster == null || !cluster.isReady()) {
+      return Stream.empty();
+    }
+    List<String> differences = cluster.differences();
+    return differences.containsAll(cluster.failoverProblems())
+        ? differences.stream()
+        : Stream.concat(
+            Stream.of("A failover is at risk. Run varve member ls to see why."),
+            differences.stream());
   }
 
   private @Nullable String historyProblem() {

@@ -12,6 +12,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -199,5 +200,17 @@ public record JwtSettings(
         key instanceof RSAPublicKey ? JWSAlgorithm.Family.RSA : JWSAlgorithm.Family.EC;
     accepted.retainAll(kind);
     return (header, _) -> accepted.contains(header.getAlgorithm()) ? List.of(key) : List.of();
+  }
+
+  /**
+   * Returns these settings as a text with the public key in place of its file, to compare nodes.
+   */
+  public String effect() {
+    if (publicKeyLocation == null) {
+      return toString();
+    }
+    byte[] key = PublicKeyFile.read(publicKeyLocation, PREFIX).getEncoded();
+    return toString()
+        .replace("=" + publicKeyLocation + ",", "=" + HexFormat.of().formatHex(key) + ",");
   }
 }

@@ -38,6 +38,11 @@ public final class TokenAuthenticator implements AuthenticationProvider {
     tokens = List.copyOf(others);
   }
 
+  /** The tokens that are accepted now. */
+  public List<HashedToken> tokens() {
+    return tokens;
+  }
+
   @Override
   public boolean supports(Class<?> authentication) {
     return BearerTokenAuthenticationToken.class.isAssignableFrom(authentication);

@@ -57,6 +57,14 @@ final class AdminClusterIT {
       VarveAdmin admin = client.admin();
       second.awaitLeader();
       assertThat(admin.cluster().leader()).isEqualTo("n2");
+      assertThat(second.api().get("/v1/status").body())
+          .contains("DEGRADED", "The nodes differ in varve.prune (n1 versus n2).");
+      client.put("other", "3");
+      assertThat(rules(client))
+          .as("n1 does not agree to a shorter history")
+          .extracting(RetentionInfo.Rule::keepVersions)
+          .containsOnly(10);
+      admin.removeMember("n1");
       await()
           .atMost(ServerProcess.PATIENCE)
           .untilAsserted(
@@ -65,7 +73,7 @@ final class AdminClusterIT {
                       .as("the settings of the new leader, over the logged rules")
                       .extracting(RetentionInfo.Rule::prefix, RetentionInfo.Rule::keepVersions)
                       .containsExactly(tuple(null, 1), tuple(VarveKey.of("config/"), 1)));
-      admin.removeMember("n1");
+
       await()
           .atMost(ServerProcess.PATIENCE)
           .untilAsserted(() -> assertThat(admin.cluster().members()).containsExactly(n2));

@@ -375,17 +375,23 @@ final class RepairTest {
     }
   }
 
-  /** Gives a follower a commit of its own, so that it skips the leader's. Returns its revision. */
+  /**
+   * Gives a follower a commit of the leader with a wrong value, as faulty memory could. Returns its
+   * revision.
+   */
   private static Revision diverge(TestCluster cluster, Node follower) {
     long before = put(cluster, "before").value();
     eventually(() -> follower.sessions().visible().value() == before);
     TermIndex place = follower.replicated().position().applied().entry();
     List<Write> wrong = List.of(new Write(KEY, Value.of("wrong")));
-    Commit forged = new Commit(before + 1, before, System.currentTimeMillis(), null, null, wrong);
-    ReplicaTestAccess.apply(
-        follower.replicated(), place, new RaftEntry(place.getTerm(), List.of(forged)));
-    assertThat(put(cluster, "right").value()).isEqualTo(forged.revision());
-    return new Revision(forged.revision());
+    try (RaftFaults _ = RaftFaults.dropEntries(follower.asMember().id())) {
+      assertThat(put(cluster, "right").value()).isEqualTo(before + 1);
+      long timeMs = cluster.leader().sessions().store().replica().timeMsOf(before + 1);
+      Commit forged = new Commit(before + 1, before, timeMs, null, null, wrong);
+      ReplicaTestAccess.apply(
+          follower.replicated(), place, new RaftEntry(place.getTerm(), List.of(forged)));
+    }
+    return new Revision(before + 1);
   }
 
   private static void awaitRepaired(Node node) {

@@ -3,16 +3,19 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.peer.NodeCertificates;
 import io.varve.config.settings.ClusterProperties;
 import io.varve.security.TestCertificate;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +40,7 @@ final class NodeCertificatesTest {
     TestCertificate first = TestCertificate.make(temp, "first");
     TestCertificate second = TestCertificate.make(temp, "second");
     var bundles = new DefaultSslBundleRegistry(NAME, trusting(first));
-    SSLContext client = ClusterProperties.certificates(bundles, NAME).forHttp();
+    SSLContext client = ClusterProperties.certificates(bundles, NAME).forHttp(_ -> false);
     try (SSLServerSocket server =
         (SSLServerSocket)
             TestCertificate.client(first, first).getServerSocketFactory().createServerSocket(0)) {
@@ -46,6 +49,23 @@ final class NodeCertificatesTest {
       await().until(() -> !accepts(client, server, protocol));
       bundles.updateBundle(NAME, trusting(first));
       assertThat(accepts(client, server, protocol)).isTrue();
+    }
+  }
+
+  @Test
+  void certificateOfAnotherAuthority_isTrusted_onlyIfAMemberReportsIt() throws Exception {
+    TestCertificate api = TestCertificate.make(temp, "api");
+    NodeCertificates nodes =
+        ClusterProperties.certificates(trusting(TestCertificate.make(temp, "nodes")));
+    String fingerprint = NodeProfile.digest(api.certificate().getEncoded());
+
+    try (var server =
+        (SSLServerSocket)
+            TestCertificate.client(api, api)
+                .getServerSocketFactory()
+                .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(accepts(nodes.forHttp("other"::equals), server, "TLSv1.3")).isFalse();
+      assertThat(accepts(nodes.forHttp(fingerprint::equals), server, "TLSv1.3")).isTrue();
     }
   }
 

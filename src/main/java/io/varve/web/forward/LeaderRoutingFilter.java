@@ -148,7 +148,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** Whether a read asks for a state that this node has. Invalid queries are refused later. */
   private boolean allowsLocalRead(HttpServletRequest request, HttpServletResponse response)
       throws InterruptedException {
-    if (node.state() == MemberState.REPAIRING) {
+    if (!node.hasTrustedStore()) {
       return false;
     }
     String consistency = value(request, QueryParameters.CONSISTENCY);
@@ -210,6 +210,12 @@ public final class LeaderRoutingFilter implements ApiFilter {
         if (forwarded.sendTo(leader, response, () -> leader.equals(node.leader()))) {
           return false;
         }
+        String obstacle = forwarded.obstacle();
+        if (obstacle != null && isOverdue(startedNanos)) {
+          throw StoreErrors.unavailable(
+              "The request was not sent, because this node cannot reach the HTTP API of the leader %s (%s). Try another node, and check varve member ls."
+                  .formatted(leader.id(), obstacle));
+        }
       }
       pause(startedNanos);
     }
@@ -224,11 +230,15 @@ public final class LeaderRoutingFilter implements ApiFilter {
    * node is forming the cluster, which takes as long as copying its store to the other nodes.
    */
   private void pause(long startedNanos) throws InterruptedException {
-    Duration timeout = node.state().isOutOfService() ? OUT_OF_SERVICE_TIMEOUT : LEADER_TIMEOUT;
-    if (node.isFormingCluster() || System.nanoTime() - startedNanos >= timeout.toNanos()) {
+    if (node.isFormingCluster() || isOverdue(startedNanos)) {
       throw unavailable();
     }
     Thread.sleep(POLL_INTERVAL_MS);
+  }
+
+  private boolean isOverdue(long startedNanos) {
+    Duration timeout = node.state().isOutOfService() ? OUT_OF_SERVICE_TIMEOUT : LEADER_TIMEOUT;
+    return System.nanoTime() - startedNanos >= timeout.toNanos();
   }
 
   private StoreException unavailable() {

@@ -1,5 +1,6 @@
 package io.varve.web.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.Member;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
@@ -27,6 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
@@ -37,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards requests unchanged to another node, and returns its responses. Thread-safe. */
@@ -78,12 +81,29 @@ final class RequestForwarder {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
+  /**
+   * How long a response is awaited before the leader is checked. A leader that has handed over
+   * still responds.
+   */
   static final long POLL_INTERVAL_MS = 500;
+
+  /** How often the leader is checked while its response is late. */
+  private static final long LATE_POLL_INTERVAL_MS = 50;
+
+  /** How long probes reuse a connection. Only a new connection shows a bad certificate. */
+  private static final Duration PROBE_CONNECTION_AGE = Duration.ofSeconds(10);
 
   private final String scheme;
   private final String nodeId;
   private final Duration timeout;
+  private final HttpClient.Builder clients;
   private final HttpClient client;
+
+  @GuardedBy("this")
+  private HttpClient probeClient;
+
+  @GuardedBy("this")
+  private long probeClientNanos = System.nanoTime();
 
   RequestForwarder(String nodeId, ForwardingTlsSettings http, Duration timeout) {
     this.scheme = http.tls() == null ? "http" : "https";
@@ -93,7 +113,9 @@ final class RequestForwarder {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(2));
-    this.client = (http.tls() == null ? builder : builder.sslContext(http.tls())).build();
+    this.clients = http.tls() == null ? builder : builder.sslContext(http.tls());
+    this.client = clients.build();
+    this.probeClient = clients.build();
   }
 
   /**
@@ -120,11 +142,20 @@ final class RequestForwarder {
     HttpRequest probe = HttpRequest.newBuilder(uri).header(ForwardingHeaders.PROBE, nodeId).build();
     long deadlineNanos = System.nanoTime() + PROBE_TIMEOUT.toNanos();
     return await(
-            client.sendAsync(probe, HttpResponse.BodyHandlers.discarding()),
+            probeClient().sendAsync(probe, HttpResponse.BodyHandlers.discarding()),
             () -> System.nanoTime() - deadlineNanos < 0)
         .headers()
         .firstValue(ForwardingHeaders.PROCESS)
         .orElse(null);
+  }
+
+  private synchronized HttpClient probeClient() {
+    if (System.nanoTime() - probeClientNanos > PROBE_CONNECTION_AGE.toNanos()) {
+      probeClient.shutdown();
+      probeClient = clients.build();
+      probeClientNanos = System.nanoTime();
+    }
+    return probeClient;
   }
 
   /** A request that can be sent more than once. Used by the thread of the request. */
@@ -142,6 +173,8 @@ final class RequestForwarder {
 
     /** When the request arrived, excluding the time that its client took to send a short body. */
     private final long startedNanos;
+
+    private @Nullable String obstacle;
 
     private ForwardedRequest(ApiRequest request, long arrivedNanos) throws IOException {
       this.request = request;
@@ -172,6 +205,11 @@ final class RequestForwarder {
                       Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
               .toNanos();
       this.startedNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
+    }
+
+    /** Why the last attempt was not sent; null if it was sent. */
+    @Nullable String obstacle() {
+      return obstacle;
     }
 
     /** Whether the deadline has passed. The deadline is extended while a long body is sent. */
@@ -222,16 +260,17 @@ final class RequestForwarder {
       ForwardedRequest forwarded, HttpServletResponse response, Member to, BooleanSupplier isLeader)
       throws IOException {
     ApiRequest request = forwarded.request;
+    var sent = new WithdrawableBody(forwarded.body);
+    forwarded.obstacle = null;
     HttpResponse<ForwardedResponse> upstream;
     try {
       upstream =
           await(
-              client.sendAsync(copy(forwarded, to), _ -> new ForwardedResponse()),
+              client.sendAsync(copy(request, sent, to), _ -> new ForwardedResponse()),
               () -> isLeader.getAsBoolean() && !forwarded.isOverdue());
-    } catch (ConnectException | HttpConnectTimeoutException _) {
-      return false;
     } catch (IOException e) {
-      if (HttpMethods.isRead(request) && forwarded.isReplayable) {
+      forwarded.obstacle = obstacle(e, sent, forwarded.isReplayable);
+      if (forwarded.obstacle != null || (HttpMethods.isRead(request) && forwarded.isReplayable)) {
         return false;
       }
       throw TransactionErrors.unknownOutcome(e); // it may have arrived: only a response could tell
@@ -256,12 +295,33 @@ final class RequestForwarder {
     return true;
   }
 
+  /** Returns why a request has certainly not arrived and can be sent again, or null. */
+  private static @Nullable String obstacle(
+      IOException failure, WithdrawableBody body, boolean isReplayable) {
+    boolean isWithdrawn = body.withdraw();
+    return switch (failure) {
+      case ConnectException _, HttpConnectTimeoutException _ -> "no connection";
+      case SSLHandshakeException _ when isWithdrawn || (isReplayable && isRefusal(failure)) ->
+          "TLS handshake failed";
+      default -> isWithdrawn ? "no connection" : null;
+    };
+  }
+
+  /**
+   * Whether one side has refused a TLS handshake. The JDK may also report a connection that breaks
+   * later as a failed handshake.
+   */
+  private static boolean isRefusal(IOException handshake) {
+    return handshake.getCause() instanceof CertificateException
+        || String.valueOf(handshake.getMessage()).contains("Received fatal alert");
+  }
+
   /** Waits while {@code keepWaiting} holds, because a node that loses power sends no error. */
   private static <T> T await(CompletableFuture<T> response, BooleanSupplier keepWaiting)
       throws IOException, InterruptedException {
-    while (true) {
+    for (long waitMs = POLL_INTERVAL_MS; ; waitMs = LATE_POLL_INTERVAL_MS) {
       try {
-        return response.get(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        return response.get(waitMs, TimeUnit.MILLISECONDS);
       } catch (ExecutionException e) {
         if (e.getCause() instanceof StoreException ours) {
           throw ours; // the body has not come in time, so the other node has done nothing
@@ -277,8 +337,7 @@ final class RequestForwarder {
     }
   }
 
-  private HttpRequest copy(ForwardedRequest forwarded, Member to) {
-    ApiRequest request = forwarded.request;
+  private HttpRequest copy(ApiRequest request, BodyPublisher body, Member to) {
     String query = request.getQueryString();
     String target = request.getRequestURI() + (query == null ? "" : "?" + query);
     URI uri;
@@ -289,7 +348,7 @@ final class RequestForwarder {
     }
     HttpRequest.Builder copy =
         HttpRequest.newBuilder(uri)
-            .method(request.getMethod(), forwarded.body)
+            .method(request.getMethod(), body)
             .header(ForwardingHeaders.FORWARDED_BY, nodeId);
     Caller caller = request.callerOrNull();
     ClientCertificate certificate = caller == null ? null : caller.identity().certificate();

@@ -10,6 +10,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreFailure;
 import io.varve.model.TransactionErrors;
+import io.varve.security.TestCertificate;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.ApiRequest;
@@ -24,13 +25,17 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -166,6 +171,44 @@ final class RequestForwarderTest {
       assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
           .hasMessageContaining("the leader timed out or changed");
       connection.join().close();
+    }
+  }
+
+  @Test
+  void writeToALeaderThatHangsInTheHandshake_canBeSentAgain() throws Exception {
+    var encrypted =
+        new RequestForwarder(
+            "n1", new ForwardingTlsSettings(SSLContext.getDefault()), Duration.ofHours(1));
+    var put = new MockHttpServletRequest("PUT", "/v1/kv/k");
+    put.setContent(new byte[1]);
+
+    try (ServerSocket node = listen()) {
+      var write = encrypted.accept(wrap(put), System.nanoTime());
+
+      assertThat(write.sendTo(member(node), response, () -> false)).isFalse();
+      assertThat(write.obstacle()).isEqualTo("no connection");
+    }
+  }
+
+  @Test
+  void writeToALeaderThatIsNotTrusted_isNotSent(@TempDir Path directory) throws Exception {
+    TestCertificate stranger = TestCertificate.make(directory, "stranger");
+    var encrypted =
+        new RequestForwarder(
+            "n1", new ForwardingTlsSettings(SSLContext.getDefault()), Duration.ofHours(1));
+
+    try (ServerSocket node =
+        TestCertificate.client(stranger, stranger)
+            .getServerSocketFactory()
+            .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var served = CompletableFuture.supplyAsync(() -> respondInPart(node));
+      var write =
+          encrypted.accept(
+              wrap(new MockHttpServletRequest("DELETE", "/v1/kv/k")), System.nanoTime());
+
+      assertThat(write.sendTo(member(node), response, () -> true)).isFalse();
+      assertThat(write.obstacle()).isNotNull();
+      assertThatThrownBy(served::join).isInstanceOf(CompletionException.class);
     }
   }
 

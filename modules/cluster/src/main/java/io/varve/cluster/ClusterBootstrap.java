@@ -290,6 +290,12 @@ final class ClusterBootstrap {
     }
     List<RaftPeer> members = new ArrayList<>(node.members());
     RaftPeer joining = member.joiningWith(handshake.httpPort()).toPeer(handshake.incarnation());
+    if (!joining.getId().equals(node.id()) && node.addresses().update(joining)) {
+      throw cannotJoin(
+          member,
+          "it has a new address, for which the leader restarts its Raft server. Try again in a few"
+              + " seconds");
+    }
     if (members.stream().anyMatch(peer -> isSame(peer, joining))) {
       awaitVoter(joining);
       return; // a repeated request; taking it out first might leave too few nodes

@@ -191,7 +191,7 @@ final class ClusterMonitor {
   private Member memberOf(RaftPeer peer) {
     PeerConnection other = peers.get(peer.getId());
     int reported = isSelf(peer.getId()) ? httpPort() : other == null ? 0 : other.httpPort();
-    return Member.of(peer).reporting(reported, settings.listed());
+    return node.locate(peer).reporting(reported, settings.listed());
   }
 
   /**

@@ -10,6 +10,8 @@ import io.varve.cluster.model.HttpProbe;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberLifecycle;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.NodeProfile;
+import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.peer.ForwardedCall;
 import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.PeerClient;
@@ -18,6 +20,7 @@ import io.varve.cluster.peer.PeerStream;
 import io.varve.cluster.peer.RpcExecutorSupplier;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.read.ReadIndex;
+import io.varve.cluster.replica.Divergence;
 import io.varve.cluster.replica.Proposal;
 import io.varve.cluster.replica.RaftCommitLog;
 import io.varve.cluster.replica.RaftStateMachine;
@@ -37,8 +40,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +56,7 @@ public final class ClusterNode implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterNode.class);
 
   private static final long TICK_INTERVAL_MS = 200;
+  private static final long MAINTENANCE_INTERVAL_MS = 1_000;
 
   /**
    * The pause between attempts to rejoin. The pause is needed because a node whose disk is full
@@ -72,6 +79,13 @@ public final class ClusterNode implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-cluster-tick").daemon().factory());
 
+  /** Runs the tasks that may wait too long for {@link #ticker}. */
+  private final ScheduledExecutorService maintenance =
+      Executors.newScheduledThreadPool(
+          2, Thread.ofPlatform().name("varve-cluster-maintenance-", 1).daemon().factory());
+
+  private final Supplier<NodeProfile> profile;
+  private final DivergenceCheck divergenceCheck;
   private final MemberLifecycle lifecycle = new MemberLifecycle();
 
   /** Null until this node is started. */
@@ -106,19 +120,23 @@ public final class ClusterNode implements AutoCloseable {
       ConsistencyChecker consistency,
       MemberReconciler reconciler,
       ShutdownQuorumGuard guard,
-      RaftLogEraser eraser) {}
+      RaftLogEraser eraser,
+      ElectionTimer elections) {}
 
   /**
    * Creates a member that is not started yet. {@code store} is the replication with which the store
    * is opened. {@code isDiskFull} tells whether the store refuses all writes for lack of disk
-   * space.
+   * space. {@code profile} is called for each handshake.
    */
   public ClusterNode(
       ClusterSettings settings,
       ReplicatedStore store,
       StoreClock clock,
       CheckpointEngine engine,
-      BooleanSupplier isDiskFull) {
+      BooleanSupplier isDiskFull,
+      Supplier<NodeProfile> profile) {
+    this.profile = profile;
+    this.divergenceCheck = new DivergenceCheck(store, settings.electionTimeout());
     this.engine = engine;
     this.isDiskFull = isDiskFull;
     this.settings = settings;
@@ -139,8 +157,15 @@ public final class ClusterNode implements AutoCloseable {
     store.start(sessions);
     store.quarantine().onChange(this::onQuarantineChange);
     onQuarantineChange();
-    Running started = assemble(new LocalRaftServer(settings, this::newStateMachine), peerClient);
+    store.divergence().onFound(() -> lifecycle.enter(MemberState.DIVERGED));
+    Running started =
+        assemble(new LocalRaftServer(settings, this::newStateMachine, divergenceCheck), peerClient);
+    store.setRetentionAgreement(started.failover::membersAgreeOnRetention);
+    divergenceCheck.start(started.peers);
     running = started;
+    started.elections.start();
+    maintain(new MemberLocator(settings, started.node, started.peers, peerClient)::runOnce);
+    maintain(new RaftLogTrimmer(started.node, started.peers, store)::runOnce);
     started.reconciler.start();
     started.stateMonitor.start();
     started.consistency.start();
@@ -149,14 +174,37 @@ public final class ClusterNode implements AutoCloseable {
             this::tick, TICK_INTERVAL_MS, TICK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
+  private void maintain(Runnable task) {
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException e) {
+            log.debug(
+                "A task cannot use the store or the Raft log at the moment, and is retried", e);
+          }
+        };
+    var _ =
+        maintenance.scheduleWithFixedDelay(
+            guarded, MAINTENANCE_INTERVAL_MS, MAINTENANCE_INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private boolean couldLead() {
+    return state() == MemberState.FOLLOWER
+        && lifecycle.shutdownPhase() == ShutdownPhase.RUNNING
+        && !running().selfCheck.isClockSkewed();
+  }
+
   private Running assemble(LocalRaftServer node, PeerClient peerClient) {
     var peers = new PeerRegistry(node.id(), peerClient, node::reconnect);
     var monitor = new ClusterMonitor(settings, node, peers, store, lifecycle);
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
     var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
-    var failover = new FailoverCheck(settings.nodeId(), monitor, peers);
+    var failover = new FailoverCheck(settings.nodeId(), monitor, peers, profile);
     var eraser = new RaftLogEraser(node, peers, store);
-    servePeers(node, peerClient, peers, reads, failover, eraser);
+    var elections = new ElectionTimer(node, peers, this::couldLead, settings.electionTimeout());
+    serveCalls(node, reads, eraser, elections);
+    serveHandshakes(node, peerClient, peers, failover);
     var bootstrap = new ClusterBootstrap(settings, node, peerClient, store);
     var selfCheck = new MembershipAndClockCheck(settings, node, peers, peerClient, clock);
     var transfer = new LeaderTransfer(settings, node, peers, monitor);
@@ -175,17 +223,13 @@ public final class ClusterNode implements AutoCloseable {
         new ConsistencyChecker(settings, store, peerClient, host, engine),
         new MemberReconciler(settings, this, node, peers, bootstrap, lifecycle),
         new ShutdownQuorumGuard(settings, node, peers, peerClient, monitor, transfer, lifecycle),
-        eraser);
+        eraser,
+        elections);
   }
 
-  /** Responds to handshakes and to each {@link PeerCall} from now on. */
-  private void servePeers(
-      LocalRaftServer node,
-      PeerClient peerClient,
-      PeerRegistry peers,
-      ReadIndex reads,
-      FailoverCheck failover,
-      RaftLogEraser eraser) {
+  /** Responds to each {@link PeerCall} from now on. */
+  private void serveCalls(
+      LocalRaftServer node, ReadIndex reads, RaftLogEraser eraser, ElectionTimer elections) {
     node.serve(
         PeerStream.service(
             node.id(),
@@ -197,9 +241,20 @@ public final class ClusterNode implements AutoCloseable {
                 PeerCall.READ_INDEX,
                 _ -> reads.asLeader(),
                 PeerCall.CAMPAIGN,
-                term ->
-                    CompletableFuture.supplyAsync(
-                        () -> node.campaign(term), RpcExecutorSupplier.BLOCKING))));
+                blocking(node::campaign),
+                PeerCall.PRE_VOTE,
+                blocking(elections::preVote),
+                PeerCall.COMMIT_TIME,
+                blocking(revision -> divergenceCheck.commitTime(revision, this)))));
+  }
+
+  private static LongFunction<CompletableFuture<Long>> blocking(LongFunction<Long> handler) {
+    return argument ->
+        CompletableFuture.supplyAsync(() -> handler.apply(argument), RpcExecutorSupplier.BLOCKING);
+  }
+
+  private void serveHandshakes(
+      LocalRaftServer node, PeerClient peerClient, PeerRegistry peers, FailoverCheck failover) {
     node.serve(
         peerClient.service(
             () ->
@@ -261,6 +316,7 @@ public final class ClusterNode implements AutoCloseable {
       }
       switch (lifecycle.state()) {
         case DUPLICATE -> leave(now.node);
+        case DIVERGED -> keepStoreAndLeave(now.node);
         case FAILED -> rejoin(now);
         case JOINING -> now.bootstrap.join();
         case ELECTED -> tickAsElected(now);
@@ -288,7 +344,7 @@ public final class ClusterNode implements AutoCloseable {
   /** Returns a description of the work that {@link #tick} does in a state, for the log. */
   private static String taskOf(MemberState state) {
     return switch (state) {
-      case DUPLICATE -> "stop its Raft server";
+      case DUPLICATE, DIVERGED -> "stop its Raft server";
       case FAILED, STARTING -> "restart its Raft server";
       case JOINING, FOLLOWER -> "join or bootstrap the cluster";
       case ELECTED -> "add the initial members or transfer leadership";
@@ -310,10 +366,19 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
+  /** Ends the watches and the jobs of a store that has diverged, and leaves the cluster. */
+  private void keepStoreAndLeave(LocalRaftServer node) {
+    if (!store.isStopped()) {
+      store.stopApplying();
+      store.sessions().suspend(Divergence.REFUSAL);
+      node.close();
+    }
+  }
+
   /** Restarts the node from what is on disk, unless the last attempt was a moment ago. */
   private void rejoin(Running now) {
     if (System.nanoTime() - rejoinedNanos >= REJOIN_INTERVAL_NANOS && !now.node.isStopping()) {
-      if (!now.selfCheck.isRemoved()) {
+      if (!now.selfCheck.isRemoved() && !now.node.hasOldAddresses()) {
         log.warn(
             "The Raft server of node {} has failed, and is restarted to rejoin the cluster. The"
                 + " cause is a disk or store error logged above, or a long pause of the process",
@@ -447,7 +512,7 @@ public final class ClusterNode implements AutoCloseable {
    */
   public @Nullable Member leader() {
     Running now = running;
-    return now == null ? null : now.clusterMonitor.leader();
+    return now == null || state() == MemberState.DIVERGED ? null : now.clusterMonitor.leader();
   }
 
   /**
@@ -519,6 +584,11 @@ public final class ClusterNode implements AutoCloseable {
     return now == null ? List.of() : now.failover.problems();
   }
 
+  /** Returns those {@link #failoverProblems} that are settings in which the nodes differ. */
+  public List<String> differences() {
+    return FailoverCheck.differences(running().failover.profiles());
+  }
+
   /**
    * Tells the other nodes that the HTTP API of this node listens on {@code port}, and checks their
    * HTTP APIs with {@code probe} from now on. Called once, after {@link #start}.
@@ -537,6 +607,17 @@ public final class ClusterNode implements AutoCloseable {
   public long stalls() {
     Running now = running;
     return now == null ? 0 : now.stateMonitor.stalls();
+  }
+
+  /** False if the store must not serve even reads that accept an older state. */
+  public boolean hasTrustedStore() {
+    return state() != MemberState.REPAIRING && state() != MemberState.DIVERGED;
+  }
+
+  /** Whether this node or another member has reported a fingerprint in its {@link NodeProfile}. */
+  public boolean isApiCertificate(String fingerprint) {
+    return Stream.concat(Stream.of(profile.get()), running().peers.profiles().stream())
+        .anyMatch(each -> each.apiCertificates().contains(fingerprint));
   }
 
   /** Whether the store differs or is corrupt, and has not been replaced yet. */
@@ -590,7 +671,7 @@ public final class ClusterNode implements AutoCloseable {
     Running now = running();
     boolean mayRead =
         isLeader()
-            ? state() != MemberState.REPAIRING
+            ? hasTrustedStore()
             : !state().isOutOfService() && now.clusterMonitor.isCaughtUp();
     if (!mayRead) {
       return false;
@@ -598,7 +679,9 @@ public final class ClusterNode implements AutoCloseable {
     long deadlineNanos = System.nanoTime() + READ_TIMEOUT.toNanos();
     try {
       long index = now.reads.next().get(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-      return index != PeerCall.NONE && store.awaitApplied(index, deadlineNanos);
+      return index != PeerCall.NONE
+          && store.awaitApplied(index, deadlineNanos)
+          && (isLeader() || divergenceCheck.awaitConfirmed(deadlineNanos));
     } catch (ExecutionException | TimeoutException e) {
       log.debug("No leader has confirmed a read index", e);
       return false;
@@ -708,10 +791,13 @@ public final class ClusterNode implements AutoCloseable {
   @Override
   public void close() {
     ticker.shutdownNow();
+    maintenance.shutdown();
+    divergenceCheck.stop();
     Running now = running;
     if (now == null) {
       return;
     }
+    now.elections.close();
     now.reconciler.close();
     now.consistency.close();
     now.selfCheck.close();

@@ -5,6 +5,7 @@ import io.varve.cluster.model.ClusterStatus.MemberStatus;
 import io.varve.cluster.model.HttpProbe;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.peer.Handshake;
 import io.varve.cluster.peer.PeerRegistry;
@@ -12,11 +13,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +34,8 @@ final class FailoverCheck implements AutoCloseable {
    *  - a majority without the lost node, whose members keep up and could lead;
    *  - clocks that agree, because a node with a skewed clock does not lead;
    *  - the cluster port of each node from each other node, for votes, entries and the etcd API;
-   *  - the HTTP address of each node from each other node, for forwarded requests.
+   *  - the HTTP address of each node from each other node, for forwarded requests;
+   *  - the same tokens, limits and retention on each node.
    *
    * Each node checks its own links, and reports the broken ones in its handshake, so that any node
    * can show them all. A link to a node that is down is not listed: that node is missing from the
@@ -43,6 +48,7 @@ final class FailoverCheck implements AutoCloseable {
   private final String nodeId;
   private final ClusterMonitor monitor;
   private final PeerRegistry peers;
+  private final Supplier<NodeProfile> profile;
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofVirtual().name("varve-failover-check").factory());
@@ -50,10 +56,12 @@ final class FailoverCheck implements AutoCloseable {
   /** The broken links from this node, as in {@link Handshake#linkProblems}. */
   private volatile Map<String, String> linkProblems = Map.of();
 
-  FailoverCheck(String nodeId, ClusterMonitor monitor, PeerRegistry peers) {
+  FailoverCheck(
+      String nodeId, ClusterMonitor monitor, PeerRegistry peers, Supplier<NodeProfile> profile) {
     this.nodeId = nodeId;
     this.monitor = monitor;
     this.peers = peers;
+    this.profile = profile;
   }
 
   /** Checks the links from this node at intervals. */
@@ -68,7 +76,7 @@ final class FailoverCheck implements AutoCloseable {
    * their checks.
    */
   Handshake addTo(Handshake own) {
-    return own.withLinks(monitor.httpPort(), linkProblems);
+    return own.withLinks(monitor.httpPort(), linkProblems, profile.get());
   }
 
   private void checkLinks(HttpProbe probe) {
@@ -115,7 +123,10 @@ final class FailoverCheck implements AutoCloseable {
 
   /** Returns the problems that would keep the cluster from serving after the loss of a node. */
   List<String> problems() {
-    return problems(monitor.status(), peers.handshakes(), linkProblems);
+    List<String> problems =
+        new ArrayList<>(problems(monitor.status(), peers.handshakes(), linkProblems));
+    problems.addAll(differences(profiles()));
+    return problems;
   }
 
   /**
@@ -153,6 +164,48 @@ final class FailoverCheck implements AutoCloseable {
                   unfit.isEmpty() ? "" : ": " + String.join(", ", unfit)));
     }
     return List.copyOf(problems);
+  }
+
+  /** The profiles of this node and of the members that respond, by id. */
+  Map<String, NodeProfile> profiles() {
+    Map<String, NodeProfile> profiles = new HashMap<>(Map.of(nodeId, profile.get()));
+    peers.handshakes().forEach(other -> profiles.put(other.nodeId(), other.profile()));
+    return profiles;
+  }
+
+  /** Whether all members respond, and have the same retention settings. */
+  boolean membersAgreeOnRetention() {
+    Map<String, NodeProfile> profiles = profiles();
+    return monitor.status().members().stream()
+            .allMatch(each -> profiles.containsKey(each.member().id()))
+        && profiles.values().stream()
+                .map(each -> each.settings().get(NodeProfile.RETENTION))
+                .distinct()
+                .count()
+            == 1;
+  }
+
+  /** Returns a sentence for each setting that differs among the nodes that report it. */
+  static List<String> differences(Map<String, NodeProfile> profiles) {
+    Map<String, Map<String, List<String>>> idsBySettingAndValue = new TreeMap<>();
+    for (var node : new TreeMap<>(profiles).entrySet()) {
+      for (var setting : node.getValue().settings().entrySet()) {
+        idsBySettingAndValue
+            .computeIfAbsent(setting.getKey(), _ -> new LinkedHashMap<>())
+            .computeIfAbsent(setting.getValue(), _ -> new ArrayList<>())
+            .add(node.getKey());
+      }
+    }
+    return idsBySettingAndValue.entrySet().stream()
+        .filter(setting -> setting.getValue().size() > 1)
+        .map(setting -> difference(setting.getKey(), setting.getValue().values()))
+        .toList();
+  }
+
+  private static String difference(String setting, Collection<List<String>> groups) {
+    List<String> nodes = groups.stream().map(ids -> String.join(", ", ids)).toList();
+    return "The nodes differ in %s (%s). Make it the same on all nodes."
+        .formatted(setting, String.join(" versus ", nodes));
   }
 
   private static void addIfPresent(List<String> problems, @Nullable String problem) {

@@ -101,7 +101,7 @@ final class MemberStateMonitor implements AutoCloseable {
 
   private void check() {
     RaftServer.Division division = node.division();
-    peers.update(division == null ? List.of() : division.getRaftConf().getAllPeers());
+    peers.update(division == null ? List.of() : division.getRaftConf().getAllPeers(), node::locate);
     clusterMonitor.update();
     boolean wasStalled = lifecycle.state() == MemberState.STALLED;
     Pending pending = division == null ? null : pending(division, wasStalled);

@@ -95,7 +95,7 @@ final class MembershipAndClockCheck implements AutoCloseable {
 
   /** Compares the clocks now, before the first commit of a term. May wait for other nodes. */
   boolean mayLead() {
-    List<Member> members = node.members().stream().map(Member::of).toList();
+    List<Member> members = node.members().stream().map(node::locate).toList();
     return clocks.mayLead(members, aheadMs(peers.handshakes()));
   }
 

@@ -160,7 +160,7 @@ public final class RaftLogEraser {
    * Reads the first index from the name of a segment, which is {@code log_FIRST-LAST} or {@code
    * log_inprogress_FIRST}.
    */
-  private static long startOf(LogSegmentPath segment) {
+  static long startOf(LogSegmentPath segment) {
     return Long.parseLong(
         String.valueOf(segment.getPath().getFileName()).replaceFirst("\\D+(\\d+).*", "$1"));
   }

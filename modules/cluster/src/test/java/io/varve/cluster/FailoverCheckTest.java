@@ -9,11 +9,13 @@ import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.ClusterStatus.MemberStatus;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.peer.Handshake;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,7 +50,8 @@ final class FailoverCheckTest {
         4,
         ShutdownPhase.RUNNING,
         httpPort,
-        links);
+        links,
+        NodeProfile.NONE);
   }
 
   private static List<String> problems(ClusterStatus cluster, Handshake... others) {
@@ -99,5 +102,17 @@ final class FailoverCheckTest {
     assertThat(FailoverCheck.linkProblem(up, second(0, 0, Map.of()), _ -> null))
         .as("version 0.3.0 does not name its process")
         .isNull();
+  }
+
+  @Test
+  void settingThatDiffers_isNamedWithItsNodes_unlessANodeReportsNone() {
+    var usual = new NodeProfile(Map.of("same", "a", "tokens", "a"), Set.of());
+    var other = new NodeProfile(Map.of("same", "a", "tokens", "b"), Set.of());
+
+    assertThat(
+            FailoverCheck.differences(
+                Map.of("n1", usual, "n2", other, "n3", usual, "n4", NodeProfile.NONE)))
+        .containsExactly(
+            "The nodes differ in tokens (n1, n3 versus n2). Make it the same on all nodes.");
   }
 }

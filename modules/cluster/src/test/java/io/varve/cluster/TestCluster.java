@@ -10,6 +10,7 @@ import io.varve.clock.StoreClock;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Key;
@@ -91,6 +92,7 @@ final class TestCluster implements AutoCloseable {
     private volatile @Nullable ReplicatedStore replicated;
     private volatile boolean isKilled;
     private volatile boolean isDiskFull;
+    private volatile NodeProfile profile = NodeProfile.NONE;
 
     /** How much its clock is ahead. */
     private volatile Supplier<Duration> ahead = () -> Duration.ZERO;
@@ -124,7 +126,13 @@ final class TestCluster implements AutoCloseable {
               () -> Instant.now().plus(ahead.get()),
               () -> System.nanoTime() + ahead.get().toNanos());
       ClusterNode joined =
-          new ClusterNode(settings, store, clock, new CheckpointFixture.Engine(), () -> isDiskFull);
+          new ClusterNode(
+              settings,
+              store,
+              clock,
+              new CheckpointFixture.Engine(),
+              () -> isDiskFull,
+              () -> profile);
       joined.start(opened);
       member = joined;
     }
@@ -176,6 +184,14 @@ final class TestCluster implements AutoCloseable {
       await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> member().awaitCurrent());
       var found = sessions().transactions().read(ReadPoint.LATEST, view -> view.get(Key.of(key)));
       return new String(Objects.requireNonNull(found).value().array(), StandardCharsets.UTF_8);
+    }
+
+    void report(NodeProfile changed) {
+      profile = changed;
+    }
+
+    Path dataDirectory() {
+      return mvcc.directory();
     }
 
     void reportFullDisk() {
@@ -491,6 +507,16 @@ final class TestCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Restarts all nodes with their disks, on these ports and with the corrected list of members. */
+  void moveTo(List<Integer> ports) {
+    close();
+    nodes.clear();
+    List<Member> members = new ArrayList<>();
+    ports.forEach(port -> members.add(member(members.size() + 1, port)));
+    members.forEach(member -> nodes.add(node(member, members)));
+    nodes.forEach(Node::start);
   }
 
   /** A node with the settings of another one, but for its port and its disk; not started. */

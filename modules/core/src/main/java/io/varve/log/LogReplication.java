@@ -34,6 +34,14 @@ public interface LogReplication {
   }
 
   /**
+   * Whether every member is known to have the retention settings of this store. If not, these
+   * settings must not shorten the history of the cluster.
+   */
+  default boolean membersAgreeOnRetention() {
+    return true;
+  }
+
+  /**
    * The log that the store appends to. Called at each opening.
    *
    * @param own the log on the disk of this store. It receives the records that the cluster has

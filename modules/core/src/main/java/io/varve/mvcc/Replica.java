@@ -8,6 +8,7 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
+import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.StoreMeta;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class Replica {
   private final RevisionHolds holds;
   private final RetentionManager retention;
   private final MaintenanceCoordinator maintenance;
+  private final CommitTimes times;
 
   Replica(
       MvccSettings settings,
@@ -52,7 +54,8 @@ public final class Replica {
       MetadataLog metadataLog,
       RevisionHolds holds,
       RetentionManager retention,
-      MaintenanceCoordinator maintenance) {
+      MaintenanceCoordinator maintenance,
+      CommitTimes times) {
     this.settings = settings;
     this.meta = meta;
     this.log = log;
@@ -68,6 +71,7 @@ public final class Replica {
     this.holds = holds;
     this.retention = retention;
     this.maintenance = maintenance;
+    this.times = times;
   }
 
   /** The newest revision that this store has applied. Thread-safe. */
@@ -125,7 +129,9 @@ public final class Replica {
     try {
       long applied = watermarks.visible();
       long lastAssigned = Math.max(revisions.lastAssigned(), applied);
-      revisions.startAt(lastAssigned, applied, log.bounds().lastTimeMs());
+      // After a loss of the log, the time index can be ahead, and would alter earlier times.
+      long lastTimeMs = Math.max(log.bounds().lastTimeMs(), times.timeOf(applied).toEpochMilli());
+      revisions.startAt(lastAssigned, applied, lastTimeMs);
       return state.lead();
     } finally {
       commitLock.unlock();
@@ -160,6 +166,15 @@ public final class Replica {
   public long oldestRead() {
     long newest = watermarks.visible(); // first: a reader that comes later has at least this
     return Math.min(newest, registry.oldestReader());
+  }
+
+  /**
+   * Returns when the record with an applied {@code revision} was ordered, in ms since 1970, or 0 if
+   * that time is pruned. All stores with the same history return the same time. Thread-safe.
+   */
+  public long timeMsOf(long revision) {
+    state.requireNotClosed();
+    return times.exactTimeMsOf(revision);
   }
 
   /** The position that {@link #storePosition} noted last, or null. */

@@ -2,6 +2,7 @@ package io.varve.mvcc;
 
 import io.varve.commit.MetadataChange;
 import io.varve.log.LogRecord;
+import io.varve.log.LogReplication;
 import io.varve.log.codec.RetentionCodec;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -107,13 +108,17 @@ final class RetentionManager {
     giveUpBytes.set(bytes);
   }
 
-  /** Logs the settings that differ from the policy. */
+  /**
+   * Logs the settings that differ from the policy. In a cluster, settings that would keep less wait
+   * until all members have them.
+   */
   void applySettings() {
     holds.betweenChanges(
         () -> {
           RetentionState state = logged.newest();
           RetentionPolicy wanted = settings.retention().over(state.policy());
-          if (wanted.equals(state.policy())) {
+          if (wanted.equals(state.policy())
+              || !(wanted.keepsAllOf(state.policy()) || membersAgree())) {
             return;
           }
           Retention ofAll = RetentionState.retentionOf(wanted);
@@ -126,6 +131,11 @@ final class RetentionManager {
             log(state.with(wanted).with(values(wanted.byKey(), _ -> Cutoff.NONE)));
           }
         });
+  }
+
+  private boolean membersAgree() {
+    LogReplication cluster = settings.logs().replication();
+    return cluster == null || cluster.membersAgreeOnRetention();
   }
 
   private void log(RetentionState state) {

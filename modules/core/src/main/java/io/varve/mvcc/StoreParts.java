@@ -89,6 +89,7 @@ final class StoreParts {
   final CommitApplier applier;
 
   final RetentionManager retention;
+  private final CommitTimes times;
   final GarbageCompactor garbage;
   final MaintenanceCoordinator maintenance;
 
@@ -132,7 +133,7 @@ final class StoreParts {
         new RevisionAllocator(
             commitLock, reservation(meta, settings), clock, settings.revisionBlock());
     registry = new SnapshotRegistry(new UnchangedKeysCheck(commitLog)::noneBetween);
-    CommitTimes times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
+    times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
     ReadCache cache = new ReadCache(settings.cacheMaxBytes());
     LogPins pins = new LogPins(clock);
     snapshots =
@@ -326,7 +327,8 @@ final class StoreParts {
         metadataLog,
         holds,
         retention,
-        maintenance);
+        maintenance,
+        times);
   }
 
   StoreStatus status(StorageStats engine) {

@@ -30,7 +30,9 @@ import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +54,7 @@ final class ReplicaTest {
   private Instant now = Instant.ofEpochSecond(1_000_000);
   private final Disk first = new Disk(1);
   private final Disk second = new Disk(2);
+  private boolean membersAgree = true;
   private MvccStore leader;
   private MvccStore follower;
 
@@ -73,6 +76,11 @@ final class ReplicaTest {
             @Override
             public CommitLog over(CommitLog own) {
               return own;
+            }
+
+            @Override
+            public boolean membersAgreeOnRetention() {
+              return membersAgree;
             }
           };
       MvccSettings settings =
@@ -121,6 +129,51 @@ final class ReplicaTest {
     StoreCommits.commit(leader, put("2"), other);
     now = now.plusSeconds(100);
     return old;
+  }
+
+  @Test
+  void retentionOfOneNode_lengthensHistory_butDoesNotShortenIt() {
+    var year = new RetentionPolicy(20, Duration.ofDays(365), null, null);
+    membersAgree = false;
+    leadWith(year);
+
+    for (RetentionPolicy shorter :
+        List.of(
+            new RetentionPolicy(19, null, null, null),
+            new RetentionPolicy(null, Duration.ofDays(1), null, null),
+            new RetentionPolicy(null, null, 1L, null),
+            SHORT_FOR_KEY)) {
+      leadWith(shorter);
+      leader.replica().raiseSafePoint(Long.MAX_VALUE);
+      assertThat(leader.retention().policy()).isEqualTo(year);
+    }
+
+    membersAgree = true;
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    assertThat(leader.retention().policy()).isEqualTo(SHORT_FOR_KEY.over(year));
+  }
+
+  @Test
+  void timeOfARevision_isExactOrUnknown_onEveryStore() {
+    leader.replica().initializeLeader();
+    Map<Long, Long> times = new HashMap<>();
+    for (int i = 0; i < 20; i++) {
+      now = now.plusMillis(5_003);
+      times.put(StoreCommits.commit(leader, put("v" + i)), now.toEpochMilli());
+    }
+    follow();
+    follower.flush();
+    for (MvccStore store : List.of(leader, follower)) {
+      times.forEach(
+          (revision, timeMs) -> assertThat(store.replica().timeMsOf(revision)).isEqualTo(timeMs));
+    }
+
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    pruneBoth();
+    leader.prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
+
+    times.forEach(
+        (revision, timeMs) -> assertThat(leader.replica().timeMsOf(revision)).isIn(0L, timeMs));
   }
 
   @Test

@@ -63,7 +63,7 @@ public final class ConsistencyChecker implements AutoCloseable {
     this.host = host;
     this.interval = settings.compareInterval();
     this.store = store;
-    this.calls = new ConsistencyRpc(host.node().id(), peerClient::channelTo);
+    this.calls = new ConsistencyRpc(host.node().id(), host.node()::locate, peerClient::channelTo);
     this.comparer = new StoreComparer(store, calls);
     this.transfer = new RepairTransfer(store, calls, new CheckpointReader(engine));
   }

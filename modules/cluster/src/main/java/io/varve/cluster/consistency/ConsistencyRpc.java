@@ -48,6 +48,7 @@ final class ConsistencyRpc {
 
   private final RaftPeerId self;
   private final Function<Member, ManagedChannel> channels;
+  private final Function<RaftPeer, Member> locator;
 
   /** The methods of the service. Their names and messages must stay the same across versions. */
   enum Method {
@@ -93,7 +94,11 @@ final class ConsistencyRpc {
     }
   }
 
-  ConsistencyRpc(RaftPeerId self, Function<Member, ManagedChannel> channels) {
+  ConsistencyRpc(
+      RaftPeerId self,
+      Function<RaftPeer, Member> locator,
+      Function<Member, ManagedChannel> channels) {
+    this.locator = locator;
     this.self = self;
     this.channels = channels;
   }
@@ -108,7 +113,7 @@ final class ConsistencyRpc {
    */
   void call(RaftPeer peer, Method method, ByteString argument, Responses responses)
       throws IOException {
-    Member member = Member.of(peer);
+    Member member = locator.apply(peer);
     ManagedChannel channel = channels.apply(member);
     try {
       BytesValue request = BytesValue.of(addressee(peer.getId()).concat(argument));

@@ -135,7 +135,9 @@ final class StoreRepair {
     Path copy = quarantine.workDirectory().resolve("received");
     quarantine.setAwaitingCopy(true);
     try {
-      log.info("Repairing the store: fetching a copy from node {}", Member.of(source).describe());
+      log.info(
+          "Repairing the store: fetching a copy from node {}",
+          host.node().locate(source).describe());
       long lowestIndex = flushedIndex();
       long index = transfer.receive(source, lowestIndex, copy);
       quarantine.startIfCorrupt();

@@ -4,6 +4,7 @@ import io.varve.cluster.model.StartRefusedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -13,6 +14,7 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
@@ -38,6 +40,7 @@ public final class CorrectedRaftServer implements Closeable {
    *
    * @param options the configuration of Ratis, to which the corrections are added
    * @param parameters the certificates, and a customizer of the gRPC server if there is one
+   * @param moved the members that are no longer at the address in the Raft log
    * @throws StartRefusedException if the class path has another Ratis, or the state machine refuses
    *     the data on disk
    */
@@ -46,13 +49,16 @@ public final class CorrectedRaftServer implements Closeable {
       RaftGroupId groupId,
       RaftProperties options,
       Parameters parameters,
-      StateMachine.Registry stateMachines)
+      StateMachine.Registry stateMachines,
+      LeaderRequestCheck leaderCheck,
+      Collection<RaftPeer> moved)
       throws IOException {
     RatisVersionCheck.verify(RaftServer.class.getClassLoader());
     CompletableFuture<RaftServer> built = new CompletableFuture<>();
     this.groupId = groupId;
     this.handler =
-        new SerialRequestHandler(built, duration(RaftServerConfigKeys.Rpc.requestTimeout(options)));
+        new SerialRequestHandler(
+            built, duration(RaftServerConfigKeys.Rpc.requestTimeout(options)), leaderCheck);
     this.appenders =
         new LogAppenders(
             handler::requireElected, duration(RaftServerConfigKeys.stagingTimeout(options)));
@@ -69,6 +75,7 @@ public final class CorrectedRaftServer implements Closeable {
             .setStateMachineRegistry(stateMachines)
             .build();
     built.complete(ratis);
+    ratis.getServerRpc().addRaftPeers(moved); // Ratis keeps the first address that it sees
     start(ratis);
   }
 

@@ -62,6 +62,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
 
   private final CompletableFuture<RaftServer> ratis;
   private final Duration timeout;
+  private final LeaderRequestCheck leaderCheck;
   private final ReentrantLock lock = new ReentrantLock(true);
 
   /** The requests that Ratis has not replied to, including heartbeats without the lock. */
@@ -88,15 +89,18 @@ final class SerialRequestHandler implements RaftServerProtocol {
    * @param timeout how long a request may wait for its sync. A request waits for the lock for a
    *     quarter of that time
    */
-  SerialRequestHandler(CompletableFuture<RaftServer> ratis, Duration timeout) {
+  SerialRequestHandler(
+      CompletableFuture<RaftServer> ratis, Duration timeout, LeaderRequestCheck leaderCheck) {
     this.ratis = ratis;
     this.timeout = timeout;
+    this.leaderCheck = leaderCheck;
   }
 
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
       throws IOException {
     Division division = divisionOf(request.getServerRequest());
+    leaderCheck.check(LeaderRequestCheck.Request.of(request), division.getInfo()::getCurrentTerm);
     long term = request.getLeaderTerm();
     if (request.getEntriesCount() > 0) {
       return serially(division, term, () -> append(division, request));
@@ -285,6 +289,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
     Division division = divisionOf(request.getServerRequest());
+    leaderCheck.check(LeaderRequestCheck.Request.of(request), division.getInfo()::getCurrentTerm);
     return serially(division, request.getLeaderTerm(), () -> receiveChunk(division, request));
   }
 

@@ -106,6 +106,16 @@
  *       {@code RaftMetadataTest}.
  * </ul>
  *
+ * <h2>Outside this package</h2>
+ *
+ * <ul>
+ *   <li>A follower starts an election up to twice its longest timeout after the last request
+ *       ({@code ElectionTimer}). No script; {@code ClusterOperationTest.leaderWhosePortCloses*}.
+ *   <li>A server keeps the first address that it has seen for a member ({@code MemberAddresses}).
+ *       Script {@code keeps-the-first-address-of-a-member}; {@code
+ *       ClusterOperationTest.allNodes_move*}.
+ * </ul>
+ *
  * <p>Three more faults need no correction, because Varve avoids what causes them: it has its own
  * read index ({@code confirms-a-read-index-once}), restarts a server whose log has failed ({@code
  * full-disk-stays-leader}), and passes absolute paths ({@code relative-snapshot-directory}).

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code members}
  * @param directory the directory for the Raft log, which is in a subdirectory of its own
  * @param electionTimeout how long a follower hears nothing from its leader before it starts an
- *     election; the actual wait is up to twice as long, so that two followers seldom start an
- *     election at the same time
+ *     election
  * @param maxLag how far a follower may be behind its leader, and still be ready
  * @param usesLeaderLease whether the leader reuses the confirmation of a majority for a moment,
  *     which relies on the rates of the clocks; otherwise each read waits for a new confirmation

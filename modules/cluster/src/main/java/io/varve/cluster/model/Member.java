@@ -104,12 +104,25 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
     // Version 0.3.0 sets no mark, but never guesses another host.
     boolean isStated =
         http.equals(peer.getClientAddress()) || !http.startsWith(address.substring(0, colon + 1));
-    return new Member(
-        idOf(peer.getId()),
-        InetSocketAddress.createUnresolved(
-            address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
-        http,
-        isStated);
+    return new Member(idOf(peer.getId()), parseAddress(address), http, isStated);
+  }
+
+  /** Returns the unresolved address that Ratis writes as {@code HOST:PORT}. */
+  public static InetSocketAddress parseAddress(String address) {
+    int colon = address.lastIndexOf(':');
+    return InetSocketAddress.createUnresolved(
+        address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+  }
+
+  /**
+   * Returns this member at another address. Its HTTP API moves too, unless it has a host of its
+   * own.
+   */
+  public Member at(InetSocketAddress moved) {
+    String host = address.getHostString();
+    String movedHttp =
+        http.startsWith(host + ":") ? moved.getHostString() + http.substring(host.length()) : http;
+    return new Member(id, moved, movedHttp, isHttpStated);
   }
 
   /** Returns the id and the cluster address for a message, as in {@code n2 at 10.0.0.2:9600}. */

@@ -37,6 +37,9 @@ public enum MemberState {
    * started again.
    */
   DUPLICATE,
+  /** The node has commits that its cluster lacks. It keeps them, and stays out of the cluster. */
+  DIVERGED,
+
   /** The node is shut down. */
   CLOSED;
 
@@ -58,17 +61,21 @@ public enum MemberState {
           REMOVED,
           STALLED ->
           next != STARTING;
-      case FAILED -> next == STARTING || next == REPAIRING || next == DUPLICATE || next == CLOSED;
-      case REPAIRING -> next == STARTING || next == FAILED || next == DUPLICATE || next == CLOSED;
-      case DUPLICATE -> next == CLOSED;
+      case FAILED -> next == STARTING || next == REPAIRING || next.hasLeft();
+      case REPAIRING -> next == STARTING || next == FAILED || next.hasLeft();
+      case DUPLICATE, DIVERGED -> next == CLOSED;
       case CLOSED -> false;
     };
+  }
+
+  private boolean hasLeft() {
+    return this == DUPLICATE || this == DIVERGED || this == CLOSED;
   }
 
   /** Whether the node is out of service, whatever its role in Raft is. */
   public boolean isOutOfService() {
     return switch (this) {
-      case STALLED, FAILED, REPAIRING, DUPLICATE, CLOSED -> true;
+      case STALLED, FAILED, REPAIRING, DUPLICATE, DIVERGED, CLOSED -> true;
       case STARTING, JOINING, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, ELECTED, LEADER, REMOVED ->
           false;
     };

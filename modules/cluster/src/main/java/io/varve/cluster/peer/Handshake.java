@@ -3,6 +3,7 @@ package io.varve.cluster.peer;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.mvcc.schema.StoreFormat;
 import java.io.ByteArrayInputStream;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param httpPort the port at which others reach its HTTP API; 0 if it does not know that yet, or
  *     its version reports none
  * @param linkProblems a sentence for each member that it cannot reach, by the id of that member
+ * @param profile its settings and certificates
  */
 public record Handshake(
     int format,
@@ -56,7 +59,8 @@ public record Handshake(
     int storeFormat,
     ShutdownPhase shutdownPhase,
     int httpPort,
-    Map<String, String> linkProblems) {
+    Map<String, String> linkProblems,
+    NodeProfile profile) {
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
@@ -96,7 +100,8 @@ public record Handshake(
         StoreFormat.NEWEST,
         ShutdownPhase.RUNNING,
         0,
-        Map.of());
+        Map.of(),
+        NodeProfile.NONE);
   }
 
   /** Returns this handshake with the current state of its node. */
@@ -115,13 +120,16 @@ public record Handshake(
         storeFormat,
         shutdownPhaseNow,
         httpPort,
-        linkProblems);
+        linkProblems,
+        profile);
   }
 
   /**
-   * Returns this handshake with the HTTP port of its node, and the members that it cannot reach.
+   * Returns this handshake with the HTTP port of its node, the members that it cannot reach, and
+   * its profile.
    */
-  public Handshake withLinks(int httpPortNow, Map<String, String> linkProblemsNow) {
+  public Handshake withLinks(
+      int httpPortNow, Map<String, String> linkProblemsNow, NodeProfile profileNow) {
     return new Handshake(
         format,
         clusterName,
@@ -136,7 +144,8 @@ public record Handshake(
         storeFormat,
         shutdownPhase,
         httpPortNow,
-        linkProblemsNow);
+        linkProblemsNow,
+        profileNow);
   }
 
   /** Returns the id by which Ratis knows the node. */
@@ -161,11 +170,9 @@ public record Handshake(
       target.writeInt(storeFormat);
       target.writeUTF(shutdownPhase.name());
       target.writeInt(httpPort);
-      target.writeInt(linkProblems.size());
-      for (Map.Entry<String, String> problem : linkProblems.entrySet()) {
-        target.writeUTF(problem.getKey());
-        target.writeUTF(problem.getValue());
-      }
+      writeMap(target, linkProblems);
+      writeMap(target, profile.settings());
+      target.writeUTF(String.join(SEPARATOR, profile.apiCertificates()));
       // Later versions may add fields here: this one ignores them.
     } catch (IOException e) {
       throw new IllegalStateException(
@@ -197,19 +204,36 @@ public record Handshake(
           source.readInt(),
           ShutdownPhase.valueOf(source.readUTF()),
           source.available() == 0 ? 0 : source.readInt(),
-          source.available() == 0 ? Map.of() : readLinkProblems(source));
+          source.available() == 0 ? Map.of() : readMap(source),
+          source.available() == 0 ? NodeProfile.NONE : readProfile(source));
     } catch (EOFException e) {
       throw new IOException(
           "its handshake is too short; the node must run Varve 0.3.0 or newer", e);
     }
   }
 
-  private static Map<String, String> readLinkProblems(DataInputStream source) throws IOException {
-    Map<String, String> problems = new HashMap<>();
-    for (int left = source.readInt(); left > 0; left--) {
-      problems.put(source.readUTF(), source.readUTF());
+  private static NodeProfile readProfile(DataInputStream source) throws IOException {
+    Map<String, String> settings = readMap(source);
+    String certificates = source.readUTF();
+    return new NodeProfile(
+        settings, certificates.isEmpty() ? Set.of() : Set.of(certificates.split(SEPARATOR, -1)));
+  }
+
+  private static void writeMap(DataOutputStream target, Map<String, String> map)
+      throws IOException {
+    target.writeInt(map.size());
+    for (Map.Entry<String, String> entry : map.entrySet()) {
+      target.writeUTF(entry.getKey());
+      target.writeUTF(entry.getValue());
     }
-    return Map.copyOf(problems);
+  }
+
+  private static Map<String, String> readMap(DataInputStream source) throws IOException {
+    Map<String, String> map = new HashMap<>();
+    for (int left = source.readInt(); left > 0; left--) {
+      map.put(source.readUTF(), source.readUTF());
+    }
+    return Map.copyOf(map);
   }
 
   private static @Nullable MemberState stateOf(String name) {

@@ -1,12 +1,14 @@
 package io.varve.cluster.peer;
 
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.NodeProfile;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -26,7 +28,7 @@ public final class NodeCertificates {
    */
   private static final int SESSION_SECONDS = 1;
 
-  private final SSLContext context;
+  private final String protocol;
   private volatile Managers current;
 
   private record Managers(X509ExtendedKeyManager own, X509ExtendedTrustManager trusted) {
@@ -41,18 +43,7 @@ public final class NodeCertificates {
    */
   public NodeCertificates(String protocol, KeyManager own, TrustManager trusted) {
     this.current = new Managers(own, trusted);
-    try {
-      this.context = SSLContext.getInstance(protocol);
-      context.init(
-          new KeyManager[] {new CurrentKey()}, new TrustManager[] {new CurrentTrust()}, null);
-      context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(
-          ("Cannot set up %s between the nodes. Check the SSL bundle that varve.cluster.ssl-bundle"
-                  + " names.")
-              .formatted(protocol),
-          e);
-    }
+    this.protocol = protocol;
   }
 
   /** Replaces the key and the trusted certificates. */
@@ -62,12 +53,33 @@ public final class NodeCertificates {
 
   /** Returns the certificates for the cluster port. */
   public ClusterSettings.Tls forClusterPort() {
-    return new ClusterSettings.Tls(new CurrentKey(), new CurrentTrust());
+    return new ClusterSettings.Tls(new CurrentKey(), new CurrentTrust(_ -> false));
   }
 
-  /** Returns the context for requests to the HTTP API of other nodes. */
-  public SSLContext forHttp() {
-    return context;
+  /**
+   * Returns a context for requests to the HTTP API of other nodes. The context trusts a server
+   * whose certificate a member has reported over the cluster port, or that the authority of the
+   * nodes has signed. The authority of the API is therefore never trusted, and cannot open the
+   * cluster port.
+   *
+   * @param isReported tests a fingerprint, as in {@link NodeProfile#apiCertificates}
+   */
+  public SSLContext forHttp(Predicate<String> isReported) {
+    try {
+      SSLContext context = SSLContext.getInstance(protocol);
+      context.init(
+          new KeyManager[] {new CurrentKey()},
+          new TrustManager[] {new CurrentTrust(isReported)},
+          null);
+      context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(
+          ("Cannot set up %s between the nodes. Check the SSL bundle that varve.cluster.ssl-bundle"
+                  + " names.")
+              .formatted(protocol),
+          e);
+    }
   }
 
   /**
@@ -119,6 +131,21 @@ public final class NodeCertificates {
   }
 
   private final class CurrentTrust extends X509ExtendedTrustManager {
+    private final Predicate<String> isReported;
+
+    CurrentTrust(Predicate<String> isReported) {
+      this.isReported = isReported;
+    }
+
+    /** Whether a member has reported the certificate. Throws if that certificate has expired. */
+    private boolean isOfMember(X509Certificate server) throws CertificateException {
+      if (!isReported.test(NodeProfile.digest(server.getEncoded()))) {
+        return false;
+      }
+      server.checkValidity();
+      return true;
+    }
+
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
@@ -140,19 +167,25 @@ public final class NodeCertificates {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      current.trusted.checkServerTrusted(chain, type);
+      if (!isOfMember(chain[0])) {
+        current.trusted.checkServerTrusted(chain, type);
+      }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
         throws CertificateException {
-      current.trusted.checkServerTrusted(chain, type, socket);
+      if (!isOfMember(chain[0])) {
+        current.trusted.checkServerTrusted(chain, type, socket);
+      }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
-      current.trusted.checkServerTrusted(chain, type, engine);
+      if (!isOfMember(chain[0])) {
+        current.trusted.checkServerTrusted(chain, type, engine);
+      }
     }
 
     @Override

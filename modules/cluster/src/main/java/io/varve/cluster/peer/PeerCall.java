@@ -2,8 +2,8 @@ package io.varve.cluster.peer;
 
 /**
  * The calls that members make in addition to the calls of Raft, over a {@link PeerStream}. The
- * argument is the term of the caller, and the response is a number. The order of the constants is
- * part of the protocol.
+ * argument is the term of the caller unless the call says otherwise, and the response is a number.
+ * The order of the constants is part of the protocol.
  */
 public enum PeerCall {
   /** Returns the current term of the node. */
@@ -20,7 +20,13 @@ public enum PeerCall {
    * Returns the revision up to which the node has completed all erasures. This call is made only
    * after an erasure.
    */
-  ERASED_TO;
+  ERASED_TO,
+
+  /** Returns whether the node has lost the leader of the term, and its rank as a successor. */
+  PRE_VOTE,
+
+  /** Returns the commit time of the revision that is the argument. */
+  COMMIT_TIME;
 
   /** The response of a node that cannot do what it is asked for. */
   public static final long NONE = -1;

@@ -2,17 +2,21 @@ package io.varve.cluster.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +36,11 @@ public final class PeerConnection implements AutoCloseable {
 
   private static final Duration PROBE_PAUSE = Duration.ofMillis(500);
 
+  /**
+   * The pause after the first failure. A process that ends resets a probe, and refuses the next.
+   */
+  private static final Duration FIRST_RETRY_PAUSE = Duration.ofMillis(25);
+
   /** A connection on which calls fail for this long is replaced. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -44,6 +53,7 @@ public final class PeerConnection implements AutoCloseable {
   private final Member member;
   private final PeerClient peerClient;
   private final Runnable onReturn;
+  private final Runnable onRefusal;
   private final Thread probing;
 
   /** The channel for calls. Calls are small, and must not wait behind a probe, which is large. */
@@ -69,6 +79,11 @@ public final class PeerConnection implements AutoCloseable {
   private volatile boolean isReachable = true;
   private volatile int httpPort;
 
+  /** When the port began to refuse connections; null unless it has refused the last probe. */
+  private volatile @Nullable Long refusedNanos;
+
+  private volatile NodeProfile profile = NodeProfile.NONE;
+
   /**
    * The address from which the last call in the member's name came. Cleared once the member has
    * been looked for at that address.
@@ -77,13 +92,15 @@ public final class PeerConnection implements AutoCloseable {
 
   /**
    * Creates the connections and starts to probe. {@code onReturn} runs when the member is reachable
-   * again.
+   * again, and {@code onRefusal} when its port begins to refuse connections.
    */
-  PeerConnection(RaftPeer peer, PeerClient peerClient, Runnable onReturn) {
-    this.id = peer.getId();
-    this.member = Member.of(peer);
+  PeerConnection(
+      RaftPeerId id, Member member, PeerClient peerClient, Runnable onReturn, Runnable onRefusal) {
+    this.id = id;
+    this.member = member;
     this.peerClient = peerClient;
     this.onReturn = onReturn;
+    this.onRefusal = onRefusal;
     this.probing = Thread.ofVirtual().name("varve-probe-" + member.id()).unstarted(this::probe);
     probing.start();
   }
@@ -96,6 +113,17 @@ public final class PeerConnection implements AutoCloseable {
   /** The HTTP port that the member has last reported, even if it is down now; 0 if none. */
   public int httpPort() {
     return httpPort;
+  }
+
+  /** The profile that the member has last reported, even if it is down now. */
+  NodeProfile profile() {
+    return profile;
+  }
+
+  /** How long the port of the member has refused connections; null if it does not refuse them. */
+  public @Nullable Duration refusingFor() {
+    Long sinceNanos = refusedNanos;
+    return sinceNanos == null ? null : Duration.ofNanos(System.nanoTime() - sinceNanos);
   }
 
   public Member member() {
@@ -201,16 +229,27 @@ public final class PeerConnection implements AutoCloseable {
           probeUntilFailure();
         } catch (IOException | RuntimeException e) {
           logFailure(e);
+          recordRefusal(e);
         }
+        boolean isFirstFailure = isReachable;
         handshake = null;
         isReachable = false;
         disconnect();
         if (!resolveToCaller()) {
-          Thread.sleep(PROBE_PAUSE);
+          Thread.sleep(isFirstFailure ? FIRST_RETRY_PAUSE : PROBE_PAUSE);
         }
       }
     } catch (InterruptedException _) {
       // It is closed.
+    }
+  }
+
+  private void recordRefusal(Exception failure) {
+    if (!(Status.fromThrowable(failure).getCause() instanceof ConnectException)) {
+      refusedNanos = null;
+    } else if (refusedNanos == null) {
+      refusedNanos = System.nanoTime();
+      onRefusal.run();
     }
   }
 
@@ -260,13 +299,16 @@ public final class PeerConnection implements AutoCloseable {
   private void probeUntilFailure() throws IOException, InterruptedException {
     ManagedChannel channel = peerClient.channelTo(member);
     try {
+      CountDownLatch broken = null;
       while (true) {
         Handshake response = peerClient.probe(channel);
         if (!response.nodeId().equals(member.id())) {
           throw new IOException("node " + response.nodeId() + " responds at that address");
         }
         httpPort = response.httpPort();
+        profile = response.profile();
         handshake = response;
+        refusedNanos = null;
         calledFrom.set(null);
         if (!isReachable) {
           log.info("Node {} is reachable again", member.describe());
@@ -274,7 +316,13 @@ public final class PeerConnection implements AutoCloseable {
           disconnect();
           onReturn.run();
         }
-        Thread.sleep(PROBE_PAUSE);
+        if (broken == null) {
+          broken = new CountDownLatch(1);
+          channel.notifyWhenStateChanged(ConnectivityState.READY, broken::countDown);
+        }
+        if (broken.await(PROBE_PAUSE.toNanos(), TimeUnit.NANOSECONDS)) {
+          broken = null;
+        }
       }
     } finally {
       channel.shutdownNow();

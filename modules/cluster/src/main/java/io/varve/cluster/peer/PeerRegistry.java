@@ -2,6 +2,7 @@ package io.varve.cluster.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.model.NodeProfile;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -21,10 +23,10 @@ public final class PeerRegistry implements AutoCloseable {
   private final PeerClient peerClient;
   private final Consumer<RaftPeerId> onReturn;
 
-  private record Connected(String address, PeerConnection peer) {}
+  private volatile Runnable onRefusal = () -> {};
 
   /** Replaced as a whole, under the lock. */
-  private volatile Map<RaftPeerId, Connected> connected = Map.of();
+  private volatile Map<RaftPeerId, PeerConnection> connected = Map.of();
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -42,32 +44,42 @@ public final class PeerRegistry implements AutoCloseable {
   /**
    * Connects to the members that are new, and disconnects from the members that have gone or moved.
    */
-  public synchronized void update(Collection<RaftPeer> members) {
-    Map<RaftPeerId, Connected> gone = new HashMap<>(connected);
-    Map<RaftPeerId, Connected> next = new HashMap<>();
+  public synchronized void update(
+      Collection<RaftPeer> members, Function<RaftPeer, Member> locator) {
+    Map<RaftPeerId, PeerConnection> gone = new HashMap<>(connected);
+    Map<RaftPeerId, PeerConnection> next = new HashMap<>();
     for (RaftPeer member : members) {
       RaftPeerId id = member.getId();
       if (isClosed || id.equals(self) || next.containsKey(id)) {
         continue;
       }
-      Connected known = gone.get(id);
-      boolean isKnown = known != null && known.address.equals(member.getAddress());
-      next.put(id, isKnown ? gone.remove(id) : connect(member));
+      Member located = locator.apply(member);
+      PeerConnection known = gone.get(id);
+      boolean isKnown = known != null && known.member().address().equals(located.address());
+      next.put(id, isKnown ? gone.remove(id) : connect(id, located));
     }
     connected = Map.copyOf(next);
-    gone.values().forEach(each -> each.peer.close());
+    gone.values().forEach(PeerConnection::close);
   }
 
-  private Connected connect(RaftPeer member) {
-    PeerConnection peer =
-        new PeerConnection(member, peerClient, () -> onReturn.accept(member.getId()));
-    return new Connected(member.getAddress(), peer);
+  private PeerConnection connect(RaftPeerId id, Member member) {
+    return new PeerConnection(
+        id, member, peerClient, () -> onReturn.accept(id), () -> onRefusal.run());
+  }
+
+  /** Calls {@code refused} when the port of a member begins to refuse connections. */
+  public void onRefusal(Runnable refused) {
+    onRefusal = refused;
+  }
+
+  /** The profiles that the members have last reported, including members that are down. */
+  public List<NodeProfile> profiles() {
+    return connected.values().stream().map(PeerConnection::profile).toList();
   }
 
   /** Returns the connection to a member; null for this node and for an unknown member. */
   public @Nullable PeerConnection get(RaftPeerId id) {
-    Connected known = connected.get(id);
-    return known == null ? null : known.peer;
+    return connected.get(id);
   }
 
   /**
@@ -86,14 +98,13 @@ public final class PeerRegistry implements AutoCloseable {
 
   /** Whether the probes get through to enough members for a majority together with this node. */
   public boolean reachesMajority() {
-    Collection<Connected> all = connected.values();
-    return 1 + all.stream().filter(each -> each.peer.isReachable()).count() > (1 + all.size()) / 2;
+    Collection<PeerConnection> all = connected.values();
+    return 1 + all.stream().filter(PeerConnection::isReachable).count() > (1 + all.size()) / 2;
   }
 
   /** The members that have responded to their last probe. */
   public List<Member> reachable() {
     return connected.values().stream()
-        .map(Connected::peer)
         .filter(PeerConnection::isReachable)
         .map(PeerConnection::member)
         .toList();
@@ -110,15 +121,13 @@ public final class PeerRegistry implements AutoCloseable {
   }
 
   private Stream<PeerConnection> named(String id) {
-    return connected.values().stream()
-        .map(Connected::peer)
-        .filter(peer -> peer.member().id().equals(id));
+    return connected.values().stream().filter(peer -> peer.member().id().equals(id));
   }
 
   /** The latest handshakes of the members that respond. */
   public List<Handshake> handshakes() {
     return connected.values().stream()
-        .map(each -> each.peer.handshake())
+        .map(PeerConnection::handshake)
         .filter(Objects::nonNull)
         .toList();
   }
@@ -126,6 +135,6 @@ public final class PeerRegistry implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    update(List.of());
+    update(List.of(), Member::of);
   }
 }

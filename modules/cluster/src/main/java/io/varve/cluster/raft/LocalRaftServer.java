@@ -1,6 +1,7 @@
 package io.varve.cluster.raft;
 
 import io.varve.cluster.corrections.CorrectedRaftServer;
+import io.varve.cluster.corrections.LeaderRequestCheck;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
@@ -63,6 +64,8 @@ public final class LocalRaftServer implements AutoCloseable {
   private final ClusterSettings settings;
   private final RaftGroupId groupId;
   private final Supplier<StateMachine> stateMachines;
+  private final LeaderRequestCheck leaderCheck;
+  private final MemberAddresses addresses;
   private final MutableHandlerRegistry services = new MutableHandlerRegistry();
   private final RaftPeerId id;
   private final String incarnation;
@@ -73,16 +76,24 @@ public final class LocalRaftServer implements AutoCloseable {
   private volatile CorrectedRaftServer server;
   private volatile boolean areElectionsPaused;
 
+  /** The moved members as the running server knows them. Ratis cannot change an address. */
+  private volatile Map<RaftPeerId, String> movedAtStart = Map.of();
+
   /**
    * Starts the server of this node. {@code stateMachines} creates a new state machine for each
    * start of the server. Throws {@code STORAGE_IO}.
    */
-  public LocalRaftServer(ClusterSettings settings, Supplier<StateMachine> stateMachines) {
+  public LocalRaftServer(
+      ClusterSettings settings,
+      Supplier<StateMachine> stateMachines,
+      LeaderRequestCheck leaderCheck) {
     this.settings = settings;
     this.groupId =
         RaftGroupId.valueOf(
             UUID.nameUUIDFromBytes(settings.clusterName().getBytes(StandardCharsets.UTF_8)));
     this.stateMachines = stateMachines;
+    this.leaderCheck = leaderCheck;
+    this.addresses = new MemberAddresses(settings.directory());
     this.incarnation = IncarnationFile.of(settings.directory());
     this.id = Member.peerId(settings.nodeId(), incarnation);
     this.server = start();
@@ -128,11 +139,24 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Starts a server, with the Raft group in its directory if there is one. */
   private CorrectedRaftServer start() {
+    movedAtStart = addresses.moved();
+    List<RaftPeer> moved =
+        movedAtStart.entrySet().stream()
+            .map(
+                each ->
+                    RaftPeer.newBuilder().setId(each.getKey()).setAddress(each.getValue()).build())
+            .toList();
     return call(
         "start the Raft server",
         () ->
             new CorrectedRaftServer(
-                id, groupId, RaftOptions.of(settings), parameters(), _ -> stateMachines.get()));
+                id,
+                groupId,
+                RaftOptions.of(settings),
+                parameters(),
+                _ -> stateMachines.get(),
+                leaderCheck,
+                moved));
   }
 
   private Parameters parameters() {
@@ -187,7 +211,32 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Whether the server still runs, but cannot take part in the cluster until it is restarted. */
   public boolean needsRestart() {
-    return server.needsRestart();
+    return server.needsRestart() || hasOldAddresses();
+  }
+
+  /** Whether a member has moved since the server was started. */
+  public boolean hasOldAddresses() {
+    return !movedAtStart.equals(addresses.moved());
+  }
+
+  public MemberAddresses addresses() {
+    return addresses;
+  }
+
+  /** Returns a member of the Raft log, which may be this node, at its current address. */
+  public Member locate(RaftPeer member) {
+    return member.getId().equals(id)
+        ? Member.of(member).at(settings.self().address())
+        : addresses.locate(member);
+  }
+
+  /**
+   * Whether this node may start an election. In a cluster that is still forming, only Ratis does.
+   */
+  public boolean mayCampaign() {
+    return !areElectionsPaused
+        && isMember()
+        && members().stream().allMatch(member -> member.getPriority() == 0);
   }
 
   /**

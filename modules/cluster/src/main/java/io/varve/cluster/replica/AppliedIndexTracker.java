@@ -2,6 +2,7 @@ package io.varve.cluster.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import io.varve.mvcc.Replica;
 import io.varve.store.StoreManager;
 import java.util.concurrent.locks.Condition;
@@ -149,8 +150,7 @@ public final class AppliedIndexTracker {
 
   /**
    * Persists how far the store has flushed the committed entries, and returns that position.
-   * Entries up to that position are no longer needed. Called by the thread that applies the
-   * entries.
+   * Entries up to that position are no longer needed.
    */
   AppliedIndex persistFlushed() {
     applying.lock();
@@ -165,11 +165,29 @@ public final class AppliedIndexTracker {
     }
   }
 
-  /** Persists a position up to which everything is flushed. */
+  /**
+   * Persists a position at or above {@code index}, with a flush if necessary. Returns false if that
+   * entry is not applied.
+   */
+  public boolean persistUpTo(long index) {
+    if (persistFlushed().entry().getIndex() < index) {
+      var _ = flushAndPersist();
+    }
+    return persisted.entry().getIndex() >= index;
+  }
+
+  /**
+   * Persists a position. Throws {@code STORE_UNAVAILABLE} unless everything up to it is flushed.
+   */
   private void persist(AppliedIndex position) {
     applying.lock();
     try {
       if (position.entry().compareTo(persisted.entry()) > 0) {
+        if (position.revision() > replica().flushed().value()) {
+          throw StoreErrors.unavailable(
+              "The store lacks entries that it has applied, because its log has failed. Try again"
+                  + " later.");
+        }
         replica().storePosition(position.toRow());
         quarantine.persistPosition(position);
         persisted = position;

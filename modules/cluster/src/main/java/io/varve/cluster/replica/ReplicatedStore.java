@@ -64,6 +64,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private final Condition roleChanged = applying.newCondition();
   private final AppliedIndexTracker position;
   private final Quarantine quarantine;
+  private final Divergence divergence;
+
+  private volatile BooleanSupplier retentionAgreement = () -> false;
 
   /** Set once, before anything is applied. */
   private @Nullable StoreManager sessions;
@@ -96,6 +99,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   public ReplicatedStore(Path dataDirectory, ClusterSettings settings) {
     this.replacer = new FollowerStoreInstaller(this, dataDirectory);
     this.quarantine = new Quarantine(dataDirectory, settings);
+    this.divergence = new Divergence(settings);
     this.position = new AppliedIndexTracker(applying, this::sessions, quarantine);
     this.snapshots = new SnapshotTransfer(dataDirectory, this::copyTo);
   }
@@ -116,6 +120,20 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   public Quarantine quarantine() {
     return quarantine;
+  }
+
+  public Divergence divergence() {
+    return divergence;
+  }
+
+  /** Sets the source of {@link #membersAgreeOnRetention}. It must not block. */
+  public void setRetentionAgreement(BooleanSupplier agreement) {
+    retentionAgreement = agreement;
+  }
+
+  @Override
+  public boolean membersAgreeOnRetention() {
+    return retentionAgreement.getAsBoolean();
   }
 
   private static ExecutorService thread(String name) {
@@ -185,6 +203,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Installs a snapshot that had arrived when the process was killed. */
   @Override
   public void prepare() {
+    divergence.requireNoneRecorded();
     snapshots.recover();
     quarantine.prepare();
   }
@@ -264,7 +283,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     applying.lock();
     try {
       awaitRole();
-      if (closed || quarantine.isClosed()) {
+      if (!takesEntries()) {
         return; // it comes again after the next start of the Raft server
       }
       if (entry.term() != termIndex.getTerm()) {
@@ -300,9 +319,13 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * committed records back.
    */
   private void follow(List<LogRecord> records) {
-    while (!closed && !quarantine.isClosed()) {
+    while (takesEntries()) {
       try {
-        apply(records, sessions().store().replica());
+        Replica replica = sessions().store().replica();
+        checkRepeated(records, replica);
+        if (!divergence.isFound()) {
+          apply(records, replica);
+        }
         return;
       } catch (StoreException e) {
         if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
@@ -311,6 +334,22 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
         log.debug("The store does not take records at the moment", e);
         pause();
       }
+    }
+  }
+
+  private boolean takesEntries() {
+    return !closed && !quarantine.isClosed() && !divergence.isFound();
+  }
+
+  /** Reports a divergence if the store has another record at or before the first record. */
+  private void checkRepeated(List<LogRecord> records, Replica replica) {
+    LogRecord first = records.getFirst();
+    long applied = replica.applied().value();
+    if (first.revision() <= applied) {
+      divergence.compare(first.revision(), replica.timeMsOf(first.revision()), first.timeMs());
+    } else if (first.previous() < applied) {
+      divergence.report(
+          "This node has revision %s, which the cluster has skipped.".formatted(applied));
     }
   }
 
@@ -367,7 +406,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       awaitRole();
       // A step-down can overtake this call, and no second one would come. An ended store has
       // skipped entries.
-      if (closed || !isElected.getAsBoolean()) {
+      if (closed || divergence.isFound() || !isElected.getAsBoolean()) {
         return;
       }
       quarantine.requireTrusted();
@@ -445,7 +484,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     closed = true;
   }
 
-  boolean isStopped() {
+  /** Whether {@link #stopApplying} or {@link #close} was called. */
+  public boolean isStopped() {
     return closed;
   }
 

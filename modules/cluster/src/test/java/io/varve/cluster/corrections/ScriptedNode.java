@@ -88,7 +88,9 @@ final class ScriptedNode implements AutoCloseable {
   private ScriptedNode(Path directory, Consumer<RaftProperties> changes) throws IOException {
     RaftProperties options = options(directory);
     changes.accept(options);
-    server = new CorrectedRaftServer(SELF, GROUP, options, new Parameters(), _ -> new Machine());
+    server =
+        new CorrectedRaftServer(
+            SELF, GROUP, options, new Parameters(), _ -> new Machine(), (_, _) -> {}, List.of());
     addGroup();
     division = requireNonNull(server.division());
     hooks.watch(log());

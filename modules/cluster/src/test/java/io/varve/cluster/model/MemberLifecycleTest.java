@@ -1,6 +1,7 @@
 package io.varve.cluster.model;
 
 import static io.varve.cluster.model.MemberState.CLOSED;
+import static io.varve.cluster.model.MemberState.DIVERGED;
 import static io.varve.cluster.model.MemberState.DUPLICATE;
 import static io.varve.cluster.model.MemberState.FAILED;
 import static io.varve.cluster.model.MemberState.FOLLOWER;
@@ -30,14 +31,17 @@ final class MemberLifecycleTest {
   /** The monitor reports a role ten times a second, which must not end a failure. */
   @Test
   void nodeThatHasFailed_takesARoleOnlyAfterARestart() {
-    assertThat(after(FAILED)).containsExactlyInAnyOrder(STARTING, REPAIRING, DUPLICATE, CLOSED);
-    assertThat(after(REPAIRING)).containsExactlyInAnyOrder(STARTING, FAILED, DUPLICATE, CLOSED);
+    assertThat(after(FAILED))
+        .containsExactlyInAnyOrder(STARTING, REPAIRING, DUPLICATE, DIVERGED, CLOSED);
+    assertThat(after(REPAIRING))
+        .containsExactlyInAnyOrder(STARTING, FAILED, DUPLICATE, DIVERGED, CLOSED);
     assertThat(after(STARTING)).contains(FOLLOWER);
   }
 
   @Test
   void duplicateAndClosedNodes_stayOut() {
     assertThat(after(DUPLICATE)).containsExactly(CLOSED);
+    assertThat(after(DIVERGED)).containsExactly(CLOSED);
     assertThat(after(CLOSED)).isEmpty();
   }
 }

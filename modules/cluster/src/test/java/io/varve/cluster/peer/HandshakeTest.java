@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -12,10 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class HandshakeTest {
+  private static final int PROFILE_BYTES = Integer.BYTES + Short.BYTES;
   private static final Member ASKED =
       new Member("n2", InetSocketAddress.createUnresolved("10.0.0.2", 9600), "10.0.0.2:8080");
 
@@ -34,7 +37,8 @@ final class HandshakeTest {
         4,
         ShutdownPhase.RUNNING,
         8081,
-        Map.of());
+        Map.of(),
+        NodeProfile.NONE);
   }
 
   private static final Handshake HERE = handshake(1, "varve", "n1", false);
@@ -69,17 +73,30 @@ final class HandshakeTest {
 
   @Test
   void links_comeAsTheyWereSent() throws IOException {
-    Handshake sent = HERE.withLinks(8082, Map.of("n2", "first", "n3", "second"));
+    Handshake sent =
+        HERE.withLinks(
+            8082,
+            Map.of("n2", "first", "n3", "second"),
+            new NodeProfile(Map.of("setting", "digest"), Set.of("a", "b")));
     assertThat(Handshake.decode(sent.encode(1_000), 900, 1_100)).isEqualTo(sent);
+  }
+
+  @Test
+  void handshake_ofVersion040_hasNoProfile() throws IOException {
+    byte[] bytes = HERE.encode(1_000);
+
+    assertThat(Handshake.decode(Arrays.copyOf(bytes, bytes.length - PROFILE_BYTES), 900, 1_100))
+        .isEqualTo(HERE);
   }
 
   /** Version 0.3.0 writes the fields up to the shutdown phase, and reads no further. */
   @Test
   void handshake_ofAVersionThatReportsNoLinks_hasNoHttpPort() throws IOException {
     byte[] bytes = HERE.encode(1_000);
-    byte[] older = Arrays.copyOf(bytes, bytes.length - 2 * Integer.BYTES);
+    byte[] older = Arrays.copyOf(bytes, bytes.length - 2 * Integer.BYTES - PROFILE_BYTES);
     assertThat(older).asString(StandardCharsets.ISO_8859_1).endsWith("RUNNING");
-    assertThat(Handshake.decode(older, 900, 1_100)).isEqualTo(HERE.withLinks(0, Map.of()));
+    assertThat(Handshake.decode(older, 900, 1_100))
+        .isEqualTo(HERE.withLinks(0, Map.of(), NodeProfile.NONE));
   }
 
   @Test
@@ -92,7 +109,8 @@ final class HandshakeTest {
             + Integer.BYTES
             + Short.BYTES
             + "RUNNING".length()
-            + 2 * Integer.BYTES;
+            + 2 * Integer.BYTES
+            + PROFILE_BYTES;
     assertThatIOException()
         .isThrownBy(() -> Handshake.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
         .withMessageContaining("0.3.0 or newer");

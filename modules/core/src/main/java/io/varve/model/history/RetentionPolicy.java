@@ -56,7 +56,13 @@ public record RetentionPolicy(
    * @param prefix the prefix of its rule, or null under the default rule
    * @param isAgeSet whether its keep-age was set, and is not the default
    */
-  public record Applied(@Nullable Key prefix, Retention retention, boolean isAgeSet) {}
+  public record Applied(@Nullable Key prefix, Retention retention, boolean isAgeSet) {
+    private boolean keepsAllOf(Applied other) {
+      return retention.keepVersions() >= other.retention.keepVersions()
+          && retention.keepAge().compareTo(other.retention.keepAge()) >= 0
+          && (isAgeSet || !other.isAgeSet);
+    }
+  }
 
   /**
    * Throws {@link IllegalArgumentException} for a value that is out of range, too many rules, and
@@ -106,6 +112,20 @@ public record RetentionPolicy(
         keepAge == null ? earlier.keepAge : keepAge,
         maxHistoryBytes == null ? earlier.maxHistoryBytes : maxHistoryBytes,
         inForce == null || inForce.isEmpty() ? null : inForce);
+  }
+
+  /** Whether this policy certainly keeps every version that {@code other} keeps. */
+  public boolean keepsAllOf(RetentionPolicy other) {
+    // A limit that is not set depends on the disk, and is at most the default.
+    boolean hasRoom =
+        maxHistoryBytes == null
+            ? other.maxHistoryBytes == null
+            : maxHistoryBytes
+                >= Objects.requireNonNullElse(other.maxHistoryBytes, DEFAULT_MAX_HISTORY_BYTES);
+    RangeMap<Applied> ofOther = other.byKey();
+    return hasRoom
+        && byKey().parts().stream()
+            .allMatch(part -> ofOther.valuesIn(part.range()).allMatch(part.value()::keepsAllOf));
   }
 
   /** The retention of the keys that no rule matches. */

@@ -19,6 +19,15 @@ public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex 
     return Instant.ofEpochMilli(recent == null ? index.timeOf(revision) : recent.timeMs());
   }
 
+  /**
+   * Returns when {@code revision} was committed, in ms since 1970, or 0 if the exact time is not
+   * known.
+   */
+  public long exactTimeMsOf(long revision) {
+    Instant time = timeOf(revision);
+    return isThinned(time) ? 0 : time.toEpochMilli();
+  }
+
   /** Returns the time of the first revision of the store, or null if it has none. */
   @Nullable Instant first() {
     Instant first = null;

@@ -1,0 +1,141 @@
+package io.varve.cluster;
+
+import static io.varve.cluster.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.replica.Divergence;
+import io.varve.model.Key;
+import io.varve.model.Value;
+import io.varve.store.StoreManager;
+import io.varve.txn.ReadPoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Two nodes acknowledge a write. One of them returns from an old copy of its disk, and goes on with
+ * the third.
+ */
+@Tag("system")
+@Timeout(180)
+final class OldDiskTest {
+  private final TestCluster cluster;
+  private final Path image;
+  private final Node witness;
+  private final Node restored;
+  private final Node absent;
+
+  OldDiskTest(@TempDir Path directory) throws IOException {
+    cluster = TestCluster.start(directory, 3, Duration.ofSeconds(2));
+    image = directory.resolve("image");
+    witness = cluster.leader();
+    List<Node> followers = cluster.nodes().stream().filter(node -> node != witness).toList();
+    restored = followers.getFirst();
+    absent = followers.getLast();
+    witness.put("x", "old");
+    followers.forEach(node -> assertThat(node.getCurrent("x")).isEqualTo("old"));
+    restored.stop();
+    try (Stream<Path> files = Files.walk(restored.dataDirectory())) {
+      for (Path file : files.toList()) {
+        Files.copy(file, image.resolve(restored.dataDirectory().relativize(file)));
+      }
+    }
+    restored.start();
+    assertThat(restored.getCurrent("x")).isEqualTo("old");
+    absent.stop();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,0", "false,5", "true,0", "true,5"})
+  void witness_leaves_andKeepsTheWrite(boolean hasFlushed, int laterWrites) throws IOException {
+    loseAWrite(hasFlushed, laterWrites);
+
+    assertWitnessLeavesAndKeepsTheWrite();
+  }
+
+  /** The entries of both histories then have the same terms and indexes. */
+  @Test
+  void forgottenVote_isFound() throws IOException {
+    witness.member().transferLeadershipTo(restored.asMember().id());
+    await().atMost(TIMEOUT).until(restored.member()::isLeader);
+    loseAWrite(true, 5);
+
+    assertWitnessLeavesAndKeepsTheWrite();
+  }
+
+  @Test
+  void snapshot_doesNotReplaceTheWitness() throws IOException {
+    loseAWrite(false, 5);
+    Node next = restored.member().isLeader() ? absent : restored;
+    cluster.leader().member().transferLeadershipTo(next.asMember().id()); // closes the segment
+    await().atMost(TIMEOUT).until(next.member()::isLeader);
+    next.put("y", "last");
+    long index = next.replicated().position().flushAndPersist().entry().getIndex();
+    var _ = next.member().running().node().division().getRaftLog().purge(index).join();
+
+    assertWitnessLeavesAndKeepsTheWrite();
+  }
+
+  private void loseAWrite(boolean hasFlushed, int laterWrites) throws IOException {
+    cluster.leader().put("x", "new");
+    assertThat(witness.getCurrent("x")).isEqualTo("new");
+    if (hasFlushed) {
+      var _ = witness.replicated().position().flushAndPersist();
+    }
+    // The follower first, so that no further term begins.
+    (witness.member().isLeader() ? List.of(restored, witness) : List.of(witness, restored))
+        .forEach(Node::kill);
+    restored.wipe();
+    Files.move(image, restored.dataDirectory());
+    restored.start();
+    absent.start();
+    Node leader = cluster.leader();
+    IntStream.range(0, laterWrites).forEach(number -> leader.put("y", "later " + number));
+  }
+
+  private void assertWitnessLeavesAndKeepsTheWrite() {
+    witness.start();
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              assertThat(witness.member().awaitCurrent()).isFalse();
+              return witness.replicated().isStopped()
+                  && Divergence.isRecordedIn(witness.raftDirectory());
+            });
+    assertThat(witness.member().state()).isEqualTo(MemberState.DIVERGED);
+    assertThat(witness.member().isReady()).isFalse();
+    assertThat(cluster.leader().getCurrent("x")).isEqualTo("old");
+
+    witness.stop();
+    assertThatThrownBy(witness::start).hasMessageContaining("varve.recovery.leave-cluster=true");
+    witness.leave(true);
+    try (StoreManager alone = witness.openAlone()) {
+      var kept = alone.transactions().read(ReadPoint.LATEST, view -> view.get(Key.of("x")));
+      var foreign = alone.transactions().read(ReadPoint.LATEST, view -> view.get(Key.of("y")));
+      assertThat(kept.value()).isEqualTo(Value.of("new"));
+      assertThat(foreign).isNull();
+    }
+  }
+}
