@@ -1,6 +1,5 @@
 package io.varve.web.forward;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.Member;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
@@ -32,8 +31,10 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -99,11 +100,8 @@ final class RequestForwarder {
   private final HttpClient.Builder clients;
   private final HttpClient client;
 
-  @GuardedBy("this")
-  private HttpClient probeClient;
-
-  @GuardedBy("this")
-  private long probeClientNanos = System.nanoTime();
+  /** When a probe last succeeded on a new connection, by the id of the member. */
+  private final Map<String, Long> connectedNanos = new ConcurrentHashMap<>();
 
   RequestForwarder(String nodeId, ForwardingTlsSettings http, Duration timeout) {
     this.scheme = http.tls() == null ? "http" : "https";
@@ -115,7 +113,6 @@ final class RequestForwarder {
             .connectTimeout(Duration.ofSeconds(2));
     this.clients = http.tls() == null ? builder : builder.sslContext(http.tls());
     this.client = clients.build();
-    this.probeClient = clients.build();
   }
 
   /**
@@ -140,22 +137,29 @@ final class RequestForwarder {
       throw new IOException("The HTTP address is invalid.", e);
     }
     HttpRequest probe = HttpRequest.newBuilder(uri).header(ForwardingHeaders.PROBE, nodeId).build();
+    Long lastNanos = connectedNanos.get(member.id());
+    if (lastNanos != null && System.nanoTime() - lastNanos < PROBE_CONNECTION_AGE.toNanos()) {
+      return processAt(client, probe); // keeps a connection ready for a failover
+    }
+    HttpClient unconnected = clients.build();
+    try {
+      String process = processAt(unconnected, probe);
+      connectedNanos.put(member.id(), System.nanoTime());
+      return process;
+    } finally {
+      unconnected.shutdownNow();
+    }
+  }
+
+  private static @Nullable String processAt(HttpClient sender, HttpRequest probe)
+      throws IOException, InterruptedException {
     long deadlineNanos = System.nanoTime() + PROBE_TIMEOUT.toNanos();
     return await(
-            probeClient().sendAsync(probe, HttpResponse.BodyHandlers.discarding()),
+            sender.sendAsync(probe, HttpResponse.BodyHandlers.discarding()),
             () -> System.nanoTime() - deadlineNanos < 0)
         .headers()
         .firstValue(ForwardingHeaders.PROCESS)
         .orElse(null);
-  }
-
-  private synchronized HttpClient probeClient() {
-    if (System.nanoTime() - probeClientNanos > PROBE_CONNECTION_AGE.toNanos()) {
-      probeClient.shutdown();
-      probeClient = clients.build();
-      probeClientNanos = System.nanoTime();
-    }
-    return probeClient;
   }
 
   /** A request that can be sent more than once. Used by the thread of the request. */

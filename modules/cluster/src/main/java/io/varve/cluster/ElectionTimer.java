@@ -1,6 +1,7 @@
 package io.varve.cluster;
 
 import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.Handshake;
 import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.PeerConnection;
 import io.varve.cluster.peer.PeerRegistry;
@@ -45,6 +46,7 @@ final class ElectionTimer implements AutoCloseable {
   private static final long LEADING = -2;
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(25);
+  private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(5);
 
   /** How long the last requests of a leader may still be handled after its process has ended. */
   private static final Duration DRAIN_TIME = Duration.ofMillis(100);
@@ -64,6 +66,9 @@ final class ElectionTimer implements AutoCloseable {
   private volatile long unansweredTerm = PeerCall.NONE;
 
   private volatile boolean isClosed;
+
+  /** When {@link #keepConnected} last ran. Used by the thread of the timer. */
+  private long connectedNanos = System.nanoTime() - CONNECT_INTERVAL.toNanos();
 
   /** The last question to the leader. Used by the thread of the timer. */
   private CompletableFuture<Long> question = CompletableFuture.completedFuture(PeerCall.NONE);
@@ -113,6 +118,7 @@ final class ElectionTimer implements AutoCloseable {
     Duration untilQuestion = timeout.minus(responseTimeout).minus(leader.silence);
     if (untilQuestion.isPositive() && !isRefusing(leader)) {
       unansweredTerm = PeerCall.NONE;
+      keepConnected(leader);
       return untilQuestion;
     }
     // The heartbeats may be stuck behind a large entry, or this process may have been paused.
@@ -135,6 +141,22 @@ final class ElectionTimer implements AutoCloseable {
               : "it is silent");
     }
     return RETRY_PAUSE;
+  }
+
+  /**
+   * Keeps the connections to the other followers open, so that an election waits for no TLS
+   * handshake.
+   */
+  private void keepConnected(Leader leader) {
+    if (System.nanoTime() - connectedNanos >= CONNECT_INTERVAL.toNanos() && node.mayCampaign()) {
+      connectedNanos = System.nanoTime();
+      for (Handshake other : peers.handshakes()) {
+        if (!other.peerId().equals(leader.id)) {
+          var _ = ask(other.peerId(), leader.term);
+          node.connect(other.peerId());
+        }
+      }
+    }
   }
 
   /** Asks the leader. Waits only for the first question, but a late response counts too. */

@@ -28,6 +28,7 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
@@ -354,11 +355,7 @@ public final class LocalRaftServer implements AutoCloseable {
     // The message of a transfer. It names the term, and a log that its followers are not behind.
     var request =
         StartLeaderElectionRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(leader.toByteString())
-                    .setReplyId(id.toByteString())
-                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(groupId.toByteString())))
+            .setServerRequest(header(leader, id))
             .setLeaderLastEntry(TermIndex.valueOf(term, 0).toProto())
             .build();
     boolean isStarted =
@@ -366,6 +363,33 @@ public final class LocalRaftServer implements AutoCloseable {
             .getServerReply()
             .getSuccess();
     return isStarted ? term : PeerCall.NONE;
+  }
+
+  private RaftRpcRequestProto.Builder header(RaftPeerId from, RaftPeerId to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(from.toByteString())
+        .setReplyId(to.toByteString())
+        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(groupId.toByteString()));
+  }
+
+  /**
+   * Opens the connection of Ratis to a member, and returns at once. Ratis connects only for a
+   * request, so this sends a pre-vote for an empty log, which changes nothing.
+   */
+  public void connect(RaftPeerId member) {
+    var request =
+        RequestVoteRequestProto.newBuilder()
+            .setServerRequest(header(id, member))
+            .setPreVote(true)
+            .build();
+    RpcExecutorSupplier.BLOCKING.execute(
+        () -> {
+          try {
+            var _ = server.ratis().getServerRpc().requestVote(request);
+          } catch (IOException | RuntimeException _) {
+            // The probes report a member that is unreachable.
+          }
+        });
   }
 
   /**
