@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -91,7 +92,11 @@ final class OldDiskTest {
     await().atMost(TIMEOUT).until(next.member()::isLeader);
     next.put("y", "last");
     long index = next.replicated().position().flushAndPersist().entry().getIndex();
-    var _ = next.member().running().node().division().getRaftLog().purge(index).join();
+    var _ =
+        Objects.requireNonNull(next.member().running().node().division())
+            .getRaftLog()
+            .purge(index)
+            .join();
 
     assertWitnessLeavesAndKeepsTheWrite();
   }
@@ -134,7 +139,7 @@ final class OldDiskTest {
     try (StoreManager alone = witness.openAlone()) {
       var kept = alone.transactions().read(ReadPoint.LATEST, view -> view.get(Key.of("x")));
       var foreign = alone.transactions().read(ReadPoint.LATEST, view -> view.get(Key.of("y")));
-      assertThat(kept.value()).isEqualTo(Value.of("new"));
+      assertThat(Objects.requireNonNull(kept).value()).isEqualTo(Value.of("new"));
       assertThat(foreign).isNull();
     }
   }
