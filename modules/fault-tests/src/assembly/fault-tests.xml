@@ -32,7 +32,10 @@
         <include>tools.jackson.core:jackson-core</include>
         <include>tools.jackson.core:jackson-databind</include>
         <include>com.fasterxml.jackson.core:jackson-annotations</include>
+        <include>org.apache.httpcomponents.client5:httpclient5</include>
         <include>org.apache.httpcomponents.core5:httpcore5</include>
+        <include>org.apache.httpcomponents.core5:httpcore5-h2</include>
+        <include>org.slf4j:slf4j-api</include>
         <include>org.jspecify:jspecify</include>
       </includes>
       <unpackOptions>

@@ -51,9 +51,7 @@ public final class VarveApplication {
   public static void main(String[] args) {
     Optional<List<String>> settings = Cli.serverSettings(args);
     if (settings.isEmpty()) {
-      // Without Spring, libraries would write their debug log among the results of a command.
-      System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-      System.setProperty("slf4j.internal.verbosity", "WARN");
+      Cli.disableLibraryLogs();
       if (Stream.of(args).anyMatch(COMMANDS_ON_FILES::contains)) {
         PrivateFiles.restrictUmask();
       }

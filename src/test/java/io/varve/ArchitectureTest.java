@@ -137,7 +137,9 @@ final class ArchitectureTest {
               "web.request",
               Set.of("model", "txn", "security.access", "security", "web.limits", "web.http")),
           Map.entry("web.json", Set.of("model", "web.limits", "web.request")),
-          Map.entry("web.idempotency", Set.of("model", "web.http", "web.request")),
+          Map.entry(
+              "web.idempotency",
+              Set.of("model", "txn", "store", "security.access", "web.http", "web.request")),
           Map.entry(
               "web.auth",
               Set.of(
@@ -208,6 +210,7 @@ final class ArchitectureTest {
                   "web.tomcat",
                   "web.compression",
                   "web.calls",
+                  "web.idempotency",
                   "web.forward")),
           Map.entry(
               "web.calls",
@@ -595,7 +598,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void client_needsOnlyTheJdkJacksonAndHttpCore() {
+  void client_needsOnlyTheJdkJacksonAndHttpClient() {
     check(
         noClasses()
             .that()
@@ -607,6 +610,7 @@ final class ArchitectureTest {
                 "java..",
                 "javax.net.ssl..",
                 "tools.jackson..",
+                "org.apache.hc.client5..",
                 "org.apache.hc.core5..",
                 "org.jspecify.annotations..",
                 "com.google.errorprone.annotations..")

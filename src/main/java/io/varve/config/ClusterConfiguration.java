@@ -11,6 +11,7 @@ import io.varve.config.settings.StoreProperties;
 import io.varve.metrics.ClusterMeters;
 import io.varve.store.StoreManager;
 import io.varve.web.forward.ForwardingTlsSettings;
+import io.varve.web.http.NodeHeader;
 import io.varve.web.watch.ReadinessMonitor;
 import java.time.Duration;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -44,6 +45,11 @@ final class ClusterConfiguration {
       SslBundles bundles) {
     int httpPort = server.getPort() == null ? DEFAULT_HTTP_PORT : server.getPort();
     return cluster.toSettings(store, httpPort, bundles);
+  }
+
+  @Bean
+  NodeHeader nodeHeader(ClusterSettings settings) {
+    return new NodeHeader(settings.nodeId());
   }
 
   /** Creates the replicated store, which the {@link ClusterNode} closes. */

@@ -124,6 +124,48 @@ final class CallIdsIT {
   }
 
   @Test
+  void fence_stopsALateCall_andKeepsTheOutcomeOfAnEarlyCall() {
+    Response early = raw.send(add("fenced", 1));
+    fence(1);
+    assertThat(raw.send(add("fenced", 1)).body()).isEqualTo(early.body());
+    assertThat(WriteFences.isOfFence(early)).isFalse();
+
+    fence(2);
+    var _ = stores.store().flush();
+
+    assertThat(WriteFences.isOfFence(raw.send(add("fenced", 2)))).isTrue();
+    assertThat(text("fenced")).isEqualTo("1");
+  }
+
+  @Test
+  void fenceKey_stopsTheRequestsThatArriveAfterItsFence() {
+    Call write = put("keyed", "early").header("Fence-Key", clientId);
+    Call bulk =
+        post("/v1/bulk", "{'key':'keyed','value':'late'}")
+            .header("Content-Type", "application/x-ndjson")
+            .header("Fence-Key", clientId);
+    assertThat(raw.send(write).status()).isEqualTo(201);
+
+    assertThat(raw.send(post("/v1/txn", "{}").header("Idempotency-Key", clientId)).status())
+        .isEqualTo(200);
+    client.put("keyed", "newer");
+
+    assertRefused(raw.send(bulk), "CALL_FINISHED", false);
+    assertRefused(raw.share(write, put("keyed/other", "v")).getFirst(), "CALL_FINISHED", false);
+    assertThat(text("keyed")).isEqualTo("newer");
+    SKIPPED_NANOS.addAndGet(Duration.ofDays(2).toNanos()); // other tests count the records
+  }
+
+  private void fence(long sequence) {
+    var fences = new WriteFences(System::nanoTime);
+    fences.add(clientId + ".0." + sequence, Headers.NONE);
+    fences.sendBefore(
+        new Attempt(put("next", "v"), "", Headers.NONE, Headers.NONE),
+        System.nanoTime(),
+        fence -> assertThat(raw.send(numbered(fence.call(), sequence)).status()).isEqualTo(200));
+  }
+
+  @Test
   void duplicateAfterItsRecord_isRefused_andAClientGoesOn() {
     assertThat(raw.send(add("expired", 1)).status()).isEqualTo(200);
     client.put("expired/other", "before");

@@ -64,6 +64,24 @@ final class FirstFailoverIT {
 
     nodes.getFirst().getBean(ClusterNode.class).transferLeadershipTo("n1");
     assertThat(api(2).put("/v1/kv/x", "first").status()).isEqualTo(201);
+    assertFollowerPassesOnTheSilenceOfAMember();
+  }
+
+  private void assertFollowerPassesOnTheSilenceOfAMember() {
+    try (RaftFaults _ = RaftFaults.isolate("n2")) {
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .untilAsserted(
+              () -> {
+                for (int node : List.of(0, 1)) {
+                  Response report = api(node).get("/v1/cluster/silent-members");
+                  assertThat(report.header("Varve-Node")).isEqualTo("n" + node);
+                  assertThat(report.json().path("members"))
+                      .extracting(member -> member.get("id").asString())
+                      .containsExactly("n2");
+                }
+              });
+    }
   }
 
   private JsonNode cluster(int node) {

@@ -100,7 +100,7 @@ final class Contract {
       return; // of the actuator or the Swagger UI
     }
     checkProblem(response);
-    if (path.equals("/v1/clients")) {
+    if (path.equals("/v1/clients") || path.equals("/v1/cluster/silent-members")) {
       return; // for client libraries; see docs/reference/client-protocol.md
     }
     boolean isRawValue = isRawValue(method, path, requestHeaders, response);

@@ -251,8 +251,9 @@ final class OpenApiIT {
             info ->
                 info.getPatternValues().stream()
                     .filter(pattern -> pattern.startsWith("/v1/"))
-                    // It is for client libraries; see docs/reference/client-protocol.md.
+                    // These are for client libraries; see docs/reference/client-protocol.md.
                     .filter(pattern -> !pattern.equals("/v1/clients"))
+                    .filter(pattern -> !pattern.equals("/v1/cluster/silent-members"))
                     // It is there to refuse an empty key.
                     .filter(pattern -> !info.getPatternValues().contains(pattern + "/**"))
                     .forEach(

@@ -7,8 +7,10 @@ import io.varve.web.auth.AuthenticationFilter;
 import io.varve.web.calls.SharedRequestFilter;
 import io.varve.web.compression.DecompressionFilter;
 import io.varve.web.forward.LeaderRoutingFilter;
+import io.varve.web.http.NodeHeader;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.http.SecurityHeaders;
+import io.varve.web.idempotency.FenceKeyFilter;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiFilter;
@@ -69,6 +71,7 @@ final class FilterConfiguration {
     filters.add(
         new AuthenticationFilter(
             beans.getBean(AuthenticationMode.class), OpenConnections::setCaller));
+    beans.getBeanProvider(NodeHeader.class).ifAvailable(node -> filters.add(headers(node::write)));
     beans.getBeanProvider(LeaderRoutingFilter.class).ifAvailable(filters::add); // it reads bodies
     filters.add(CompleteResponseValve::markCompletion);
     filters.add(new DecompressionFilter());
@@ -114,6 +117,7 @@ final class FilterConfiguration {
       }
       filters.add(beans.getBean(RequestMeters.class)); // inside of the span of its exemplar
       filters.add(beans.getBean(DrainFilter.class));
+      filters.add(beans.getBean(FenceKeyFilter.class));
       filters.add(beans.getBean(DataCallRouter.class));
     }
     return filters;

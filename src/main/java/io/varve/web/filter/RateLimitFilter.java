@@ -30,12 +30,14 @@ public final class RateLimitFilter implements ApiFilter {
   private static final long MAX_UPKEEP_BYTES = 32 << 10;
 
   private final CallerTokenBuckets upkeep;
+  private final CallerTokenBuckets probes;
   private final @Nullable CallerTokenBuckets requests;
   private final @Nullable CallerTokenBuckets bytes;
 
   RateLimitFilter(CallerRateLimits limits) {
     this.requests = rate(limits.requestsPerSecond(), limits.burst());
     this.bytes = rate(limits.bytesPerSecond(), limits.burst());
+    this.probes = new CallerTokenBuckets(UPKEEP_PER_SECOND, limits.burst(), System::nanoTime);
     this.upkeep = new CallerTokenBuckets(UPKEEP_PER_SECOND, limits.burst(), System::nanoTime);
   }
 
@@ -68,11 +70,14 @@ public final class RateLimitFilter implements ApiFilter {
 
   /** Admits a request. For a transaction, the controller decides whether its body is upkeep. */
   private void admit(String caller, ApiRequest request) {
+    String path = RawRequestPath.of(request);
+    if (path.equals(Upkeep.CLIENT_PROBE) && probes.tryTake(caller, 1) == 0) {
+      return; // waiting workers must not use up the rate of their application
+    }
     Excess excess = take(caller);
     if (excess == null) {
       return;
     }
-    String path = RawRequestPath.of(request);
     long length = request.getContentLengthLong();
     if (path.equals("/v1/txn") && length > 0 && length <= MAX_UPKEEP_BYTES) {
       request.deferAdmission(isUpkeep -> requireUpkeep(caller, isUpkeep, excess));

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * would cost the caller a lock.
  */
 public final class Upkeep {
+  /** The path of the call with which a waiting client checks that its node is not silent. */
+  public static final String CLIENT_PROBE = "/v1/cluster/silent-members";
+
   private static final Pattern CALL =
       Pattern.compile(
           "POST /v1/transactions/[^/]+/rollback|(?:PUT|DELETE) /v1/admin/holds/[^/]+"

@@ -298,6 +298,7 @@ final class AccessMatrixIT {
     String node = "{\"id\":\"n2\",\"address\":\"localhost:1\",\"http\":\"localhost:2\"}";
     return List.of(
         Endpoint.of("GET", "/v1/cluster", "", ALL),
+        Endpoint.of("GET", "/v1/cluster/silent-members", "", ALL),
         Endpoint.of("POST", path + "/members", node, ADMIN),
         new Endpoint("DELETE", path + "/members/{id}", path + "/members/n2", "", ADMIN),
         Endpoint.of("POST", path + "/compare", "", OPERATE),

@@ -98,6 +98,14 @@ final class CallerRateLimitsIT {
   }
 
   @Test
+  void probesOfClients_areServedOverTheLimit() {
+    var _ = useUpRequests();
+
+    assertThat(Stream.generate(() -> get("/v1/cluster/silent-members", busy).status()).limit(20))
+        .containsOnly(200);
+  }
+
+  @Test
   void bytes_countInBothDirectionsWithoutCompression() throws IOException {
     var packed = new ByteArrayOutputStream();
     try (var gzip = new GZIPOutputStream(packed)) {

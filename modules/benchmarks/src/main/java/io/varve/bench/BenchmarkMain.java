@@ -28,6 +28,7 @@ final class BenchmarkMain {
   private BenchmarkMain() {}
 
   public static void main(String[] args) {
+    System.setProperty("slf4j.internal.verbosity", "ERROR"); // the jar has no logging provider
     CommandLine commands =
         new CommandLine(new BenchmarkMain())
             .setCaseInsensitiveEnumValuesAllowed(true)

@@ -125,7 +125,14 @@ public final class Cli {
    * of the server's jar instead.
    */
   public static void main(String[] arguments) {
+    disableLibraryLogs();
     System.exit(run(arguments, null, null));
+  }
+
+  /** Keeps libraries from writing their logs among the results of a command. */
+  public static void disableLibraryLogs() {
+    System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+    System.setProperty("slf4j.internal.verbosity", "WARN");
   }
 
   /**

@@ -101,7 +101,7 @@ final class BulkLoader {
     Response response;
     try {
       do { // a request that is refused before its body has consumed no operations
-        response = transport.upload(CALL, -1, part::writeTo, timeout);
+        response = transport.upload(transport.withFenceKey(CALL), -1, part::writeTo, timeout);
       } while (!part.isAsked && pauseAfter(response, backoff));
     } catch (VarveException e) {
       throw failed(e);

@@ -47,8 +47,10 @@ record Call(
     KEYED,
     /** The request may be repeated only if the server has certainly not run it. */
     UNKEYED,
-    /** The request is never repeated. */
-    ONCE
+    /** The request is never repeated. A bulk load still leaves a silent node before its body. */
+    ONCE,
+    /** The request is never repeated, and no call of the application waits for it. */
+    PROBE
   }
 
   static Call read(String target) {
@@ -135,6 +137,19 @@ record Call(
         || target.equals(TRANSACTIONS)
         || target.startsWith("/operations", afterId)
         || (method.equals("GET") && target.startsWith("/kv", afterId));
+  }
+
+  /**
+   * Returns whether the client recovers by itself if it loses the response. It then repeats the
+   * request, resumes the stream, or runs the transaction again.
+   */
+  boolean survivesLostResponse() {
+    return kind == Kind.SAFE || !(target.startsWith("/v1/admin/") || target.equals("/v1/bulk"));
+  }
+
+  /** Returns whether the client makes this call for itself, to learn the state of the cluster. */
+  boolean isProbe() {
+    return kind == Kind.PROBE;
   }
 
   /** Returns whether the request has a body, which may be empty. */

@@ -95,13 +95,26 @@ final class ConditionalCalls {
    * for the caller to repeat.
    */
   ConditionalTransactionResult attempt(ConditionalTransaction transaction, Duration timeout) {
-    return attempt(
-        Call.of("POST", PATH, Call.Kind.ONCE).json(RequestJson.of(transaction)), timeout);
+    return attempt(unnumbered(transaction), timeout);
   }
 
   /** Makes one attempt at a request. */
   ConditionalTransactionResult attempt(Call call, Duration timeout) {
     return result(transport.send(call.once(), timeout));
+  }
+
+  /** Makes one attempt to claim a lock or a job. A claim that is given up is fenced. */
+  ConditionalTransactionResult claim(ConditionalTransaction claim, Duration timeout) {
+    return attempt(transport.withFenceKey(unnumbered(claim)), timeout);
+  }
+
+  /** Makes one attempt at a transaction that only renews a lease. */
+  ConditionalTransactionResult renew(ConditionalTransaction renewal, Duration timeout) {
+    return result(transport.sendRenewal(unnumbered(renewal), timeout));
+  }
+
+  private static Call unnumbered(ConditionalTransaction transaction) {
+    return Call.of("POST", PATH, Call.Kind.ONCE).json(RequestJson.of(transaction));
   }
 
   private static ConditionalTransactionResult result(Response response) {
@@ -113,6 +126,9 @@ final class ConditionalCalls {
    * of the lease, unless the server asks for a longer pause.
    */
   static long pauseNanos(Duration lease, VarveException failure) {
+    if (SilentNodeException.hasCaused(failure)) {
+      return 0; // another node is known to respond
+    }
     long pauseNanos = Math.min(lease.toNanos() / PAUSES_PER_LEASE, LONGEST_PAUSE.toNanos());
     return Math.max(pauseNanos, failure.retryAfter().toNanos());
   }

@@ -1,39 +1,41 @@
 package io.varve.client;
 
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.SocketTimeoutException;
-import java.net.URI;
+import java.net.InetAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
-import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.pool.PoolConcurrencyPolicy;
+import org.apache.hc.core5.pool.PoolReusePolicy;
+import org.apache.hc.core5.pool.PoolStats;
+import org.apache.hc.core5.util.TimeValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection pool of a client. The pool opens a new connection whenever no idle connection is
- * available. A watchdog thread closes each connection whose deadline has passed, and ends when no
- * connections are left. Thread-safe.
+ * Runs exchanges over the pooled connections of an Apache HttpClient. The pool opens a new
+ * connection whenever no idle connection is available. Thread-safe.
  */
 final class ConnectionPool {
   /**
    * How long an idle connection is kept, which is less than the idle timeouts of common load
    * balancers.
    */
-  private static final Duration MAX_IDLE = Duration.ofSeconds(30);
+  private static final TimeValue MAX_IDLE = TimeValue.ofSeconds(30);
 
   /** A connection that has been idle for longer than this is checked before it is reused. */
   static final long TRUSTED_IDLE_NANOS = 1_000_000;
-
-  private static final long LONGEST_SLEEP_NANOS = 1_000_000_000;
 
   /**
    * The upper limit for timeouts. It is over a hundred years, but does not overflow when it is
@@ -41,28 +43,68 @@ final class ConnectionPool {
    */
   private static final long LONGEST_TIMEOUT_NANOS = 1L << 62;
 
-  private final Duration connectTimeout;
-  private final @Nullable SSLContext tls;
-  private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
-  private final Map<String, Node> nodes = new ConcurrentHashMap<>();
+  private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
+  private final Watchdog watchdog = new Watchdog(this::tick);
+  private final Manager manager;
+  private final CloseableHttpClient client;
 
-  /**
-   * The watchdog thread, or null while there is no connection. Written only while this object is
-   * locked.
-   */
-  private volatile @Nullable Thread watchdog;
-
-  /** The latest time at which the watchdog next checks all deadlines. */
-  private volatile long wakeNanos;
-
+  private volatile Consumer<Collection<Exchange>> observer = running -> {};
   private volatile boolean isClosed;
 
-  /** A node and its idle connections, most recently used first. */
-  private record Node(URI uri, Deque<HttpConnection> idle) {}
-
   ConnectionPool(Duration connectTimeout, @Nullable SSLContext tls) {
-    this.connectTimeout = connectTimeout;
-    this.tls = tls;
+    this(connectTimeout, tls, InetAddress::getAllByName);
+  }
+
+  ConnectionPool(Duration connectTimeout, @Nullable SSLContext tls, Connector.Resolver resolver) {
+    this.manager = new Manager(new Connector(connectTimeout, tls, resolver, watchdog));
+    this.client =
+        HttpClientBuilder.create()
+            .setConnectionManager(manager)
+            .setRequestExecutor(new RequestExecutor())
+            .setRoutePlanner((host, context) -> Exchange.of(context).endpoint().route(context))
+            .setKeepAliveStrategy((response, context) -> MAX_IDLE)
+            .setUserAgent("varve-client")
+            .setDefaultRequestConfig(
+                RequestConfig.custom()
+                    .setAuthenticationEnabled(false)
+                    .setProtocolUpgradeEnabled(false)
+                    .build())
+            // The default registries take long to load, and would not be used.
+            .setDefaultAuthSchemeRegistry(name -> null)
+            .setDefaultCookieSpecRegistry(name -> null)
+            .disableAuthCaching()
+            .disableAutomaticRetries()
+            .disableConnectionState()
+            .disableContentCompression()
+            .disableCookieManagement()
+            .disableRedirectHandling()
+            .build();
+  }
+
+  /** HttpClient's pool, without a limit on the number of connections. */
+  private final class Manager extends PoolingHttpClientConnectionManager {
+    Manager(Connector connector) {
+      super(
+          connector,
+          PoolConcurrencyPolicy.STRICT,
+          PoolReusePolicy.LIFO,
+          TimeValue.NEG_ONE_MILLISECOND,
+          socket -> new HttpConnection());
+      setMaxTotal(Integer.MAX_VALUE);
+      setDefaultMaxPerRoute(Integer.MAX_VALUE);
+      setDefaultConnectionConfig(
+          ConnectionConfig.custom()
+              .setValidateAfterInactivity(TimeValue.ZERO_MILLISECONDS)
+              .build());
+    }
+
+    /** Closes the pool only with the client. HttpClient also calls this after any {@link Error}. */
+    @Override
+    public void close(CloseMode mode) {
+      if (isClosed) {
+        super.close(mode);
+      }
+    }
   }
 
   /** Returns the time, by {@link System#nanoTime}, at which {@code timeout} from now has passed. */
@@ -71,127 +113,58 @@ final class ConnectionPool {
         + Math.min(TimeUnit.NANOSECONDS.convert(timeout), LONGEST_TIMEOUT_NANOS);
   }
 
+  /** Passes the running exchanges to {@code newObserver} once per {@link Watchdog#TICK}. */
+  void observe(Consumer<Collection<Exchange>> newObserver) {
+    observer = newObserver;
+  }
+
+  private boolean tick(Collection<Exchange> running) {
+    if (isClosed) {
+      return false;
+    }
+    observer.accept(running);
+    manager.closeExpired();
+    return size() > 0;
+  }
+
+  /** Returns the number of connections, whether idle or in use. */
+  int size() {
+    PoolStats stats = manager.getTotalStats();
+    return stats.getAvailable() + stats.getLeased();
+  }
+
+  Endpoint endpoint(String baseUri) {
+    Endpoint known = endpoints.get(baseUri);
+    return known != null ? known : endpoints.computeIfAbsent(baseUri, Endpoint::new);
+  }
+
   /**
-   * Returns a connection that the watchdog closes at {@code deadlineNanos}. The caller must release
-   * or discard the connection.
-   *
-   * @throws ConnectException if no connection can be made, which means that nothing was sent; the
-   *     cause gives the reason
+   * Sends the request of an exchange, and returns when its response begins. Afterward, the caller
+   * must {@link #release} or {@link #discard} the exchange, even if this method throws.
    */
-  HttpConnection lease(String baseUri, long deadlineNanos) throws ConnectException {
-    Node node = node(baseUri);
-    for (HttpConnection idle = node.idle.pollFirst(); idle != null; idle = node.idle.pollFirst()) {
-      boolean isRecent = System.nanoTime() - idle.idleSinceNanos() < TRUSTED_IDLE_NANOS;
-      if (setDeadline(idle, deadlineNanos) && (isRecent || !idle.isStale())) {
-        return idle;
-      }
-      discard(idle);
-    }
-    return connect(node.uri, deadlineNanos);
-  }
-
-  private Node node(String baseUri) {
-    Node known = nodes.get(baseUri);
-    return known != null
-        ? known
-        : nodes.computeIfAbsent(
-            baseUri, uri -> new Node(URI.create(uri), new ConcurrentLinkedDeque<>()));
-  }
-
-  private HttpConnection connect(URI node, long deadlineNanos) throws ConnectException {
-    long connectedNanos = deadline(connectTimeout);
-    long firstNanos = connectedNanos - deadlineNanos < 0 ? connectedNanos : deadlineNanos;
-    HttpConnection connection = null;
-    try {
-      connection = new HttpConnection(node, firstNanos);
-      watch(connection);
-      connection.connect(tls);
-      if (!setDeadline(connection, deadlineNanos)) {
-        throw new ClosedChannelException();
-      }
-      return connection;
-    } catch (IOException | HttpException | RuntimeException e) {
-      var failure = new ConnectException("Cannot connect to " + node.getHost() + ".");
-      failure.initCause(connection == null ? e : fail(connection, e));
-      throw failure;
-    }
-  }
-
-  private synchronized void watch(HttpConnection connection) throws IOException {
+  ClassicHttpResponse execute(Exchange exchange) throws IOException {
+    watchdog.add(exchange);
     if (isClosed) {
       throw new ClosedChannelException();
     }
-    open.add(connection);
-    if (watchdog == null) {
-      Thread started = BackgroundThreads.createPlatform("varve-timeouts", this::closeOverdue);
-      watchdog = started;
-      started.start();
-    } else {
-      LockSupport.unpark(watchdog);
-    }
+    return client.executeOpen(
+        exchange.endpoint().host(), exchange.request(), exchange.newContext());
   }
 
-  /**
-   * Sets a new deadline for a connection. Returns false if the previous deadline has already closed
-   * the connection.
-   */
-  boolean setDeadline(HttpConnection connection, long deadlineNanos) {
-    boolean isSet = connection.setDeadline(deadlineNanos);
-    if (deadlineNanos - wakeNanos < 0) {
-      LockSupport.unpark(watchdog);
-    }
-    return isSet;
+  /** Replaces the deadline of an exchange, so that it is aborted after {@code timeout} from now. */
+  void setTimeout(Exchange exchange, Duration timeout) {
+    watchdog.setDeadline(exchange, deadline(timeout));
   }
 
-  private void closeOverdue() {
-    while (hasConnections()) {
-      long nowNanos = System.nanoTime();
-      // This is set before the loop, so that a deadline which changes after the loop has passed its
-      // connection still wakes this thread.
-      wakeNanos = nowNanos + LONGEST_SLEEP_NANOS;
-      long sleepNanos = LONGEST_SLEEP_NANOS;
-      for (Iterator<HttpConnection> each = open.iterator(); each.hasNext(); ) {
-        long leftNanos = each.next().closeIfOverdue(nowNanos);
-        if (leftNanos > 0) {
-          sleepNanos = Math.min(sleepNanos, leftNanos);
-        } else {
-          each.remove();
-        }
-      }
-      nodes.values().forEach(node -> node.idle.removeIf(HttpConnection::isExpired));
-      LockSupport.parkNanos(sleepNanos);
-      boolean unused = Thread.interrupted(); // an interrupt would end every later pause
-    }
+  /** Ends an exchange whose response was read to its end, which has returned its connection. */
+  void release(Exchange exchange) {
+    watchdog.remove(exchange);
   }
 
-  private synchronized boolean hasConnections() {
-    if (open.isEmpty()) {
-      watchdog = null;
-    }
-    return !open.isEmpty();
-  }
-
-  /** Takes back a connection whose response was read to its end. */
-  void release(String baseUri, HttpConnection connection) {
-    long nowNanos = System.nanoTime();
-    connection.becomeIdle(nowNanos);
-    if (connection.setDeadline(nowNanos + MAX_IDLE.toNanos())) {
-      node(baseUri).idle.addFirst(connection);
-    }
-  }
-
-  void discard(HttpConnection connection) {
-    connection.close();
-    open.remove(connection);
-  }
-
-  /**
-   * Discards a failed connection, and returns the reason for the failure: a timeout exception if
-   * the deadline has passed, and otherwise {@code failure}.
-   */
-  Exception fail(HttpConnection connection, Exception failure) {
-    discard(connection);
-    return connection.isExpired() ? new SocketTimeoutException("The call has timed out.") : failure;
+  /** Ends an exchange, and closes its connection. Any thread may call this method. */
+  void discard(Exchange exchange) {
+    exchange.request().cancel();
+    watchdog.remove(exchange);
   }
 
   boolean isClosed() {
@@ -201,9 +174,9 @@ final class ConnectionPool {
   /**
    * Closes all connections, which aborts the running calls, and refuses to open new connections.
    */
-  synchronized void close() {
+  void close() {
     isClosed = true;
-    open.forEach(this::discard);
-    LockSupport.unpark(watchdog);
+    watchdog.abortAll();
+    manager.close(CloseMode.IMMEDIATE);
   }
 }

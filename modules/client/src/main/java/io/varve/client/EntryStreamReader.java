@@ -4,10 +4,6 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
-import java.util.Spliterators;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -16,42 +12,23 @@ import tools.jackson.databind.JsonNode;
  * Reads entries from the lines of one streamed response. The response counts as complete only if it
  * has an end mark, because a proxy may end a response normally even though the server has failed.
  */
-final class EntryStreamReader extends Spliterators.AbstractSpliterator<VarveEntry> {
+final class EntryStreamReader {
   private static final String CALL = "GET /v1/entries";
 
   private final Iterator<String> lines;
   private final String storeId;
   private final int status;
   private long entries;
-  private boolean isDone;
 
-  private EntryStreamReader(StreamedResponse response) {
-    super(Long.MAX_VALUE, ORDERED | NONNULL);
+  EntryStreamReader(StreamedResponse response) {
     var body = new InputStreamReader(response, StandardCharsets.UTF_8);
     this.lines = new BufferedReader(body).lines().iterator();
     this.storeId = response.header("Varve-Store-Id").orElse("");
     this.status = response.status();
   }
 
-  /** Returns the entries in the body. Closing the stream closes the body. */
-  static Stream<VarveEntry> stream(StreamedResponse response) {
-    return StreamSupport.stream(new EntryStreamReader(response), false).onClose(response::close);
-  }
-
-  @Override
-  public boolean tryAdvance(Consumer<? super VarveEntry> action) {
-    VarveEntry entry = isDone ? null : next();
-    if (entry == null) {
-      isDone = true;
-      return false;
-    }
-    entries++;
-    action.accept(entry);
-    return true;
-  }
-
   /** Returns the next entry, or null at the end mark. */
-  private @Nullable VarveEntry next() {
+  @Nullable VarveEntry next() {
     if (!lines.hasNext()) {
       throw cutOff();
     }
@@ -62,7 +39,9 @@ final class EntryStreamReader extends Spliterators.AbstractSpliterator<VarveEntr
         throw new VarveException(problem, FailureKind.of(problem), null);
       }
       if (!ResponseJson.isTrue(line, "done")) {
-        return ResponseJson.entry(line, storeId);
+        VarveEntry entry = ResponseJson.entry(line, storeId);
+        entries++;
+        return entry;
       }
       requireCount(CALL, ResponseJson.number(line, "entries"), entries);
     } catch (JacksonException | IllegalArgumentException e) {

@@ -5,31 +5,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.time.Duration;
-import org.apache.hc.core5.http.ClassicHttpRequest;
-import org.apache.hc.core5.http.ClassicHttpResponse;
-import org.apache.hc.core5.http.HttpException;
+import java.util.concurrent.CompletableFuture;
 import org.apache.hc.core5.http.io.entity.EntityTemplate;
-import org.apache.hc.core5.http.message.MessageSupport;
-import org.apache.hc.core5.util.Timeout;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one request over a pooled connection and reads the response, without retries. Every method
  * throws {@link VarveException} if no response arrives. Thread-safe.
  */
 final class HttpSender {
-  /**
-   * A body above this size is sent only after the server has responded with 100 Continue. A server
-   * that refuses a request discards only a limited part of the body and then resets the connection,
-   * and the reset may destroy the response.
-   */
-  private static final int EXPECT_BYTES = 1 << 20;
-
-  /**
-   * How long the client waits for 100 Continue before it sends the body anyway, because a proxy may
-   * ignore {@code Expect}.
-   */
-  private static final Timeout EXPECT_TIMEOUT = Timeout.ofSeconds(3);
 
   /**
    * The maximum size of one write, because the JDK copies each write into a native buffer that it
@@ -56,26 +39,55 @@ final class HttpSender {
     return open(attempt, deadlineNanos).readWhole();
   }
 
+  /** Sends the request of an exchange in another thread, and reads all of its response. */
+  CompletableFuture<Response> sendInBackground(Exchange exchange) {
+    return CompletableFuture.supplyAsync(
+        () -> open(exchange).readWhole(), task -> BackgroundThreads.start("varve-probe", task));
+  }
+
   /**
    * Sends an attempt, and returns as soon as the response begins. The caller must close the
    * response.
    */
   StreamedResponse open(Attempt attempt, long deadlineNanos) {
-    byte[] body = attempt.call().body().array();
-    return exchange(
-        attempt,
-        deadlineNanos,
-        (connection, request) -> {
-          if (!attempt.call().hasBody()) {
-            connection.http().sendRequestHeader(request);
-            connection.http().flush();
-            return null;
-          }
-          setBody(request, body.length, out -> write(body, out));
-          return body.length > EXPECT_BYTES
-              ? sendWhenAsked(connection, request, EXPECT_TIMEOUT)
-              : sendAtOnce(connection, request);
-        });
+    Exchange exchange = new Exchange(attempt, pool.endpoint(attempt.node()), deadlineNanos);
+    if (attempt.call().hasBody()) {
+      byte[] body = attempt.call().body().array();
+      setBody(exchange, body.length, out -> write(body, out));
+    }
+    return open(exchange);
+  }
+
+  /** Sends the request of an exchange, and otherwise behaves like {@link #open(Attempt, long)}. */
+  StreamedResponse open(Exchange exchange) {
+    try {
+      return new StreamedResponse(exchange, pool.execute(exchange), pool);
+    } catch (IOException e) {
+      throw fail(exchange, e);
+    } catch (RuntimeException e) {
+      if (!exchange.isSent() || exchange.isAborted()) {
+        throw fail(exchange, e); // HttpClient's pool throws unchecked exceptions when it is closed
+      }
+      pool.discard(exchange);
+      throw e;
+    } catch (Error e) {
+      pool.discard(exchange);
+      throw e;
+    }
+  }
+
+  private VarveException fail(Exchange exchange, Exception failure) {
+    pool.discard(exchange);
+    Throwable reason = exchange.explain(failure);
+    if (!exchange.isSent()) {
+      String host = exchange.endpoint().host().getHostName();
+      reason = new ConnectException("Cannot connect to " + host + ".").initCause(reason);
+    }
+    return TransportFailures.of(exchange.attempt().call().name(), reason);
+  }
+
+  private static void setBody(Exchange exchange, long bytes, BodyWriter body) {
+    exchange.request().setEntity(new EntityTemplate(bytes, null, null, body::writeTo));
   }
 
   private static void write(byte[] body, OutputStream out) throws IOException {
@@ -93,125 +105,33 @@ final class HttpSender {
    *     block, and responding
    */
   Response upload(Attempt attempt, long bytes, BodyWriter body, Duration silence) {
-    return exchange(
-            attempt,
-            ConnectionPool.deadline(silence),
-            (connection, request) -> {
-              setBody(
-                  request,
-                  bytes,
-                  out -> {
-                    setDeadline(connection, VarveAdmin.NO_TIMEOUT);
-                    body.writeTo(timed(out, connection, silence));
-                    setDeadline(connection, silence);
-                  });
-              return sendWhenAsked(connection, request, null);
-            })
-        .readWhole();
+    Exchange exchange =
+        new Exchange(attempt, pool.endpoint(attempt.node()), ConnectionPool.deadline(silence));
+    exchange.request().addHeader("Expect", "100-continue");
+    setBody(
+        exchange,
+        bytes,
+        out -> {
+          pool.setTimeout(exchange, VarveAdmin.NO_TIMEOUT);
+          body.writeTo(timed(out, exchange, silence));
+          pool.setTimeout(exchange, silence);
+        });
+    return open(exchange).readWhole();
   }
 
   /**
    * Returns a stream that applies a time limit to each write. The time that the source takes
    * between writes is not limited.
    */
-  private OutputStream timed(OutputStream target, HttpConnection connection, Duration silence) {
+  private OutputStream timed(OutputStream target, Exchange exchange, Duration silence) {
     return new FilterOutputStream(target) {
       @Override
       public void write(byte[] block, int offset, int length) throws IOException {
-        setDeadline(connection, silence);
+        pool.setTimeout(exchange, silence);
         out.write(block, offset, length);
         out.flush();
-        setDeadline(connection, VarveAdmin.NO_TIMEOUT);
+        pool.setTimeout(exchange, VarveAdmin.NO_TIMEOUT);
       }
     };
-  }
-
-  private void setDeadline(HttpConnection connection, Duration timeout) {
-    boolean unused = pool.setDeadline(connection, ConnectionPool.deadline(timeout));
-  }
-
-  /**
-   * Sends a request. Returns the response if it arrived before the whole body was sent, and
-   * otherwise null.
-   */
-  private interface Sending {
-    @Nullable ClassicHttpResponse send(HttpConnection connection, ClassicHttpRequest request)
-        throws IOException, HttpException;
-  }
-
-  private StreamedResponse exchange(Attempt attempt, long deadlineNanos, Sending sending) {
-    HttpConnection connection;
-    try {
-      connection = pool.lease(attempt.node(), deadlineNanos);
-    } catch (ConnectException e) {
-      throw TransportFailures.of(attempt.call().name(), e);
-    }
-    try {
-      ClassicHttpResponse early = sending.send(connection, connection.request(attempt));
-      ClassicHttpResponse response = early == null ? finalResponse(connection) : early;
-      if (MessageSupport.canResponseHaveBody(attempt.call().method(), response)) {
-        connection.http().receiveResponseEntity(response);
-      }
-      return new StreamedResponse(attempt, response, connection, pool, early == null);
-    } catch (IOException | HttpException e) {
-      throw TransportFailures.of(attempt.call().name(), pool.fail(connection, e));
-    } catch (RuntimeException | Error e) {
-      pool.discard(connection);
-      throw e;
-    }
-  }
-
-  private static void setBody(ClassicHttpRequest request, long bytes, BodyWriter body) {
-    if (bytes < 0) {
-      request.addHeader("Transfer-Encoding", "chunked");
-    } else {
-      request.addHeader("Content-Length", Long.toString(bytes));
-    }
-    request.setEntity(new EntityTemplate(bytes, null, null, body::writeTo));
-  }
-
-  private static @Nullable ClassicHttpResponse sendAtOnce(
-      HttpConnection connection, ClassicHttpRequest request) throws IOException, HttpException {
-    connection.http().sendRequestHeader(request);
-    return sendBody(connection, request);
-  }
-
-  /**
-   * Sends the body when the server asks for it. If {@code patience} is not null, the body is also
-   * sent after that much time without a response.
-   */
-  private static @Nullable ClassicHttpResponse sendWhenAsked(
-      HttpConnection connection, ClassicHttpRequest request, @Nullable Timeout patience)
-      throws IOException, HttpException {
-    request.addHeader("Expect", "100-continue");
-    connection.http().sendRequestHeader(request);
-    connection.http().flush();
-    if (patience == null || connection.http().isDataAvailable(patience)) {
-      ClassicHttpResponse first = connection.receive();
-      if (first.getCode() >= Response.SUCCESS) {
-        return first;
-      }
-    }
-    return sendBody(connection, request);
-  }
-
-  private static @Nullable ClassicHttpResponse sendBody(
-      HttpConnection connection, ClassicHttpRequest request) throws IOException, HttpException {
-    try {
-      connection.http().sendRequestEntity(request);
-      connection.http().flush();
-      return null;
-    } catch (IOException e) {
-      return finalResponse(connection); // the server may have said why it has stopped reading
-    }
-  }
-
-  private static ClassicHttpResponse finalResponse(HttpConnection connection)
-      throws IOException, HttpException {
-    ClassicHttpResponse response;
-    do {
-      response = connection.receive();
-    } while (response.getCode() < Response.SUCCESS);
-    return response;
   }
 }

@@ -1,6 +1,9 @@
 package io.varve.client;
 
+import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,18 +23,25 @@ final class HttpTransport {
    * The same rules apply to a cluster, because all its nodes have the same idempotency records.
    */
 
-  private static final Call CLUSTER = Call.read("/v1/cluster");
+  private static final Call CLUSTER = Call.of("GET", "/v1/cluster", Call.Kind.PROBE);
 
   /**
    * How many times a write may get a new call id without a pause, and without using up an attempt.
    */
   private static final int MAX_RENUMBERINGS = 3;
 
+  /**
+   * How many refused TLS handshakes end a call if there are fewer candidates. A load balancer may
+   * lead to a node with a better certificate at the next connection.
+   */
+  private static final int MIN_HANDSHAKES = 3;
+
   private final ConnectionPool pool;
   private final HttpSender sender;
   private final RequestSharing sharing;
   private final AttemptFactory attempts;
   private final ClientIds clientIds;
+  private final WriteFences fences;
   private final Set<Runnable> closeActions;
   private final ClientSettings settings;
   private final ClientRuntime runtime;
@@ -48,6 +58,7 @@ final class HttpTransport {
     this.sharing = new RequestSharing(sender, RequestSharing.PERMIT_TIME);
     this.attempts = new AttemptFactory(settings);
     this.clientIds = new ClientIds(settings.retry(), settings.requestTimeout(), runtime.nanoTime());
+    this.fences = new WriteFences(runtime.nanoTime());
     this.closeActions = ConcurrentHashMap.newKeySet();
     this.settings = settings;
     this.runtime = runtime;
@@ -55,6 +66,7 @@ final class HttpTransport {
     this.conflictQueues = new ConflictQueues();
     this.timeoutLimit = new TimeoutLimitCache();
     this.message = null;
+    pool.observe(new FailureDetector(nodes, pool::endpoint, sender::sendInBackground)::tick);
   }
 
   /**
@@ -67,6 +79,7 @@ final class HttpTransport {
     this.sharing = base.sharing;
     this.attempts = base.attempts;
     this.clientIds = base.clientIds;
+    this.fences = base.fences;
     this.closeActions = base.closeActions;
     this.settings = base.settings;
     this.runtime = base.runtime;
@@ -119,17 +132,39 @@ final class HttpTransport {
   /** Sends a request as {@link #send(Call)} does, with another timeout for each attempt. */
   Response send(Call bare, Duration timeout) {
     Call call = bare.withMessage(message);
-    return repeat(call, node -> sendOnce(call, node, ConnectionPool.deadline(timeout)));
+    return repeat(call, attempt -> sendOnce(attempt, ConnectionPool.deadline(timeout)));
   }
 
-  private Response sendOnce(Call call, String node, long deadlineNanos) {
-    Attempt attempt = attempt(call, node);
-    WriteAttempts write = call.write();
-    if (write != null) {
-      Headers id = write.headers(() -> takeSlot(attempt, deadlineNanos));
-      return exchange(attempt.with(id), deadlineNanos);
+  /**
+   * Sends the renewal of a lease. A renewal does not wait for {@link WriteFences}, because it
+   * changes no data of the application, and a delay could lose the lease.
+   */
+  Response sendRenewal(Call bare, Duration timeout) {
+    Call call = bare.withMessage(message);
+    return repeat(call, attempt -> exchange(attempt, ConnectionPool.deadline(timeout)));
+  }
+
+  private Response sendOnce(Attempt attempt, long deadlineNanos) {
+    WriteAttempts write = attempt.call().write();
+    if (write == null || !write.hasCallId()) {
+      fenceBefore(attempt, deadlineNanos);
     }
-    return exchange(attempt, deadlineNanos);
+    if (write == null) {
+      return exchange(attempt, deadlineNanos);
+    }
+    Headers id = write.headers(attempt, () -> takeSlot(attempt, deadlineNanos));
+    Response response = exchange(attempt.with(id), deadlineNanos);
+    if (write.isFenced(response)) {
+      write.settle(); // it was never applied, and the application asks for it again
+      return sendOnce(attempt, deadlineNanos);
+    }
+    return response;
+  }
+
+  private void fenceBefore(Attempt attempt, long deadlineNanos) {
+    if (attempt.call().commits()) {
+      fences.sendBefore(attempt, deadlineNanos, fence -> exchange(fence, deadlineNanos));
+    }
   }
 
   private Response exchange(Attempt attempt, long deadlineNanos) {
@@ -176,7 +211,7 @@ final class HttpTransport {
    * begin.
    */
   StreamedResponse open(Call call, Duration timeout) {
-    return repeat(call, node -> open(call, node, timeout)).allowSilence(settings.idleTimeout());
+    return repeat(call, attempt -> open(attempt, timeout)).allowSilence(settings.idleTimeout());
   }
 
   /**
@@ -196,10 +231,10 @@ final class HttpTransport {
     nodes.failed(node, reason);
   }
 
-  private StreamedResponse open(Call call, String node, Duration timeout) {
+  private StreamedResponse open(Attempt attempt, Duration timeout) {
     StreamedResponse response =
         attempts.observe(
-            attempt(call, node),
+            attempt,
             sent -> sender.open(sent, ConnectionPool.deadline(timeout)),
             StreamedResponse::status);
     if (!Response.isSuccess(response.status())) {
@@ -211,16 +246,25 @@ final class HttpTransport {
   /** Makes one attempt as {@link HttpSender#upload} does, and returns any response. */
   Response upload(Call bare, long bytes, HttpSender.BodyWriter body, Duration silence) {
     Call call = bare.withMessage(message);
-    String node = nodes.choose(call);
     try {
-      return attempts.observe(
-          attempt(call, node), sent -> sender.upload(sent, bytes, body, silence), Response::status);
-    } catch (VarveException e) {
-      nodes.failed(node, e);
-      throw e;
+      return repeat(call, attempt -> upload(attempt, bytes, body, silence));
     } finally {
       noteRestore(call);
     }
+  }
+
+  private Response upload(
+      Attempt attempt, long bytes, HttpSender.BodyWriter body, Duration silence) {
+    fenceBefore(attempt, ConnectionPool.deadline(silence));
+    Response response =
+        attempts.observe(
+            attempt, sent -> sender.upload(sent, bytes, body, silence), Response::status);
+    if (response.status() == HttpURLConnection.HTTP_CLIENT_TIMEOUT
+        || (!response.isSuccess() && FailureKind.of(response.problem()) == FailureKind.UNKNOWN)) {
+      fences.addByKey(
+          attempt); // a follower or a proxy has responded, and the leader may still write
+    }
+    return response;
   }
 
   /**
@@ -298,6 +342,11 @@ final class HttpTransport {
     settings.beforeWrite().run();
   }
 
+  /** Returns a copy of a write without a call id that can be fenced if it is given up. */
+  Call withFenceKey(Call write) {
+    return write.header(WriteFences.KEY_HEADER, uniqueId());
+  }
+
   /** Returns a string that is unique across all clients. */
   String uniqueId() {
     return runtime.uniqueIds().get();
@@ -319,15 +368,18 @@ final class HttpTransport {
     closeActions.forEach(Runnable::run);
   }
 
-  private <T> T repeat(Call call, Function<String, T> attempt) {
+  private <T> T repeat(Call call, Function<Attempt, T> send) {
     WriteAttempts write = call.write();
     Backoff backoff = backoff();
+    Attempt attempt = null;
     int renumberings = 0;
+    List<String> untrusted = new ArrayList<>();
     while (true) {
-      String node = nodes.choose(call);
+      String node = nodes.choose(call, untrusted);
       long startNanos = runtime.nanoTime().getAsLong();
       try {
-        T response = attempt.apply(node);
+        attempt = attempt(call, node);
+        T response = send.apply(attempt);
         if (write != null) {
           write.settle();
         }
@@ -339,17 +391,34 @@ final class HttpTransport {
             && ++renumberings <= MAX_RENUMBERINGS) {
           continue;
         }
-        if (isClosed() || !mayRepeat(call, e.failureKind()) || !backoff.pause(e.retryAfter())) {
-          throw last(call, e);
+        if (e.code().equals(Problem.TLS_FAILED)) {
+          untrusted.add(node);
+          if (untrusted.size() < Math.max(MIN_HANDSHAKES, nodes.candidates().size())) {
+            continue;
+          }
+        }
+        if (isClosed() || !mayRepeat(call, e) || !backoff.pause(e.retryAfter())) {
+          throw last(call, attempt, e);
         }
       }
     }
   }
 
-  /** Returns the exception for a call that ends with {@code failure}. */
-  private static VarveException last(Call call, VarveException failure) {
+  /**
+   * Returns the exception for a call that ends with {@code failure}. A write that may still take
+   * effect is noted for a fence.
+   */
+  private VarveException last(Call call, @Nullable Attempt attempt, VarveException failure) {
     WriteAttempts write = call.write();
-    if (write != null && write.mayBeDone()) {
+    boolean isInDoubt =
+        write == null ? failure.failureKind() == FailureKind.UNKNOWN : write.mayBeDone();
+    if (isInDoubt && attempt != null) {
+      fences.addByKey(attempt);
+    }
+    if (write != null && isInDoubt) {
+      if (!failure.code().equals(Problem.CLIENT_EXPIRED)) {
+        write.giveUp(fences);
+      }
       return new UnknownOutcomeException(call.name(), failure);
     }
     if (write != null) {
@@ -358,11 +427,16 @@ final class HttpTransport {
     return failure;
   }
 
-  private static boolean mayRepeat(Call call, FailureKind failureKind) {
+  private static boolean mayRepeat(Call call, VarveException failure) {
+    FailureKind failureKind = failure.failureKind();
     return switch (call.kind()) {
       case SAFE, KEYED -> failureKind != FailureKind.REFUSED;
       case UNKEYED -> failureKind == FailureKind.RETRYABLE;
-      case ONCE -> false;
+      case ONCE ->
+          !call.survivesLostResponse()
+              && failureKind == FailureKind.RETRYABLE
+              && SilentNodeException.hasCaused(failure);
+      case PROBE -> false;
     };
   }
 }

@@ -223,7 +223,7 @@ final class Lease {
         sentNanos - extendedNanos < EXTENSION_INTERVAL.toNanos() ? null : extension;
     ConditionalTransaction alive = ConditionalTransaction.when(isAlive());
     ConditionalTransaction renewal = due == null ? alive.then(touch) : alive.then(touch, due);
-    boolean isAlive = calls.attempt(renewal, Duration.ofNanos(timeoutNanos)).succeeded();
+    boolean isAlive = calls.renew(renewal, Duration.ofNanos(timeoutNanos)).succeeded();
     if (isAlive) {
       renewed(sentNanos);
       extendedNanos = due == null ? extendedNanos : sentNanos;

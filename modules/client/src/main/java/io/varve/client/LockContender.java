@@ -3,6 +3,7 @@ package io.varve.client;
 import static io.varve.client.VarveComparison.EQ;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -162,18 +163,25 @@ final class LockContender {
     VarveOperation renew = VarveOperation.touch(key, lease);
     sentNanos = calls.nanoTime();
     ConditionalTransactionResult result =
-        calls.attempt(
+        calls.claim(
             ConditionalTransaction.when(
                     VarveCondition.value(key, EQ, value), VarveCondition.count(ahead, EQ, 0))
                 .then(VarveOperation.put(lock.holderKey(), holderValue()), renew)
                 .otherwise(last(ahead), renew),
-            calls.transport().requestTimeout());
+            claimTimeout());
     Place place = place(result);
     if (place.isFirst() || (result.results().touched(1) && !place.ahead().isEmpty())) {
       return place;
     }
     leaseKey = null;
     return new Place(false, result.revision(), List.of());
+  }
+
+  /** Returns a timeout that leaves time for another renewal if a connection has fallen silent. */
+  private Duration claimTimeout() {
+    Duration share =
+        Collections.max(List.of(lease, Lease.DEFAULT_DURATION)).dividedBy(Lease.RENEWALS_PER_LEASE);
+    return Collections.min(List.of(share, calls.transport().requestTimeout()));
   }
 
   private static VarveOperation last(Scan range) {

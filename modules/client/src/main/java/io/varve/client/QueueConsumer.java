@@ -100,7 +100,7 @@ public final class QueueConsumer implements AutoCloseable {
     long sentNanos = calls.nanoTime();
     ConditionalTransactionResult result;
     try {
-      result = calls.attempt(claim, calls.transport().requestTimeout());
+      result = calls.claim(claim, calls.transport().requestTimeout());
     } catch (VarveException e) {
       ready.add(id);
       if (e.failureKind() == FailureKind.UNKNOWN) {

@@ -16,11 +16,12 @@ import java.time.Duration;
 public record RetryPolicy(
     int attempts, Duration firstPause, Duration longestPause, Duration totalTime) {
   /**
-   * The default policy for calls: up to eight attempts within 30 seconds, with pauses that grow
-   * from 50 ms to 2 seconds.
+   * The default policy for calls: up to eight attempts within 45 seconds, with pauses that grow
+   * from 50 ms to 2 seconds. The time exceeds the default request timeout, so that an attempt which
+   * has timed out is repeated.
    */
   public static final RetryPolicy DEFAULT =
-      new RetryPolicy(8, Duration.ofMillis(50), Duration.ofSeconds(2), Duration.ofSeconds(30));
+      new RetryPolicy(8, Duration.ofMillis(50), Duration.ofSeconds(2), Duration.ofSeconds(45));
 
   /**
    * The default policy for transaction conflicts: any number of attempts within one minute, with

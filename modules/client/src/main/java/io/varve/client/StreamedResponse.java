@@ -3,6 +3,7 @@ package io.varve.client;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
-import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
-import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +33,8 @@ final class StreamedResponse extends InputStream {
   private final Headers headers;
   private final long contentLength;
   private final InputStream body;
-  private final HttpConnection connection;
+  private final Exchange exchange;
   private final ConnectionPool pool;
-  private final boolean isReusable;
   private final AtomicBoolean hasConnection = new AtomicBoolean(true);
 
   /** How long each read may wait; null while the deadline of the attempt applies. */
@@ -45,39 +43,29 @@ final class StreamedResponse extends InputStream {
   private boolean isEndless;
   private boolean isComplete;
 
-  /**
-   * Creates a response that owns {@code connection}. {@code isSent} is true if the whole request
-   * was sent.
-   */
-  StreamedResponse(
-      Attempt attempt,
-      ClassicHttpResponse response,
-      HttpConnection connection,
-      ConnectionPool pool,
-      boolean isSent)
+  /** Creates a response that ends {@code exchange} when it is read to its end or closed. */
+  StreamedResponse(Exchange exchange, ClassicHttpResponse response, ConnectionPool pool)
       throws IOException {
     List<Headers.Header> all = new ArrayList<>();
     for (Header header : response.getHeaders()) {
       all.add(new Headers.Header(header.getName(), header.getValue()));
     }
     HttpEntity entity = response.getEntity();
-    this.attempt = attempt;
+    this.attempt = exchange.attempt();
     this.status = response.getCode();
     this.headers = new Headers(all);
     this.contentLength = entity == null ? 0 : entity.getContentLength();
     this.body = entity == null ? InputStream.nullInputStream() : entity.getContent();
-    this.connection = connection;
+    this.exchange = exchange;
     this.pool = pool;
-    this.isReusable =
-        isSent
-            && DefaultConnectionReuseStrategy.INSTANCE.keepAlive(
-                null, response, HttpCoreContext.create());
+    exchange.responded(status, headers.first(Endpoint.NODE_HEADER).orElse(null));
+    exchange.setWaiting(false);
   }
 
   /** Replaces the deadline of the attempt: from now on, each read may wait for {@code timeout}. */
   StreamedResponse allowSilence(Duration timeout) {
     silence = timeout;
-    boolean unused = pool.setDeadline(connection, ConnectionPool.deadline(NO_TIMEOUT));
+    pool.setTimeout(exchange, NO_TIMEOUT);
     return this;
   }
 
@@ -134,14 +122,16 @@ final class StreamedResponse extends InputStream {
       if (!hasConnection.get()) {
         throw new EOFException("The connection was closed.");
       }
+      exchange.setWaiting(true);
       int count = timedRead(target, offset, Math.min(length, READ_BYTES));
+      exchange.setWaiting(false);
       if (count < 0) {
         end();
       }
       return count;
-    } catch (IOException e) {
-      hasConnection.set(false);
-      throw failure(pool.fail(connection, e));
+    } catch (IOException | IllegalStateException e) { // another thread may have closed it
+      close();
+      throw failure(exchange.explain(e));
     }
   }
 
@@ -149,9 +139,9 @@ final class StreamedResponse extends InputStream {
     if (silence == null) {
       return body.read(target, offset, length);
     }
-    boolean unused = pool.setDeadline(connection, ConnectionPool.deadline(silence));
+    pool.setTimeout(exchange, silence);
     int count = body.read(target, offset, length);
-    unused = pool.setDeadline(connection, ConnectionPool.deadline(NO_TIMEOUT));
+    pool.setTimeout(exchange, NO_TIMEOUT);
     return count;
   }
 
@@ -160,15 +150,14 @@ final class StreamedResponse extends InputStream {
       throw new EOFException("The connection was closed.");
     }
     isComplete = true;
-    if (isReusable && hasConnection.getAndSet(false)) {
-      pool.release(attempt.node(), connection);
+    if (hasConnection.getAndSet(false)) {
+      pool.release(exchange);
     }
-    close();
   }
 
   private VarveException failure(Exception cause) {
     String name = attempt.call().name();
-    if (silence == null || isEndless || !connection.isExpired()) {
+    if (silence == null || isEndless || !(cause instanceof SocketTimeoutException)) {
       return TransportFailures.of(name, cause);
     }
     String detail =
@@ -188,7 +177,7 @@ final class StreamedResponse extends InputStream {
   @Override
   public void close() {
     if (hasConnection.getAndSet(false)) {
-      pool.discard(connection);
+      pool.discard(exchange);
     }
   }
 }

@@ -56,15 +56,30 @@ final class TransportFailures {
    * Returns the exception for a write that was not sent, since the request for a client id failed.
    */
   static VarveException noClientId(String what, VarveException failure) {
-    if (failure instanceof UnauthenticatedException || failure instanceof ForbiddenException) {
-      return failure;
-    }
     Problem problem = failure.problem();
     String detail = problem.detail().replace("POST /v1/clients", what);
     if (problem.code().equals("NOT_FOUND")) {
       detail =
           what + " was not sent: the server is older than 0.4.0. Upgrade it before its clients.";
     }
+    return notSent(detail, failure);
+  }
+
+  /** Returns the exception for a write that was not sent, since a fence before it failed. */
+  static VarveException notFenced(String what, VarveException failure) {
+    return notSent(
+        what
+            + " was not sent, because an earlier write with an unknown outcome could not be fenced:"
+            + " "
+            + failure.problem().detail(),
+        failure);
+  }
+
+  private static VarveException notSent(String detail, VarveException failure) {
+    if (failure instanceof UnauthenticatedException || failure instanceof ForbiddenException) {
+      return failure;
+    }
+    Problem problem = failure.problem();
     return new VarveException(
         new Problem(
             problem.status(), problem.code(), detail, problem.retryable(), problem.members()),
@@ -81,8 +96,8 @@ final class TransportFailures {
 
   /**
    * Returns the exception for a refused TLS handshake. The request was not run, because a server
-   * reads no request before it has accepted the client's certificate. A retry would fail in the
-   * same way.
+   * reads no request before it has accepted the client's certificate. A retry at the same node
+   * would fail in the same way.
    */
   private static VarveException tlsFailure(String what, Throwable cause) {
     String detail =

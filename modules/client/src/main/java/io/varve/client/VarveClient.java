@@ -139,13 +139,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * it without long pauses.
    *
    * <p>The stream throws a {@link VarveException} if the response is incomplete, or if the server
-   * sends nothing for longer than {@link Builder#idleTimeout}.
+   * sends nothing for longer than {@link Builder#idleTimeout}. In a cluster, the stream first tries
+   * to continue on another node, at the same revision.
    */
   public Stream<VarveEntry> scanAll(Scan scan) {
-    Call call =
-        Call.read(BASE + "/entries" + RequestPaths.scan(scan, null))
-            .header("Accept", "application/x-ndjson");
-    return EntryStreamReader.stream(transport.open(call));
+    return StreamedScan.open(transport, scan);
   }
 
   /** Returns the newest versions of a key, up to the server's default limit for one response. */
@@ -402,7 +400,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     Call call =
         idempotencyKey == null
             ? Call.write("POST", BASE + "/txn")
-            : Call.write("POST", BASE + "/txn", idempotencyKey);
+            : transport.withFenceKey(Call.write("POST", BASE + "/txn", idempotencyKey));
     Response response = transport.send(call.json(body));
     return response.read(JsonNode::toString);
   }

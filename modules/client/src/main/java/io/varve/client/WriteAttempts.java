@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
  * can be sent again later. Not thread-safe.
  */
 final class WriteAttempts {
+  static final String CALL_ID = "Varve-Call-Id";
+
   private final boolean isNumbered;
   private ClientIds.@Nullable Slot slot;
   private boolean hasBeenSent;
   private boolean mayBeDone;
+  private Headers credentials = Headers.NONE;
+
+  /** The fences that this write was added to under its current call id, or null. */
+  private @Nullable WriteFences fences;
 
   /**
    * Creates the state for a write that is identified by a call id if {@code isNumbered} is true,
@@ -27,12 +33,15 @@ final class WriteAttempts {
    * Returns the call id header, if the write needs a call id. Takes a slot if the write has no slot
    * yet.
    */
-  Headers headers(Supplier<ClientIds.Slot> slots) {
+  Headers headers(Attempt attempt, Supplier<ClientIds.Slot> slots) {
     if (!isNumbered) {
       return Headers.NONE;
     }
-    slot = slot == null ? slots.get() : slot;
-    return Headers.NONE.with("Varve-Call-Id", slot.callId());
+    if (slot == null) {
+      slot = slots.get();
+      credentials = attempt.credentials();
+    }
+    return Headers.NONE.with(CALL_ID, slot.callId());
   }
 
   /**
@@ -76,6 +85,24 @@ final class WriteAttempts {
     return mayBeDone;
   }
 
+  /** Returns whether the write has a call id from an earlier attempt. */
+  boolean hasCallId() {
+    return slot != null;
+  }
+
+  /** Records that the client stops repeating the write, although its outcome is unknown. */
+  void giveUp(WriteFences all) {
+    if (slot != null) {
+      fences = all;
+      all.add(slot.callId(), credentials);
+    }
+  }
+
+  /** Returns whether a response shows that a fence has run in place of this write. */
+  boolean isFenced(Response response) {
+    return fences != null && WriteFences.isOfFence(response);
+  }
+
   /** Records that the write has an outcome. If the call is sent again, it counts as a new write. */
   void settle() {
     releaseSlot();
@@ -85,6 +112,10 @@ final class WriteAttempts {
 
   private void releaseSlot() {
     if (slot != null) {
+      if (fences != null) {
+        fences.remove(slot.callId());
+        fences = null;
+      }
       slot.release();
       slot = null;
     }

@@ -1,6 +1,6 @@
 /**
  * The Java client for Varve's HTTP API. The client does not depend on any class of the server.
- * Besides the JDK, it needs only Jackson and Apache HttpComponents Core.
+ * Besides the JDK, it needs only Jackson and Apache HttpClient.
  *
  * <p>Start with {@link io.varve.client.VarveClient}.
  */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -15,11 +16,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -220,5 +224,101 @@ final class ConnectionTest {
         .cause()
         .isExactlyInstanceOf(VarveException.class)
         .hasMessageContaining("older than 0.4.0");
+  }
+
+  /** Which connection gets a request, and when connections leave the pool. */
+  @Nested
+  final class Pool {
+    private static final Duration NEVER = Duration.ofHours(1);
+
+    private final InetAddress listening = InetAddress.getLoopbackAddress();
+    private final InetAddress refusing = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+    private final List<InetAddress> addresses = new CopyOnWriteArrayList<>(List.of(listening));
+    private final ConnectionPool pool =
+        new ConnectionPool(NEVER, null, _ -> addresses.toArray(InetAddress[]::new));
+    private final HttpSender sender = new HttpSender(pool);
+    private final String node = "http://localhost:" + server.uri().getPort();
+
+    Pool() throws IOException {}
+
+    @AfterEach
+    void stop() {
+      pool.close();
+    }
+
+    private Attempt attempt(Call call) {
+      return new Attempt(call, node, Headers.NONE, Headers.NONE);
+    }
+
+    private Exchange get() {
+      return new Exchange(
+          attempt(Call.read("/v1/kv/k")), pool.endpoint(node), ConnectionPool.deadline(NEVER));
+    }
+
+    private Socket acceptRequest() throws IOException {
+      Socket connection = server.accept();
+      var _ = RawServer.readHead(connection);
+      return connection;
+    }
+
+    private void serveOnANewConnection(int status) throws IOException {
+      CompletableFuture<Response> response = sender.sendInBackground(get());
+      RawServer.respond(acceptRequest(), status, "v", "Varve-Node: n1");
+      assertThat(response.join().status()).isEqualTo(status);
+    }
+
+    @Test
+    void addressThatRefuses_isPassedOver_andTriedLastFromThenOn() throws IOException {
+      addresses.addFirst(refusing);
+
+      serveOnANewConnection(200);
+
+      assertThat(pool.endpoint(node).order(addresses)).containsExactly(listening, refusing);
+    }
+
+    @Test
+    void afterATimeout_noOlderConnectionIsUsed() throws IOException {
+      Exchange silent = get();
+      CompletableFuture<Response> response = sender.sendInBackground(silent);
+      var _ = acceptRequest();
+      serveOnANewConnection(200);
+
+      pool.setTimeout(silent, Duration.ZERO);
+
+      assertThatThrownBy(response::join).hasRootCauseInstanceOf(SocketTimeoutException.class);
+      serveOnANewConnection(200);
+      assertThat(pool.size()).isOne();
+    }
+
+    @Test
+    void connectionToAnUnavailableNode_isReplaced() throws IOException {
+      serveOnANewConnection(503);
+      serveOnANewConnection(200);
+    }
+
+    @Test
+    void responseThatIsClosedEarly_leavesThePool() throws IOException {
+      var response = CompletableFuture.supplyAsync(() -> sender.open(get()));
+      RawServer.respond(acceptRequest(), 200, "unread");
+
+      response.join().close();
+
+      assertThat(pool.size()).isZero();
+    }
+
+    @Test
+    void errorOfTheApplication_doesNotCloseThePool() throws IOException {
+      Attempt bulk = attempt(Call.of("POST", "/v1/bulk", Call.Kind.ONCE));
+      HttpSender.BodyWriter failing =
+          _ -> {
+            throw new StackOverflowError();
+          };
+      var upload = CompletableFuture.supplyAsync(() -> sender.upload(bulk, -1, failing, NEVER));
+      RawServer.respond(acceptRequest(), 100, "");
+
+      assertThatThrownBy(upload::join).hasCauseInstanceOf(StackOverflowError.class);
+      serveOnANewConnection(200);
+      assertThat(pool.size()).isOne();
+    }
   }
 }

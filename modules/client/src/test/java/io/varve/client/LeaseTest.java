@@ -143,7 +143,8 @@ final class LeaseTest {
     server.stream("{'progress':5}")
         .json(200, "{'revision':5,'entries':[{'key':'q/_jobs/1','revision':5}]}")
         .json(200, "{'revision':5,'entries':[]}")
-        .lose();
+        .lose()
+        .fenced();
     succeeds(7, "");
     succeeds(
         8,
@@ -155,6 +156,9 @@ final class LeaseTest {
     try (QueueConsumer consumer = client.queue("q").consumer(LEASE)) {
       assertThat(consumer.take().deliveries()).isEqualTo(2);
     }
-    assertThat(server.requests().get(4).body()).contains("{\"delete\":{\"key\":\"q/_claims/1\"}}");
+    assertThat(server.requests().get(4).header("Idempotency-Key"))
+        .isPresent()
+        .isEqualTo(server.requests().get(3).header("Fence-Key"));
+    assertThat(server.requests().get(5).body()).contains("{\"delete\":{\"key\":\"q/_claims/1\"}}");
   }
 }

@@ -339,4 +339,25 @@ final class NodeSelectorTest {
     }
     assertThat(n3.asked().getLast()).contains("after=00000000000000aa-8");
   }
+
+  @Test
+  void givenUri_isKept_ifNoMemberHasEverResponded() {
+    tell(3, "'n2'", List.of("127.0.0.1:1", "127.0.0.1:1", "127.0.0.1:1"));
+    findCluster();
+    n1.lose().lose();
+    acceptWrites(n1, 1);
+    client.put("k", "v");
+    assertThat(n1.asked()).endsWith(PUT, PUT, PUT);
+  }
+
+  @Test
+  void memberThatHasLostItsLeader_getsNoRequests() {
+    n3.cluster("{'node':'n3','term':3,'members':[{'id':'n3','http':'127.0.0.1:1'}]}");
+    findCluster();
+    for (int i = 0; i < all.size(); i++) {
+      all.forEach(node -> node.raw("text/plain", "v"));
+      assertThat(client.at(5).get(VarveKey.of("k"))).isPresent();
+    }
+    assertThat(n3.asked()).isEmpty();
+  }
 }

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the client makes of a network and a server that misbehave. */
 final class RetryTest {
@@ -226,12 +231,12 @@ final class RetryTest {
 
   @Test
   void slotOfAWriteInDoubt_isNotUsedAgain() {
-    server.lose().lose().lose().json(200, WRITTEN);
+    server.lose().lose().lose().fenced().json(200, WRITTEN);
 
     assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
     client.put("k", "w");
 
-    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c1.0.1", "c1.1.1");
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c1.0.1", "c1.0.1", "c1.1.1");
   }
 
   @Test
@@ -315,5 +320,139 @@ final class RetryTest {
         .hasMessageContaining("such as http://localhost:8080");
     assertThatThrownBy(() -> VarveClient.connect(URI.create("http://localhost/?q=1")))
         .hasMessageContaining("no query");
+  }
+
+  @Test
+  void defaultPolicy_repeatsAnAttemptThatHasUsedTheDefaultTimeout() {
+    server
+        .then(
+            exchange -> {
+              time.pass(Duration.ofSeconds(30));
+              exchange.close();
+            })
+        .raw("text/plain", "v");
+    try (VarveClient usual = VarveClient.builder(server.uri()).build(time.runtime())) {
+      assertThat(usual.get("k")).isPresent();
+    }
+  }
+
+  /** A write that was given up is fenced before the client sends another write. */
+  @Nested
+  final class Fences {
+    private static final String FENCE = "POST /v1/txn";
+
+    private final AtomicReference<String> token = new AtomicReference<>("first");
+    private final VarveClient hasty =
+        VarveClient.builder(server.uri())
+            .token(token::get)
+            .retry(RetryPolicy.NONE)
+            .build(time.runtime());
+
+    @AfterEach
+    void stop() {
+      hasty.close();
+    }
+
+    private void giveUpAPut() {
+      server.lose();
+      assertThatThrownBy(() -> hasty.put("old", "v")).isInstanceOf(UnknownOutcomeException.class);
+    }
+
+    @Test
+    void fence_precedesTheNextWriteOfAnyThread_once() {
+      giveUpAPut();
+      server.raw("text/plain", "v").fenced().json(200, WRITTEN).json(200, WRITTEN);
+
+      assertThat(hasty.get("k")).isPresent();
+      CompletableFuture.runAsync(() -> hasty.withMessage("view").put("k", "1")).join();
+      hasty.put("k", "2");
+
+      assertThat(server.asked())
+          .containsExactly("PUT /v1/kv/old", "GET /v1/kv/k", FENCE, "PUT /v1/kv/k", "PUT /v1/kv/k");
+      assertThat(server.callIds()).containsExactly("c1.0.1", "", "c1.0.1", "c1.1.1", "c1.1.2");
+    }
+
+    @Test
+    void writes_areNotSent_whileTheFenceFails() {
+      giveUpAPut();
+      server.problem(409, "IDEMPOTENCY_IN_PROGRESS", "").lose().lose();
+
+      assertThatThrownBy(() -> hasty.put("k", "v"))
+          .isExactlyInstanceOf(VarveException.class)
+          .hasMessageContaining("PUT /v1/kv/k was not sent");
+      assertThatThrownBy(() -> hasty.runJson("{}", "key"))
+          .isExactlyInstanceOf(VarveException.class);
+      assertThatThrownBy(() -> hasty.bulkLoad(Stream.of(VarveOperation.put("k", "v"))))
+          .hasMessageContaining("POST /v1/bulk was not sent");
+
+      assertThat(server.callIds()).hasSize(4).containsOnly("c1.0.1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CALL_FINISHED", "CLIENT_EXPIRED", "RESPONSE_EXPIRED"})
+    void callIdThatCanNoLongerRun_countsAsFenced(String code) {
+      giveUpAPut();
+      server.problem(410, code, "").json(200, WRITTEN);
+
+      assertThat(hasty.put("k", "v").revision()).isEqualTo(7);
+    }
+
+    @Test
+    void fence_hasTheTokenOfItsWrite_untilThatIsRefused() {
+      giveUpAPut();
+      token.set("second");
+      server.problem(401, "UNAUTHENTICATED", "").fenced().json(200, WRITTEN);
+
+      hasty.put("k", "v");
+
+      assertThat(server.requests())
+          .filteredOn(request -> request.line().equals(FENCE))
+          .map(request -> request.header("Authorization").orElseThrow())
+          .containsExactly("Bearer first", "Bearer second");
+    }
+
+    @Test
+    void fencedCommit_thatIsRepeated_doesNotTakeTheFenceForItsOutcome() {
+      server
+          .json(201, "{'id':'t1','snapshotRevision':5,'expiresAt':'2026-12-18T12:00:00Z'}")
+          .lose();
+      server.fenced().json(200, WRITTEN).fenced().problem(404, "TRANSACTION_NOT_FOUND", "");
+      try (ClientTransaction transaction = hasty.begin()) {
+        transaction.put("old", "v");
+        assertThatThrownBy(transaction::commit).isInstanceOf(UnknownOutcomeException.class);
+        hasty.put("k", "v");
+
+        assertThat(transaction.commit()).isInstanceOf(CommitOutcome.RolledBack.class);
+      }
+      assertThat(server.callIds()).endsWith("c1.0.1", "c1.0.2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writeWithoutACallId_isFencedByItsKey(boolean isBulk) {
+      server.lose().fenced().json(200, WRITTEN);
+      Runnable write =
+          isBulk
+              ? () -> hasty.bulkLoad(Stream.of(VarveOperation.put("old", "v")))
+              : () -> hasty.runJson("{}", "key");
+      assertThatThrownBy(write::run).hasMessageContaining("NO_RESPONSE");
+
+      hasty.put("k", "v");
+
+      assertThat(server.requests().get(1).header("Idempotency-Key"))
+          .isPresent()
+          .isEqualTo(server.requests().getFirst().header("Fence-Key"));
+    }
+
+    @Test
+    void fenceKeyThatCannotBeStored_holdsUpWritesForTenMinutes() {
+      server.lose().problem(507, "DISK_FULL", "").problem(507, "DISK_FULL", "").json(200, WRITTEN);
+      assertThatThrownBy(() -> hasty.runJson("{}", "key")).hasMessageContaining("NO_RESPONSE");
+      assertThatThrownBy(() -> hasty.put("k", "v")).hasMessageContaining("could not be fenced");
+
+      time.pass(Duration.ofMinutes(10));
+
+      assertThat(hasty.put("k", "v").revision()).isEqualTo(7);
+    }
   }
 }

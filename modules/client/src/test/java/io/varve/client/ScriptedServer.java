@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server that responds as it is told, in turn, and notes what it was asked. It plays a network
@@ -37,6 +38,9 @@ final class ScriptedServer implements AutoCloseable {
   private final AtomicInteger clusterQuestions = new AtomicInteger();
   private final AtomicInteger clientIds = new AtomicInteger();
   private volatile String cluster = "{\"members\":[]}";
+
+  private volatile @Nullable String nodeId;
+  private volatile @Nullable String report;
 
   /** What it does with a request whose body is not read yet. */
   interface Step {
@@ -101,6 +105,15 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   private void handle(HttpExchange exchange) throws IOException {
+    String id = nodeId;
+    if (id != null) {
+      exchange.getResponseHeaders().set("Varve-Node", id);
+    }
+    if (exchange.getRequestURI().getPath().equals("/v1/cluster/silent-members")) {
+      String known = report;
+      send(exchange, known == null ? 503 : 200, "application/json", known == null ? "" : known);
+      return;
+    }
     if (exchange.getRequestURI().getPath().equals("/v1/cluster")) {
       clusterQuestions.incrementAndGet();
       send(exchange, 200, "application/json", cluster);
@@ -215,6 +228,7 @@ final class ScriptedServer implements AutoCloseable {
     exchange.getResponseHeaders().set("Content-Type", "application/x-ndjson");
     exchange.getResponseHeaders().set("Varve-Store-Id", STORE);
     exchange.getResponseHeaders().set("Varve-Durable-Revision", "5");
+    exchange.getResponseHeaders().set("Varve-Revision", "5");
     exchange.sendResponseHeaders(200, 0);
     exchange.getResponseBody().write(text.replace('\'', '"').getBytes(UTF_8));
     exchange.getResponseBody().flush();
@@ -235,6 +249,25 @@ final class ScriptedServer implements AutoCloseable {
    */
   void cluster(String json) {
     cluster = json.replace('\'', '"');
+  }
+
+  /** From now on: names itself in each response, as a node of a cluster does. */
+  ScriptedServer named(String id) {
+    nodeId = id;
+    return this;
+  }
+
+  /** From now on: tells probes that it leads, and that the member {@code id} is silent. */
+  void reportSilent(String id) {
+    report =
+        "{'leader':'%s','members':[{'id':'%s','silentMs':1000}]}"
+            .formatted(nodeId, id)
+            .replace('\'', '"');
+  }
+
+  /** Next: the response to a fence that has run in place of its write. */
+  ScriptedServer fenced() {
+    return json(200, "{'succeeded':true,'revision':5,'durableRevision':5,'results':[]}");
   }
 
   /** How often it was asked for its cluster. */

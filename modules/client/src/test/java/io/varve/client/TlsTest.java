@@ -157,4 +157,20 @@ final class TlsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("sslContext needs a baseUri of https: http://localhost:8080");
   }
+
+  @Test
+  void nodeWithABadCertificate_isPassedOver_evenWithoutRetries() throws Exception {
+    try (var bad = ScriptedServer.ofTls(stranger.trusting(user));
+        var good = ScriptedServer.ofTls(server.trusting(user));
+        var client =
+            VarveClient.builder(bad.uri(), good.uri())
+                .sslContext(user.trusting(server))
+                .discoverNodes(false)
+                .retry(RetryPolicy.NONE)
+                .build()) {
+      good.json(200, "{'revision':7,'created':false}");
+
+      assertThat(client.put("k", "v").revision()).isEqualTo(7);
+    }
+  }
 }

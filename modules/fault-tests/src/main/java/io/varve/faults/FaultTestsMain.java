@@ -16,6 +16,7 @@ final class FaultTestsMain {
   private FaultTestsMain() {}
 
   public static void main(String[] args) {
+    System.setProperty("slf4j.internal.verbosity", "ERROR"); // the jar has no logging provider
     CommandLine commands = new CommandLine(new FaultTestsMain());
     System.exit(commands.setCaseInsensitiveEnumValuesAllowed(true).execute(args));
   }

@@ -71,7 +71,7 @@ final class Java17ProjectIT {
   }
 
   @Test
-  void client_bringsOnlyJacksonHttpCoreAndAnnotations() throws IOException {
+  void client_bringsOnlyJacksonHttpClientAndAnnotations() throws IOException {
     List<Path> jars = Stream.of(libraries().split(File.pathSeparator)).map(Path::of).toList();
     assertThat(jars)
         .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
@@ -80,7 +80,10 @@ final class Java17ProjectIT {
             "jackson-databind",
             "jackson-core",
             "jackson-annotations",
+            "httpclient5",
             "httpcore5",
+            "httpcore5-h2",
+            "slf4j-api",
             "jspecify",
             "error_prone_annotations");
     assertThat(jars.getFirst())
@@ -151,6 +154,13 @@ final class Java17ProjectIT {
     String url = "http://127.0.0.1:" + server.port();
     return project.run(
         ServerProcess.PATIENCE,
-        List.of(project.java(), "-cp", classPath, "example.PlainProgram", url, TOKEN));
+        List.of(
+            project.java(),
+            "-Dslf4j.internal.verbosity=ERROR",
+            "-cp",
+            classPath,
+            "example.PlainProgram",
+            url,
+            TOKEN));
   }
 }
