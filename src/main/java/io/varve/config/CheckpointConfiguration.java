@@ -6,7 +6,9 @@ import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.BootstrapPreflight;
+import io.varve.cluster.StartCheck;
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.config.settings.CheckpointProperties;
 import io.varve.config.settings.ClusterProperties;
 import io.varve.config.settings.StoreProperties;
@@ -30,7 +32,6 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.info.BuildProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -86,28 +87,24 @@ final class CheckpointConfiguration {
       @Nullable LogReplication cluster,
       @Nullable ClusterSettings member,
       InstantSource clock,
-      @Value("${varve.cluster.dir:}") String clusterDirectory) {
-    if (cluster != null && store.checkpointToRestore() != null && !store.restoreIfEmpty()) {
-      throw new InvalidConfigurationPropertyValueException(
-          "varve.restore",
-          store.checkpointToRestore(),
-          "A node of a cluster cannot restore a checkpoint or a backup, because its"
-              + " store would then differ from the other nodes. Restore it with"
-              + " varve.cluster.enabled=false and varve.recovery.leave-cluster=true, then"
-              + " start a new cluster from the restored store. For a new cluster, set"
-              + " varve.restore-if-empty=true.");
-    }
+      @Value("${varve.cluster.dir:}") String clusterDirectory,
+      @Value("${" + ClusterProperties.MEMBERS_FILE + ":}") String membersFile) {
+    StartCheck check =
+        new StartCheck(
+            store.dataDir(),
+            ClusterProperties.directory(store, clusterDirectory),
+            membersFile.isEmpty() ? null : DesiredMembersFile.newStoreMarker(Path.of(membersFile)),
+            store.recovery().leaveCluster());
     boolean restores =
         store.checkpointToRestore() != null
             && (!store.restoreIfEmpty() || isNewStore(store.dataDir(), member, clock));
     return new DirectoryPreparation(
-        store.dataDir(),
+        check,
         checkpoints,
         restores && backup == null ? store.checkpointToRestore() : null,
         restores ? backup : null,
         cluster,
-        ClusterProperties.directory(store, clusterDirectory),
-        store.recovery().leaveCluster(),
+        store.restoreIfEmpty(),
         store.recovery().acceptDataLoss());
   }
 

@@ -5,8 +5,6 @@ import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.config.settings.ClusterProperties;
 import io.varve.config.settings.StoreProperties;
-import io.varve.store.DataDirectory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -52,30 +50,9 @@ final class ClusterModeInitializer
     boolean isCluster =
         !StandaloneMode.applies(
             ids.size(), store.dataDir(), cluster.directory(store), store.recovery().leaveCluster());
-    if (!isCluster) {
-      requireStoreOrMarker(store, file.newStoreMarker());
-    }
     environment
         .getPropertySources()
         .addFirst(
             new MapPropertySource("cluster-mode", Map.of(ClusterProperties.ENABLED, isCluster)));
-  }
-
-  /**
-   * Refuses to create a store unasked. From its own disk, a lone node cannot tell a new
-   * installation from a cluster whose list was shortened to a node that has lost its data.
-   */
-  private static void requireStoreOrMarker(StoreProperties store, Path marker) {
-    if (!DataDirectory.hasStore(store.dataDir())
-        && !Files.exists(marker)
-        && !store.recovery().leaveCluster()) {
-      throw new FailureAnalyzedException(
-          "The members file lists only this node, and %s has no store. If this node was in a cluster, only the other nodes have the data."
-              .formatted(store.dataDir()),
-          ("To keep the data of a cluster, list its other nodes again and start them. To begin a"
-                  + " new store, create the empty file %s. The Helm chart creates that file in an"
-                  + " upgrade once the volume claims of the other pods are deleted.")
-              .formatted(marker));
-    }
   }
 }

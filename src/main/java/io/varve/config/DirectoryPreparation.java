@@ -3,9 +3,9 @@ package io.varve.config;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.ForceStandalone;
+import io.varve.cluster.StartCheck;
 import io.varve.cluster.replica.SnapshotRecovery;
 import io.varve.log.LogReplication;
-import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.store.DataDirectory;
@@ -22,38 +22,39 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointToRestore the checkpoint that replaces the store, or null
  * @param backupToRestore the backup that replaces the store, or null
  * @param replication the replication of a store in a cluster, or null
- * @param raftDirectory the directory of the Raft log, if the store is or was in a cluster
- * @param mayLeaveCluster whether the store may leave a cluster that has other members
+ * @param restoresOnlyIfEmpty whether the restore applies only where no store exists
  * @param acceptDataLoss whether the store may leave its cluster while it awaits a repair
  */
 public record DirectoryPreparation(
-    Path dataDirectory,
+    StartCheck check,
     CheckpointService checkpoints,
     @Nullable String checkpointToRestore,
     @Nullable RestoreSource backupToRestore,
     @Nullable LogReplication replication,
-    Path raftDirectory,
-    boolean mayLeaveCluster,
+    boolean restoresOnlyIfEmpty,
     boolean acceptDataLoss) {
 
   /**
    * Prepares the store. If the store has to leave its cluster, or was restored for a new cluster,
    * it is opened with {@code opener}. Throws {@code STORE_LOCKED} if the store is open elsewhere,
-   * {@code UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if it may not leave its cluster.
+   * {@code UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if {@link StartCheck} refuses the start.
    */
   public void run(Function<@Nullable LogReplication, MvccStore> opener) {
-    ForceStandalone forceStandalone =
-        replication == null && Files.exists(raftDirectory)
-            ? new ForceStandalone(raftDirectory, mayLeaveCluster)
-            : null;
+    Path dataDirectory = check.dataDirectory();
+    if (Files.notExists(dataDirectory)) {
+      runCheck(); // so that a refused start creates no directory
+    }
+    DataDirectory.prepare(dataDirectory);
     boolean restores;
+    ForceStandalone forceStandalone = null;
     try (RocksDbLock _ = RocksDbLock.take(DataDirectory.database(dataDirectory))) {
+      runCheck();
+      if (replication == null && Files.exists(check.raftDirectory())) {
+        forceStandalone = new ForceStandalone(check.raftDirectory());
+      }
       restores = willRestore();
       if (!restores) {
         DataDirectory.requireKnownFormat(dataDirectory);
-      }
-      if (replication == null && forceStandalone == null && !mayLeaveCluster) {
-        requireStandalone();
       }
       checkpoints.clearUnfinished();
       if (replication != null) {
@@ -74,18 +75,9 @@ public record DirectoryPreparation(
     }
   }
 
-  /**
-   * Refuses the store of a node whose Raft log is missing, because that log can have acknowledged
-   * writes that the store lacks.
-   */
-  private void requireStandalone() {
-    if (DataDirectory.belongsToCluster(dataDirectory)) {
-      throw StoreErrors.unavailable(
-          ("This store belongs to a cluster, but its Raft log is not in %s. Set varve.cluster.dir"
-                  + " to the directory of the Raft log. If the Raft log is lost, start with"
-                  + " varve.recovery.leave-cluster=true; the newest writes may then be missing.")
-              .formatted(raftDirectory));
-    }
+  private void runCheck() {
+    boolean hasSource = checkpointToRestore != null || backupToRestore != null;
+    check.run(replication != null, hasSource && !restoresOnlyIfEmpty);
   }
 
   private boolean willRestore() {

@@ -2,6 +2,7 @@ package io.varve.config;
 
 import io.varve.clock.StoreClock;
 import io.varve.cluster.StandaloneMode;
+import io.varve.cluster.StartCheck;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.peer.NodeCertificates;
@@ -40,6 +41,7 @@ final class RestartAsCluster
   private final ClusterProperties cluster;
   private final StoreProperties store;
   private final SslBundles bundles;
+  private final StartCheck check;
 
   private final ConfigurableApplicationContext context;
   private final DesiredMembersFile file;
@@ -54,11 +56,13 @@ final class RestartAsCluster
       ClusterProperties cluster,
       StoreProperties store,
       SslBundles bundles,
+      DirectoryPreparation preparation,
       StoreClock clock,
       ConfigurableApplicationContext context) {
     this.cluster = cluster;
     this.store = store;
     this.bundles = bundles;
+    this.check = preparation.check();
 
     this.context = context;
     this.file = cluster.readMembersFile(0);
@@ -87,11 +91,7 @@ final class RestartAsCluster
   }
 
   private ClusterSettings settings() {
-    if (store.checkpointToRestore() != null && !store.restoreIfEmpty()) {
-      throw new IllegalStateException(
-          "A node of a cluster cannot restore a checkpoint or a backup: remove varve.restore, or"
-              + " set varve.restore-if-empty=true");
-    }
+    check.run(true, store.checkpointToRestore() != null && !store.restoreIfEmpty());
     if (certificates == null) {
       certificates = cluster.certificates(bundles);
     }

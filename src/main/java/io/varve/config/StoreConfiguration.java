@@ -16,7 +16,6 @@ import io.varve.security.AccessRules;
 import io.varve.storage.DelegatingStorageService;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
-import io.varve.store.DataDirectory;
 import io.varve.store.MvccTransactionManager;
 import io.varve.store.SessionFactory;
 import io.varve.store.SessionScope;
@@ -90,7 +89,6 @@ final class StoreConfiguration {
     access.check();
     memory.check();
     owned.forEach(range -> RetentionCheck.requireUnsplit(range, settings.retention()));
-    DataDirectory.prepare(settings.directory());
     StoreOpener opener = new StoreOpener(engine, settings, clock);
     preparation.run(replication -> opener.with(replication).open(MvccListener.NONE, null));
     return opener.start(sessions, events, reopen, log.directory(store.dataDir()));

@@ -209,8 +209,8 @@ final class MembersFileIT {
   @Test
   void loneNodeWithAnEmptyDisk_createsAStoreOnlyOnce_andOnlyWhenAsked() throws IOException {
     list(1);
-    assertThatThrownBy(() -> start(0)).hasMessageContaining("has no store");
-    assertThatThrownBy(() -> start(0, RESTORE_OF_NOTHING)).hasMessageContaining("has no store");
+    assertThatThrownBy(() -> start(0)).hasStackTraceContaining("has no store");
+    assertThatThrownBy(() -> start(0, RESTORE_OF_NOTHING)).hasStackTraceContaining("has no store");
     assertThat(temp.resolve("n0")).doesNotExist();
 
     Path marker = Files.createFile(temp.resolve("members.new-store"));
@@ -219,7 +219,18 @@ final class MembersFileIT {
     }
     FileSystemUtils.deleteRecursively(temp.resolve("n0"));
 
-    assertThatThrownBy(() -> start(0)).hasMessageContaining("has no store");
+    assertThatThrownBy(() -> start(0)).hasStackTraceContaining("has no store");
+  }
+
+  @Test
+  void emptyNodeThatNeverReachedItsCluster_doesNotServeAlone() throws IOException {
+    list(3);
+    start(0).close();
+    list(1);
+    assertThatThrownBy(() -> start(0)).hasStackTraceContaining("still waiting to join");
+
+    Files.createFile(temp.resolve("members.new-store"));
+    assertThat(start(0).getBeanNamesForType(ClusterNode.class)).isEmpty();
   }
 
   @Test

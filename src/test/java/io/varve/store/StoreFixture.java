@@ -2,6 +2,7 @@ package io.varve.store;
 
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.CheckpointSettings;
+import io.varve.cluster.StartCheck;
 import io.varve.config.DirectoryPreparation;
 import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.StoreProperties;
@@ -79,15 +80,14 @@ final class StoreFixture implements AutoCloseable, MvccListener {
   MvccStore start(String... settings) {
     stop();
     StoreProperties bound = bind(settings);
-    DataDirectory.prepare(directory);
     new DirectoryPreparation(
-            directory,
+            new StartCheck(
+                directory, directory.resolve("raft"), null, bound.recovery().leaveCluster()),
             checkpoints(),
             bound.checkpointToRestore(),
             null,
             null,
-            directory.resolve("raft"),
-            bound.recovery().leaveCluster(),
+            false,
             bound.recovery().acceptDataLoss())
         .run(_ -> store());
     MvccSettings mvcc =

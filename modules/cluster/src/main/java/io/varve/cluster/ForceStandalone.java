@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a store out of its cluster before it is opened as a standalone store. Used once, by one
- * thread.
+ * Takes a store out of its cluster before it is opened as a standalone store, if {@link StartCheck}
+ * has allowed that. Used once, by one thread.
  */
 public final class ForceStandalone {
   /*
@@ -59,11 +59,9 @@ public final class ForceStandalone {
    * Reads the Raft log of a node.
    *
    * @param directory the directory of the log, see {@link ClusterSettings#directory}
-   * @param isForced whether the store may leave a cluster that has other members
-   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if the store may not leave the
-   *     cluster, and {@code STORAGE_IO} if the log cannot be read
+   * @throws io.varve.model.StoreException {@code STORAGE_IO} if the log cannot be read
    */
-  public ForceStandalone(Path directory, boolean isForced) {
+  public ForceStandalone(Path directory) {
     this.directory = directory;
     try {
       this.segments =
@@ -82,12 +80,6 @@ public final class ForceStandalone {
     } catch (IOException e) {
       throw cannotRead(e);
     }
-    if (!isLastMember() && !isForced) {
-      throw StoreErrors.unavailable(
-          "This store belongs to a cluster, and other nodes may have newer writes. Start it with"
-              + " varve.cluster.enabled=true. If the other nodes are lost, or this store is to"
-              + " leave them, start it with varve.recovery.leave-cluster=true.");
-    }
   }
 
   /**
@@ -95,9 +87,11 @@ public final class ForceStandalone {
    * node has lost its disk and only they have the data.
    */
   public boolean needsOtherNodes() {
-    return members.getPeersCount() == 0
-        ? !ClusterBootstrap.awaitedNodes(directory).isEmpty()
-        : !isLastMember();
+    return hasMembers() ? !isLastMember() : !ClusterBootstrap.awaitedNodes(directory).isEmpty();
+  }
+
+  boolean hasMembers() {
+    return members.getPeersCount() > 0;
   }
 
   private boolean isLastMember() {

@@ -62,7 +62,7 @@ public final class StandaloneMode {
       return listedNodes <= 1 || Files.exists(dataDirectory.resolve(MARKER));
     }
     return listedNodes <= 1
-        && (leavesCluster || !new ForceStandalone(raftDirectory, true).needsOtherNodes());
+        && (leavesCluster || !new ForceStandalone(raftDirectory).needsOtherNodes());
   }
 
   /**

@@ -11,6 +11,8 @@ import io.varve.model.Value;
 import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.options.TransactionOptions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -82,6 +84,41 @@ final class ForceStandaloneTest {
         assertThat(has(alone, "acknowledged")).isTrue();
       }
     }
+  }
+
+  @Test
+  void memberWithAnEmptyRaftDirectory_doesNotLeaveUnlessForced() throws IOException {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      Node node = cluster.nodes().getLast();
+      node.stop();
+      Files.move(node.raftDirectory(), directory.resolve("unmounted"));
+      Files.createDirectory(node.raftDirectory());
+
+      assertThatThrownBy(() -> node.leave(false)).hasMessageContaining("its Raft log is not in");
+      node.leave(true);
+    }
+  }
+
+  @Test
+  void onlyMemberWithoutItsStore_startsOnlyWithARestore() {
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      Node only = cluster.leader();
+      only.stop();
+      var check = new StartCheck(directory.resolve("empty"), only.raftDirectory(), null, false);
+
+      assertThatThrownBy(() -> check.run(false, false)).hasMessageContaining("has no store");
+      check.run(false, true);
+    }
+  }
+
+  @Test
+  void emptyNodeThatAwaitsItsCluster_doesNotStartStandalone() throws IOException {
+    Path raft = Files.createDirectory(directory.resolve("raft"));
+    var check = new StartCheck(directory, raft, null, false);
+    check.run(false, false);
+
+    Files.writeString(raft.resolve("AWAITED"), "n2");
+    assertThatThrownBy(() -> check.run(false, false)).hasMessageContaining("other nodes may have");
   }
 
   @Test

@@ -141,7 +141,7 @@ final class MemberReconcilerTest {
         first.start();
         log.await("Node n1 is waiting to join or bootstrap a cluster. Cannot reach node n3");
         first.stop();
-        assertThat(new ForceStandalone(first.raftDirectory(), true).needsOtherNodes()).isTrue();
+        assertThat(new ForceStandalone(first.raftDirectory()).needsOtherNodes()).isTrue();
         cluster.list(1);
         first.start();
         log.await("does not bootstrap a cluster, because node n2 already belongs to one");

@@ -251,7 +251,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     void leave(boolean isForced, boolean acceptsDataLoss) {
-      new ForceStandalone(settings.directory(), isForced)
+      new StartCheck(mvcc.directory(), settings.directory(), null, isForced).run(false, false);
+      new ForceStandalone(settings.directory())
           .run(
               cluster ->
                   MvccStoreFactory.open(

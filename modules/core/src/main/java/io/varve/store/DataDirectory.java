@@ -108,9 +108,13 @@ public final class DataDirectory {
    * log. It changes no file.
    */
   public static boolean belongsToCluster(Path directory) {
+    return Files.exists(directory.resolve("raft")) || hasRaftPosition(directory);
+  }
+
+  /** Returns whether the closed store in {@code directory} records a position in a Raft log. */
+  public static boolean hasRaftPosition(Path directory) {
     Path database = DataDirectoryRestore.nextDatabase(directory);
-    return Files.exists(directory.resolve("raft"))
-        || OfflineMetaReader.find(database, StoreMeta.positionKey()) != null;
+    return OfflineMetaReader.find(database, StoreMeta.positionKey()) != null;
   }
 
   /**

@@ -38,6 +38,11 @@ public final class DesiredMembersFile {
    * create a store.
    */
   public Path newStoreMarker() {
+    return newStoreMarker(path);
+  }
+
+  /** Returns the path of the marker beside the members file {@code path}. */
+  public static Path newStoreMarker(Path path) {
     return path.resolveSibling(path.getFileName() + ".new-store");
   }
 
