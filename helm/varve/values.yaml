@@ -281,6 +281,9 @@ checkpoints:
 persistence:
   # -- Keeps the data on a persistent volume. If false, the data is in an `emptyDir`, and is lost when the pod is deleted.
   enabled: true
+  # -- Lets a single pod create a store on an empty volume, even if the chart cannot rule out that the volume of another pod
+  # has the data. See "Argo CD and helm template".
+  newStore: false
   # -- Existing volume claim to use for the data, instead of creating a claim.
   existingClaim: ""
   # -- Storage class of the data volume. An empty value selects the default storage class, and `-` selects no storage class.
@@ -480,11 +483,12 @@ livenessProbe:
   timeoutSeconds: 5
   failureThreshold: 6
   terminationGracePeriodSeconds: 15
-# -- Timing of the readiness probe.
+# -- Timing of the readiness probe. The default takes a hung pod out of the Service after about 6 s. Do not allow fewer
+# failures, because no pod is ready during an election. If you raise the election timeout, raise these values with it.
 readinessProbe:
   periodSeconds: 1
-  timeoutSeconds: 3
-  failureThreshold: 15
+  timeoutSeconds: 1
+  failureThreshold: 6
 
 shutdown:
   # -- Maximum number of seconds for which a stopping pod keeps working while it waits for the other pods to have a majority

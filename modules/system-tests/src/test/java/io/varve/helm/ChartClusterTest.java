@@ -1,6 +1,7 @@
 package io.varve.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,23 @@ final class ChartClusterTest {
 
   private static Rendered render(int replicas) {
     return Chart.render(CLUSTER, Map.of("replicaCount", replicas));
+  }
+
+  @Test
+  void withoutAnApiServer_anEmptyClaimGetsAStoreOnlyOnRequest() {
+    assertThat(allowsNewStore(Map.of())).isFalse();
+    assertThat(allowsNewStore(Map.of("persistence.newStore", true))).isTrue();
+    assertThat(allowsNewStore(Map.of("persistence.enabled", false))).isTrue();
+    assertThat(allowsNewStore(Map.of("persistence.existingClaim", "own"))).isTrue();
+    assertThatThrownBy(() -> Chart.render(CLUSTER, Map.of("persistence.newStore", true)))
+        .hasMessageContaining("only for the first start of a single pod");
+  }
+
+  private static boolean allowsNewStore(Map<String, ?> values) {
+    return Chart.render("ci/default-values.yaml", values)
+        .named("ConfigMap", "rel-varve-members")
+        .at("data", "members.new-store")
+        .exists();
   }
 
   @ParameterizedTest

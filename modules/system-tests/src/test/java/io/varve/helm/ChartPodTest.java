@@ -75,7 +75,7 @@ final class ChartPodTest {
   @CsvSource({
     "startupProbe, /startupz, 1, 3, 600",
     "livenessProbe, /livez, 10, 5, 6",
-    "readinessProbe, /readyz, 1, 3, 15"
+    "readinessProbe, /readyz, 1, 1, 6"
   })
   void probe_asksTheManagementPort(
       String probe, String path, int period, int timeout, int failures) {
