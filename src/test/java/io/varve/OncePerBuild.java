@@ -27,7 +27,7 @@ public final class OncePerBuild {
   }
 
   /** Runs {@code work}, unless any build has last done so for the same {@code input}. */
-  static synchronized void run(String name, String input, Runnable work) {
+  public static synchronized void run(String name, String input, Runnable work) {
     Path done = Path.of("target", name + ".done");
     Path lock = Path.of("target", name + ".lock"); // Linux would unlock a file that is read
     try (FileChannel channel =

@@ -218,6 +218,21 @@ public final class ServerProcess implements AutoCloseable {
     process.destroyForcibly().waitFor();
   }
 
+  /** Freezes the process. Its ports still accept connections, but nothing responds. */
+  public void pause() throws IOException {
+    signal("STOP");
+  }
+
+  /** Lets a paused process continue. */
+  public void resume() throws IOException {
+    signal("CONT");
+  }
+
+  private void signal(String name) throws IOException {
+    Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
+    assertThat(kill.onExit().join().exitValue()).isZero();
+  }
+
   /** Asks it to stop. */
   public void terminate() {
     process.destroy();

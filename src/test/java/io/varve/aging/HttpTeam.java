@@ -71,12 +71,16 @@ final class HttpTeam implements AutoCloseable {
   }
 
   void workUnderLock() throws InterruptedException {
-    try (HeldLock lock = varve.lock("team/locks/cron").acquire()) {
+    workUnderLock(varve, "team/");
+  }
+
+  static void workUnderLock(VarveClient varve, String prefix) throws InterruptedException {
+    try (HeldLock lock = varve.lock(prefix + "locks/cron").acquire()) {
       var _ =
           varve.transact(
               transaction -> {
                 lock.fence(transaction);
-                transaction.put("team/cron/token", Long.toString(lock.token()));
+                transaction.put(prefix + "cron/token", Long.toString(lock.token()));
                 return true;
               });
     }

@@ -2,9 +2,8 @@ package io.varve.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.varve.Nginx;
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.cli.output.ExitCode;
@@ -19,15 +18,11 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,41 +40,18 @@ final class NginxIT {
 
   private static final String VALUE = "v".repeat(16_000);
 
-  private static String configuration(int port, int serverPort) {
-    return """
-    daemon off;
-    master_process off;
-    pid nginx.pid;
-    events {}
-    http {
-      access_log off;
-      client_body_temp_path body;
-      proxy_temp_path proxy;
-      fastcgi_temp_path fastcgi;
-      uwsgi_temp_path uwsgi;
-      scgi_temp_path scgi;
-      server {
-        listen 127.0.0.1:%s;
-        location / { proxy_pass http://127.0.0.1:%s; }
-      }
-    }
-    """
-        .formatted(port, serverPort);
-  }
-
   @TempDir private Path temp;
 
   @Test
   void export_whoseServerIsKilled_fails() throws Exception {
-    String program = program();
     try (ServerProcess server = ServerProcess.start(temp, "server", List.of("-Xmx256m"));
         var client = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()))) {
       client.put("small", "v");
       client.bulkLoad(IntStream.range(0, KEYS).mapToObj(i -> VarveOperation.put("k" + i, VALUE)));
       int port = FreePorts.find(1).getFirst();
-      Process nginx = start(program, port, server.port());
-      try {
-        await().atMost(ServerProcess.PATIENCE).ignoreExceptions().until(() -> accepts(port));
+      String site =
+          "server { listen 127.0.0.1:%s; location / { proxy_pass http://127.0.0.1:%s; } }";
+      try (var _ = Nginx.start(temp, port, site.formatted(port, server.port()))) {
         var environment = Map.of("VARVE_URL", "http://127.0.0.1:" + port, "HOME", temp.toString());
         Ended whole = new CommandLineRunner(environment, false).run("export", "--prefix", "small");
         assertThat(whole.out()).as(whole.err()).endsWith("{\"done\":true,\"entries\":1}\n");
@@ -97,35 +69,7 @@ final class NginxIT {
         assertThat(Cli.run(shell, new CheckCommand(), new OfflineBackups(), "export"))
             .isEqualTo(ExitCode.UNAVAILABLE.code);
         assertThat(err.toString(UTF_8)).contains("is incomplete", "without its end mark");
-      } finally {
-        nginx.destroyForcibly().onExit().join();
       }
-    }
-  }
-
-  private static String program() {
-    String found =
-        Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":", -1))
-            .map(directory -> Path.of(directory, "nginx"))
-            .filter(Files::isExecutable)
-            .map(Path::toString)
-            .findFirst()
-            .orElse("");
-    assumeTrue(System.getenv("CI") != null || !found.isEmpty(), "needs nginx-light of Debian");
-    return found;
-  }
-
-  private Process start(String program, int port, int serverPort) throws IOException {
-    Path file = Files.writeString(temp.resolve("nginx.conf"), configuration(port, serverPort));
-    return new ProcessBuilder(program, "-p", temp.toString(), "-e", "stderr", "-c", file.toString())
-        .redirectErrorStream(true)
-        .redirectOutput(temp.resolve("nginx.log").toFile())
-        .start();
-  }
-
-  private static boolean accepts(int port) throws IOException {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      return socket.isConnected();
     }
   }
 

@@ -1,0 +1,193 @@
+package io.varve.installation;
+
+import static io.varve.ServerProcess.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.Nginx;
+import io.varve.ServerProcess;
+import io.varve.aging.Account;
+import io.varve.aging.AgedStore;
+import io.varve.client.VarveClient;
+import io.varve.testing.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+
+/**
+ * The shared installation: three nodes with TLS, tokens and a continuous backup, behind nginx, on a
+ * copy of the {@link AgedStore}. It runs the files of {@link #EXAMPLE}, in which it replaces only
+ * addresses, directories and the hashes of tokens.
+ */
+public final class Installation implements AutoCloseable {
+  public static final List<String> NODES = List.of("n1", "n2", "n3");
+
+  static final Path EXAMPLE = Path.of("docs", "examples", "installation");
+
+  private static final String HOST = "127.0.0.1";
+
+  private final List<Integer> apiPorts = FreePorts.find(NODES.size());
+  private final List<Integer> clusterPorts = FreePorts.find(NODES.size());
+  private final int proxyPort = FreePorts.find(1).getFirst();
+  private final Map<String, ServerProcess> nodes = new ConcurrentHashMap<>();
+  private final Path directory;
+  private @Nullable Nginx nginx;
+  private int launches;
+
+  private Installation(Path directory) {
+    this.directory = directory.toAbsolutePath();
+  }
+
+  /** Starts the installation in an empty directory, and waits until all nodes are ready. */
+  public static Installation start(Path directory) throws IOException {
+    Installation installation = new Installation(directory);
+    try {
+      installation.install();
+      return installation;
+    } catch (IOException | RuntimeException | Error e) {
+      installation.close();
+      throw e;
+    }
+  }
+
+  private void install() throws IOException {
+    createCertificates();
+    nginx = Nginx.start(directory, proxyPort, localized("nginx.conf"));
+    AgedStore.copyTo(directory.resolve("n1/data"));
+    for (String id : NODES) {
+      Path home = Files.createDirectories(directory.resolve(id));
+      Files.writeString(home.resolve("application.yml"), localized("application.yml"));
+      launch(id);
+    }
+    awaitReady();
+  }
+
+  private void createCertificates() throws IOException {
+    Process openssl =
+        new ProcessBuilder("bash", "-ec", localized("certificates.sh"))
+            .directory(Files.createDirectories(directory.resolve("tls")).toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(openssl.getInputStream().readAllBytes(), UTF_8);
+    assertThat(openssl.onExit().join().exitValue()).as(output).isZero();
+  }
+
+  private String localized(String file) throws IOException {
+    String text = Files.readString(EXAMPLE.resolve(file));
+    for (int i = 0; i < NODES.size(); i++) {
+      String address = "10.0.0." + (i + 1);
+      text =
+          text.replace(address + ":8080", HOST + ":" + apiPorts.get(i))
+              .replace(address + ":9600", HOST + ":" + clusterPorts.get(i))
+              .replace(address, HOST);
+    }
+    for (Account account : Account.values()) {
+      text = text.replace(account.name() + "_HASH", account.tokenHash());
+    }
+    return text.replace("0.0.0.0", HOST)
+        .replace("listen 443", "listen " + HOST + ":" + proxyPort)
+        .replace("/etc/varve-tls", directory.resolve("tls").toString())
+        .replace("/mnt/varve-backup", directory.resolve("backup").toString());
+  }
+
+  /** Starts a node that is not running, and does not wait. */
+  public void launch(String id) throws IOException {
+    Path home = directory.resolve(id);
+    launches++;
+    nodes.put(
+        id,
+        ServerProcess.launch(
+            home,
+            "server-" + launches,
+            List.of("-Xmx512m"),
+            "--spring.config.additional-location=file:" + home.resolve("application.yml"),
+            "--server.port=" + url(id).getPort(),
+            "--varve.cluster.node-id=" + id));
+  }
+
+  /** Waits until each node knows a leader, and reports no problem for a failover. */
+  public void awaitReady() {
+    for (String id : NODES) {
+      node(id).awaitStarted();
+      try (VarveClient client = client(Account.ADMIN, id)) {
+        await()
+            .atMost(PATIENCE)
+            .ignoreExceptions()
+            .untilAsserted(
+                () ->
+                    assertThat(client.admin().cluster().json())
+                        .contains("\"leader\":")
+                        .contains("\"failoverProblems\":[]"));
+      }
+    }
+  }
+
+  public ServerProcess node(String id) {
+    return Objects.requireNonNull(nodes.get(id), id);
+  }
+
+  /** Waits for a leader, and returns its id. */
+  public String leader() {
+    try (VarveClient client = client(Account.ADMIN)) {
+      return await()
+          .atMost(PATIENCE)
+          .until(() -> client.admin().cluster().leader(), Objects::nonNull);
+    }
+  }
+
+  /** Returns the URL of nginx. */
+  public URI url() {
+    return URI.create("https://" + HOST + ":" + proxyPort);
+  }
+
+  /** Returns the URL of a node. */
+  public URI url(String id) {
+    return URI.create("https://" + HOST + ":" + apiPorts.get(NODES.indexOf(id)));
+  }
+
+  /**
+   * Returns a new client with default settings. It trusts only nginx, so it cannot bypass nginx.
+   */
+  public VarveClient client(Account account) {
+    return VarveClient.builder(url()).sslContext(trusting("proxy")).token(account.token()).build();
+  }
+
+  /** Returns a new client that sends all calls to one node. */
+  public VarveClient client(Account account, String id) {
+    return VarveClient.builder(url(id))
+        .discoverNodes(false)
+        .sslContext(trusting("api"))
+        .token(account.token())
+        .build();
+  }
+
+  /** Returns the certificate of the authority {@code nodes}, {@code api} or {@code proxy}. */
+  public Path authority(String name) {
+    return directory.resolve("tls").resolve(name + "-ca.crt");
+  }
+
+  /** Returns a context that trusts only one {@link #authority}. */
+  public SSLContext trusting(String name) {
+    var trusted = PemSslStoreDetails.forCertificate("file:" + authority(name));
+    return SslBundle.of(new PemSslStoreBundle(null, trusted)).createSslContext();
+  }
+
+  @Override
+  public void close() {
+    nodes.values().forEach(ServerProcess::close);
+    if (nginx != null) {
+      nginx.close();
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.varve.installation;
+
+import static io.varve.ServerProcess.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.ServerProcess;
+import io.varve.aging.Account;
+import io.varve.aging.AgedStore;
+import io.varve.client.BackupInfo;
+import io.varve.client.ForbiddenException;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveOperation;
+import io.varve.client.VarveVersion;
+import io.varve.client.WatchEvent;
+import io.varve.client.WatchStream;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The installation of the cluster guide, as its teams see it. */
+@Tag("system")
+@Timeout(300)
+final class InstallationIT {
+  private static final int ROUNDS = 10;
+
+  @AutoClose private static Installation installation;
+
+  @BeforeAll
+  @Timeout(900)
+  static void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+    installation = Installation.start(directory);
+  }
+
+  @BeforeEach
+  void awaitReady() {
+    installation.awaitReady();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"certificates.sh", "application.yml", "nginx.conf"})
+  void guide_showsTheFile(String name) throws IOException {
+    String guide = Files.readString(Path.of("docs/operate/cluster.md"));
+    assertThat(guide.split("```\\w*\n", -1))
+        .contains(Files.readString(Installation.EXAMPLE.resolve(name)));
+  }
+
+  @Test
+  void store_isAged() {
+    try (VarveClient varve = installation.client(Account.ADMIN)) {
+      VarveVersion release = varve.history("pay/config/release").versions().getFirst();
+      assertThat(release.time()).isBefore(Instant.now().minus(Duration.ofDays(AgedStore.DAYS)));
+      assertThat(release.message()).isEqualTo("Release 41");
+      assertThat(release.author()).isEqualTo("token:pay");
+      assertThat(varve.commit(release.revision()).isInLog()).isFalse();
+
+      List<VarveVersion> daily = varve.history("web/config/release").versions();
+      assertThat(daily).as("the releases that pruning has left").hasSize(10);
+      assertThat(daily.getFirst().message()).isEqualTo("Release 130");
+      assertThat(varve.count(Scan.prefix("web/sessions/"))).isZero();
+      assertThat(varve.history(AgedStore.ERASED_KEY).versions()).hasSize(1);
+      assertThat(varve.admin().erasures()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("io.varve.aging.Account#TEAMS")
+  void team_isConfinedToItsPrefix(Account team) {
+    try (VarveClient varve = installation.client(team)) {
+      for (Account owner : Account.TEAMS) {
+        String key = owner.prefix() + "greeting";
+        if (owner == team) {
+          assertWrites(varve, key);
+        } else {
+          assertThatThrownBy(() -> varve.get(key)).isInstanceOf(ForbiddenException.class);
+          assertThatThrownBy(() -> varve.put(key, "x")).isInstanceOf(ForbiddenException.class);
+        }
+      }
+    }
+  }
+
+  @Test
+  void everyNode_takesWrites() {
+    for (String id : Installation.NODES) {
+      try (VarveClient varve = installation.client(Account.WEB, id)) {
+        assertWrites(varve, "web/written-at/" + id);
+      }
+    }
+  }
+
+  private static void assertWrites(VarveClient varve, String key) {
+    var _ = varve.put(key, "hello");
+    assertThat(varve.get(key).orElseThrow().value().text()).isEqualTo("hello");
+  }
+
+  @Test
+  void backup_reachesTheNewestWrite() {
+    try (VarveClient varve = installation.client(Account.ADMIN)) {
+      long revision = varve.put("data/backed-up", "yes").revision();
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofSeconds(1))
+          .untilAsserted(
+              () ->
+                  assertThat(varve.admin().backups().stores())
+                      .flatMap(BackupInfo.Store::ranges)
+                      .anyMatch(range -> range.toRevision() >= revision));
+    }
+  }
+
+  @Test
+  void nginx_passesALargeBulkLoad() {
+    String value = "v".repeat(10_000);
+    try (VarveClient varve = installation.client(Account.DATA)) {
+      var _ =
+          varve.bulkLoad(
+              IntStream.range(0, 300).mapToObj(i -> VarveOperation.put("data/bulk/" + i, value)));
+      assertThat(varve.count(Scan.prefix("data/bulk/"))).isEqualTo(300);
+    }
+  }
+
+  /** The watch is silent for longer than a short call may take. */
+  @Test
+  void nginx_keepsASilentWatchOpen() throws Exception {
+    try (HttpClient http = plainClient();
+        Stream<String> lines =
+            http.send(get("/v1/watch?key=pay/quiet&progress=PT12S"), BodyHandlers.ofLines())
+                .body()) {
+      assertThat(lines.limit(2)).hasSize(2);
+    }
+  }
+
+  /**
+   * Without a retry by the client, one request in three would fail if nginx kept using the node.
+   */
+  @Test
+  void nginx_dropsAHungNode() throws IOException {
+    ServerProcess hung = installation.node("n3");
+    hung.pause();
+    try (HttpClient http = plainClient()) {
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () -> {
+                for (int i = 0; i < ROUNDS; i++) {
+                  assertThat(
+                          http.send(get("/v1/kv/pay/config/release"), BodyHandlers.ofString())
+                              .body())
+                      .isEqualTo("41");
+                }
+              });
+    } finally {
+      hung.resume();
+    }
+  }
+
+  private static HttpClient plainClient() {
+    return HttpClient.newBuilder().sslContext(installation.trusting("proxy")).build();
+  }
+
+  private static HttpRequest get(String path) {
+    return HttpRequest.newBuilder(installation.url().resolve(path))
+        .header("Authorization", "Bearer " + Account.PAY.token())
+        .build();
+  }
+
+  @Test
+  void application_livesThroughAKilledLeader() throws Throwable {
+    String leader = installation.leader();
+    try {
+      countThrough("pay/killed", installation.node(leader)::kill);
+    } finally {
+      installation.node(leader).close();
+      installation.launch(leader);
+    }
+  }
+
+  @Test
+  void application_livesThroughAPausedLeader() throws Throwable {
+    ServerProcess leader = installation.node(installation.leader());
+    try {
+      countThrough("pay/paused", leader::pause);
+    } finally {
+      leader.resume();
+    }
+  }
+
+  /** Writes before and after a fault, and expects a watch to deliver each write exactly once. */
+  private static void countThrough(String key, Executable fault) throws Throwable {
+    try (VarveClient varve = installation.client(Account.PAY);
+        WatchStream watch =
+            varve.watch(Scan.prefix(key)).after(varve.put(key, "0").revision()).open()) {
+      List<Long> revisions = new ArrayList<>();
+      for (int count = 1; count <= 2 * ROUNDS; count++) {
+        revisions.add(varve.put(key, Integer.toString(count)).revision());
+        assertThat(varve.get(key).orElseThrow().value().text()).asInt().isEqualTo(count);
+        if (count == ROUNDS) {
+          fault.execute();
+        }
+      }
+      List<Long> watched = new ArrayList<>();
+      while (watched.size() < revisions.size()) {
+        if (watch.next() instanceof WatchEvent.Commit commit) {
+          watched.add(commit.revision());
+        }
+      }
+      assertThat(watched).isEqualTo(revisions);
+    }
+  }
+}
