@@ -50,8 +50,9 @@ final class NginxIT {
       client.bulkLoad(IntStream.range(0, KEYS).mapToObj(i -> VarveOperation.put("k" + i, VALUE)));
       int port = FreePorts.find(1).getFirst();
       String site =
-          "server { listen 127.0.0.1:%s; location / { proxy_pass http://127.0.0.1:%s; } }";
-      try (var _ = Nginx.start(temp, port, site.formatted(port, server.port()))) {
+          "server { listen 127.0.0.1:%s; location / { proxy_pass http://127.0.0.1:%s; } }"
+              .formatted(port, server.port());
+      try (var _ = Nginx.start(temp, port, site)) {
         var environment = Map.of("VARVE_URL", "http://127.0.0.1:" + port, "HOME", temp.toString());
         Ended whole = new CommandLineRunner(environment, false).run("export", "--prefix", "small");
         assertThat(whole.out()).as(whole.err()).endsWith("{\"done\":true,\"entries\":1}\n");

@@ -153,9 +153,7 @@ final class InstallationIT {
     }
   }
 
-  /**
-   * Without a retry by the client, one request in three would fail if nginx kept using the node.
-   */
+  /** A request on a connection that was already open may get 504, so the series is repeated. */
   @Test
   void nginx_dropsAHungNode() throws IOException {
     ServerProcess hung = installation.node("n3");
@@ -184,6 +182,7 @@ final class InstallationIT {
   private static HttpRequest get(String path) {
     return HttpRequest.newBuilder(installation.url().resolve(path))
         .header("Authorization", "Bearer " + Account.PAY.token())
+        .timeout(Duration.ofSeconds(30)) // as the Java client has
         .build();
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Runs the {@link Installation} for {@code modules/system-tests/installation}. */
+@SuppressWarnings("SystemOut") // a program for a terminal
 final class InstallationProgram {
   private static final Duration LIFETIME = Duration.ofHours(8);
 
