@@ -199,6 +199,10 @@ public final class LeaderRoutingFilter implements ApiFilter {
         return true;
       }
       if (request.getHeader(ForwardingHeaders.FORWARDED_BY) != null) {
+        if (node.isAboutToLead() && !isOverdue(startedNanos)) {
+          Thread.sleep(POLL_INTERVAL_MS); // repeated requests would slow the new leader down
+          continue;
+        }
         response.setHeader(
             ForwardingHeaders.NOT_LEADING, "true"); // the other node has newer information
         throw unavailable();
@@ -233,12 +237,17 @@ public final class LeaderRoutingFilter implements ApiFilter {
     if (node.isFormingCluster() || isOverdue(startedNanos)) {
       throw unavailable();
     }
-    Thread.sleep(POLL_INTERVAL_MS);
+    long waitedMs = Duration.ofNanos(System.nanoTime() - startedNanos).toMillis();
+    Thread.sleep(Math.max(POLL_INTERVAL_MS, waitedMs / 20));
   }
 
+  /**
+   * Whether a request should wait no longer. Behind a load balancer, a node that is cut off still
+   * gets requests.
+   */
   private boolean isOverdue(long startedNanos) {
     Duration timeout = node.state().isOutOfService() ? OUT_OF_SERVICE_TIMEOUT : LEADER_TIMEOUT;
-    return System.nanoTime() - startedNanos >= timeout.toNanos();
+    return node.isCutOff() || System.nanoTime() - startedNanos >= timeout.toNanos();
   }
 
   private StoreException unavailable() {

@@ -90,6 +90,9 @@ final class ClusterMonitor {
     if (members.getPreviousPeers().isEmpty() && isCommitted(members, division)) {
       committedMembers = members.getCurrentPeers();
     }
+    if (!knowsCommitIndex(division)) {
+      return; // a restarted node would look current before it has repeated its log
+    }
     CommitPoint now = leaderCommit(division);
     long applied = store.position().applied().entry().getIndex();
     if (applied >= now.index) {
@@ -99,6 +102,16 @@ final class ClusterMonitor {
       reached = next; // under load there is always more on the way
       next = now;
     }
+  }
+
+  /**
+   * Whether the leader has reported a commit index. A request that does not match the log reports
+   * none.
+   */
+  private static boolean knowsCommitIndex(RaftServer.Division division) {
+    RaftPeerId leader = division.getInfo().getLeaderId();
+    return division.getCommitInfos().stream()
+        .anyMatch(each -> RaftPeerId.valueOf(each.getServer().getId()).equals(leader));
   }
 
   /**

@@ -538,6 +538,21 @@ public final class ClusterNode implements AutoCloseable {
         && !now.clusterMonitor.isLagging();
   }
 
+  /** Whether this node has won an election, and is about to take writes. */
+  public boolean isAboutToLead() {
+    RaftServer.Division division = running().node.division();
+    return division != null
+        && division.getInfo().isLeader()
+        && !isLeader()
+        && !state().isOutOfService()
+        && !isForming();
+  }
+
+  /** Whether this node knows no leader, and reaches too few members to elect one. */
+  public boolean isCutOff() {
+    return leader() == null && !running().peers.reachesMajority();
+  }
+
   /** Whether this node adds the initial members of a new cluster, which takes no writes yet. */
   public boolean isFormingCluster() {
     Running now = running;

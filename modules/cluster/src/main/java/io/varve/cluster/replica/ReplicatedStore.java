@@ -341,15 +341,20 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return !closed && !quarantine.isClosed() && !divergence.isFound();
   }
 
-  /** Reports a divergence if the store has another record at or before the first record. */
+  /**
+   * Reports a divergence if the records contradict the newest record of the store. Earlier records
+   * are not compared, because a start repeats thousands of them, and the histories differ at their
+   * end if they differ at all.
+   */
   private void checkRepeated(List<LogRecord> records, Replica replica) {
-    LogRecord first = records.getFirst();
     long applied = replica.applied().value();
-    if (first.revision() <= applied) {
-      divergence.compare(first.revision(), replica.timeMsOf(first.revision()), first.timeMs());
-    } else if (first.previous() < applied) {
-      divergence.report(
-          "This node has revision %s, which the cluster has skipped.".formatted(applied));
+    for (LogRecord each : records) {
+      if (each.revision() == applied) {
+        divergence.compare(applied, replica.timeMsOf(applied), each.timeMs());
+      } else if (each.previous() < applied && applied < each.revision()) {
+        divergence.report(
+            "This node has revision %s, which the cluster has skipped.".formatted(applied));
+      }
     }
   }
 
