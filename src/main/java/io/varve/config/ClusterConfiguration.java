@@ -65,6 +65,7 @@ final class ClusterConfiguration {
 
   @Bean
   LocalNodeProfile localNodeProfile(
+      ClusterSettings settings,
       Environment environment,
       TokenAuthenticator tokens,
       ServerProperties server,
@@ -72,10 +73,11 @@ final class ClusterConfiguration {
     var profile = new LocalNodeProfile(SharedSettings.of(environment), tokens);
     Ssl ssl = server.getSsl();
     if (ssl != null && ssl.isEnabled()) {
-      profile.setApiBundle(WebServerSslBundle.get(ssl, bundles));
+      String host = settings.self().address().getHostString();
+      profile.setApiBundle(WebServerSslBundle.get(ssl, bundles), host);
       String name = ssl.getBundle();
       if (name != null && !name.isBlank()) {
-        bundles.addBundleUpdateHandler(name, profile::setApiBundle);
+        bundles.addBundleUpdateHandler(name, updated -> profile.setApiBundle(updated, host));
       }
     }
     return profile;

@@ -22,11 +22,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 
 /** The profile of this node, which follows reloaded tokens and certificates. Thread-safe. */
 final class LocalNodeProfile implements Supplier<NodeProfile> {
+  /** The extension of RFC 5280, 4.2.1.1. */
+  private static final String AUTHORITY_KEY_IDENTIFIER = "2.5.29.35";
+
   private final TokenAuthenticator tokens;
 
   @GuardedBy("this")
@@ -51,10 +56,11 @@ final class LocalNodeProfile implements Supplier<NodeProfile> {
   }
 
   /**
-   * Sets the certificates of the HTTP API. Throws {@link IllegalStateException} if they cannot be
-   * read.
+   * Sets the certificates of the HTTP API, which clients reach at {@code host}. Throws {@link
+   * IllegalStateException} if they cannot be read.
    */
-  synchronized void setApiBundle(SslBundle bundle) {
+  synchronized void setApiBundle(SslBundle bundle, String host) {
+    boolean namesHost = false;
     Set<String> found = new HashSet<>();
     Set<String> authorities = new TreeSet<>();
     try {
@@ -66,6 +72,7 @@ final class LocalNodeProfile implements Supplier<NodeProfile> {
         if (chain != null) {
           found.add(NodeProfile.digest(chain[0].getEncoded()));
           authorities.add(authorityOf(chain));
+          namesHost |= isValidFor(host, (X509Certificate) chain[0]);
         }
       }
     } catch (GeneralSecurityException e) {
@@ -74,16 +81,35 @@ final class LocalNodeProfile implements Supplier<NodeProfile> {
     }
     fingerprints = found;
     set("the authority of the API's certificate", authorities.toString());
+    // Behind a load balancer, no certificate needs to name its node.
+    set(
+        "whether the API's certificate is valid for the address of its node",
+        Boolean.toString(namesHost));
   }
 
   /**
-   * Returns the name of the authority that clients must trust; empty for a self-signed certificate.
+   * Returns the name and the key id of the authority that clients must trust; empty for a
+   * self-signed certificate.
    */
   private static String authorityOf(Certificate[] chain) {
-    var issuer = ((X509Certificate) chain[chain.length - 1]).getIssuerX500Principal();
-    return issuer.equals(((X509Certificate) chain[0]).getSubjectX500Principal())
-        ? ""
-        : issuer.getName();
+    return List.of(chain).reversed().stream()
+        .map(X509Certificate.class::cast)
+        .filter(each -> !each.getIssuerX500Principal().equals(each.getSubjectX500Principal()))
+        .findFirst()
+        .map(
+            top ->
+                top.getIssuerX500Principal().getName()
+                    + Arrays.toString(top.getExtensionValue(AUTHORITY_KEY_IDENTIFIER)))
+        .orElse("");
+  }
+
+  private static boolean isValidFor(String host, X509Certificate certificate) {
+    try {
+      new DefaultHostnameVerifier().verify(host, certificate);
+      return true;
+    } catch (SSLException _) {
+      return false;
+    }
   }
 
   @Override

@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cluster.model.NodeProfile;
 import io.varve.config.settings.SharedSettings;
+import io.varve.security.TestCertificate;
 import io.varve.security.TokenAuthenticator;
 import io.varve.security.TokenSettings;
 import io.varve.security.TokenTable;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemContent;
+import org.springframework.boot.ssl.pem.PemSslStore;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Tests for {@link LocalNodeProfile} and {@link SharedSettings}. */
@@ -60,6 +67,27 @@ final class LocalNodeProfileTest {
     assertThat(profile.get()).isEqualTo(before);
     grant("a/");
     assertThat(profile.get()).isNotEqualTo(before);
+  }
+
+  @Test
+  void certificate_isReported_andDiffersIfItIsForAnotherHost(@TempDir Path directory)
+      throws Exception {
+    TestCertificate api = TestCertificate.make(directory, "api");
+    api.writeKey(directory.resolve("key"));
+    PemSslStore keys =
+        PemSslStore.of(
+            List.of(api.certificate()), PemContent.load(directory.resolve("key")).getPrivateKey());
+    SslBundle bundle = SslBundle.of(new PemSslStoreBundle(keys, null));
+    LocalNodeProfile profile = profile("varve.data-dir", "a");
+
+    profile.setApiBundle(bundle, "localhost");
+    NodeProfile valid = profile.get();
+    assertThat(valid.apiCertificates())
+        .containsExactly(NodeProfile.digest(api.certificate().getEncoded()));
+    profile.setApiBundle(bundle, "127.0.0.1");
+    assertThat(profile.get()).isEqualTo(valid);
+    profile.setApiBundle(bundle, "10.0.0.1");
+    assertThat(profile.get()).isNotEqualTo(valid);
   }
 
   private void grant(String... prefixes) {

@@ -52,6 +52,9 @@ final class DivergenceCheck implements LeaderRequestCheck {
   /** The response of a leader that must be asked again. */
   private static final long UNDECIDED = -3;
 
+  /** The response for a time that is pruned is this value, minus the earliest possible time. */
+  private static final long NOT_BEFORE = -4;
+
   /** How long a snapshot, which destroys this store, waits for the response. */
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -210,6 +213,9 @@ final class DivergenceCheck implements LeaderRequestCheck {
               .formatted(asked.revision, Member.idOf(source)));
     } else if (response > 0) {
       divergence.compare(asked.revision, replica().timeMsOf(asked.revision), response);
+    } else if (response < NOT_BEFORE) {
+      divergence.compareWithEarliest(
+          asked.revision, replica().timeMsOf(asked.revision), NOT_BEFORE - response);
     }
     asked.responded.countDown();
     return response != UNDECIDED;
@@ -241,7 +247,10 @@ final class DivergenceCheck implements LeaderRequestCheck {
       boolean isCurrent = replica().applied().value() < revision && self.awaitCurrentAsLeader();
       Replica replica = replica(); // the store may have been opened again
       if (replica.applied().value() >= revision) {
-        return replica.timeMsOf(revision);
+        long timeMs = replica.timeMsOf(revision);
+        return timeMs > 0
+            ? timeMs
+            : NOT_BEFORE - store.position().termStarts().earliestTimeMsOf(revision);
       }
       return isCurrent && self.isLeader() ? ABSENT : UNDECIDED;
     } catch (InterruptedException _) {

@@ -10,6 +10,7 @@ import io.varve.cluster.model.MemberState;
 import io.varve.cluster.replica.Divergence;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.mvcc.MvccStore;
 import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two nodes acknowledge a write. One of them returns from an old copy of its disk, and goes on with
@@ -84,13 +86,17 @@ final class OldDiskTest {
     assertWitnessLeavesAndKeepsTheWrite();
   }
 
-  @Test
-  void snapshot_doesNotReplaceTheWitness() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void snapshot_doesNotReplaceTheWitness(boolean areTimesPruned) throws IOException {
     loseAWrite(false, 5);
     Node next = restored.member().isLeader() ? absent : restored;
     cluster.leader().member().transferLeadershipTo(next.asMember().id()); // closes the segment
     await().atMost(TIMEOUT).until(next.member()::isLeader);
     next.put("y", "last");
+    if (areTimesPruned) {
+      pruneTimes(next);
+    }
     long index = next.replicated().position().flushAndPersist().entry().getIndex();
     var _ =
         Objects.requireNonNull(next.member().running().node().division())
@@ -99,6 +105,20 @@ final class OldDiskTest {
             .join();
 
     assertWitnessLeavesAndKeepsTheWrite();
+  }
+
+  private void pruneTimes(Node leader) {
+    long lost = witness.sessions().visible().value();
+    MvccStore store = leader.sessions().store();
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> {
+              leader.put("y", "again");
+              var _ = store.flush();
+              leader.thinTimeIndex();
+              return store.replica().timeMsOf(lost) == 0;
+            });
   }
 
   private void loseAWrite(boolean hasFlushed, int laterWrites) throws IOException {

@@ -24,7 +24,9 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.ReopenState;
+import io.varve.mvcc.schema.TimeIndex;
 import io.varve.storage.BitRot;
+import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
@@ -90,6 +92,7 @@ final class TestCluster implements AutoCloseable {
     private volatile @Nullable StoreManager sessions;
     private volatile @Nullable ClusterNode member;
     private volatile @Nullable ReplicatedStore replicated;
+    private volatile @Nullable StorageService storage;
     private volatile boolean isKilled;
     private volatile boolean isDiskFull;
     private volatile NodeProfile profile = NodeProfile.NONE;
@@ -146,8 +149,11 @@ final class TestCluster implements AutoCloseable {
         throw StoreErrors.io("open the store", "it was killed", null);
       }
       DataDirectoryRestore.finish(of.directory());
+      StorageService opened =
+          RocksDbStorageService.open(RocksDbSettings.defaults(of.directory().resolve("db")));
+      storage = opened;
       return MvccStoreFactory.open(
-          RocksDbStorageService.open(RocksDbSettings.defaults(of.directory().resolve("db"))),
+          opened,
           of.with(new CommitLogOptions(of.logs().directory(), 1 << 20).with(store)),
           InstantSource.system(),
           StoreId.of(1),
@@ -184,6 +190,15 @@ final class TestCluster implements AutoCloseable {
       await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> member().awaitCurrent());
       var found = sessions().transactions().read(ReadPoint.LATEST, view -> view.get(Key.of(key)));
       return new String(Objects.requireNonNull(found).value().array(), StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Removes the times of all but the newest commits, as prune does once their versions are gone.
+     */
+    void thinTimeIndex() {
+      var _ =
+          new TimeIndex(Objects.requireNonNull(storage))
+              .sweep(0, Long.MAX_VALUE, (_, _) -> false, 1000);
     }
 
     void report(NodeProfile changed) {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision the newest revision of such a store
  */
 public record AppliedIndex(TermIndex entry, long revision) {
+  static final int ROW_BYTES = 3 * Long.BYTES;
+
   /** Before the first entry. */
   public static final AppliedIndex START = new AppliedIndex(TermIndex.valueOf(0, -1), 0);
 
@@ -27,7 +29,7 @@ public record AppliedIndex(TermIndex entry, long revision) {
   }
 
   byte[] toRow() {
-    return ByteBuffer.allocate(3 * Long.BYTES)
+    return ByteBuffer.allocate(ROW_BYTES)
         .putLong(entry.getTerm())
         .putLong(entry.getIndex())
         .putLong(revision)

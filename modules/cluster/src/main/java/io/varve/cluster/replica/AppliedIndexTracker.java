@@ -20,6 +20,7 @@ public final class AppliedIndexTracker {
 
   private final Supplier<StoreManager> sessions;
   private final Quarantine quarantine;
+  private final TermStarts termStarts = new TermStarts();
 
   /** The last entry that was applied. */
   private volatile AppliedIndex applied = AppliedIndex.START;
@@ -44,6 +45,11 @@ public final class AppliedIndexTracker {
     this.quarantine = quarantine;
     this.applying = applying;
     this.sessions = sessions;
+  }
+
+  /** Returns the starts of the applied terms, which are persisted with the position. */
+  public TermStarts termStarts() {
+    return termStarts;
   }
 
   /** Returns the last entry that was applied. */
@@ -96,11 +102,13 @@ public final class AppliedIndexTracker {
    * Returns to the position that the store has persisted, from which entries will be applied again.
    */
   public void rewind() {
+    termStarts.load(quarantine.isClosed() ? null : replica().position());
     resetTo(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
   }
 
   /** Moves to the position of a copy that has just replaced the store. */
   void rewindToCopy() {
+    termStarts.load(replica().position());
     resetTo(AppliedIndex.of(replica()));
   }
 
@@ -110,6 +118,7 @@ public final class AppliedIndexTracker {
    */
   public void resetForBootstrap() {
     replica().storePosition(AppliedIndex.START.toRow());
+    termStarts.load(null);
     resetTo(AppliedIndex.START);
   }
 
@@ -188,7 +197,7 @@ public final class AppliedIndexTracker {
               "The store lacks entries that it has applied, because its log has failed. Try again"
                   + " later.");
         }
-        replica().storePosition(position.toRow());
+        replica().storePosition(termStarts.toRow(position));
         quarantine.persistPosition(position);
         persisted = position;
       }

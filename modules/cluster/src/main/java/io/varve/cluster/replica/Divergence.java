@@ -82,6 +82,19 @@ public final class Divergence {
     }
   }
 
+  /**
+   * Reports a divergence if this node committed a revision before the cluster can have committed
+   * it.
+   */
+  public void compareWithEarliest(long revision, long ownTimeMs, long earliestTimeMs) {
+    if (ownTimeMs > 0 && ownTimeMs < earliestTimeMs) {
+      report(
+          "Revision %s was committed at %s on this node, but not before %s in the cluster."
+              .formatted(
+                  revision, Instant.ofEpochMilli(ownTimeMs), Instant.ofEpochMilli(earliestTimeMs)));
+    }
+  }
+
   private String explanation() {
     return ("Node %s has commits that its cluster lacks, probably because another node was restored"
             + " from an old copy of its disk. This node keeps its store, and stays out of the"

@@ -45,7 +45,6 @@ public final class Quarantine {
       "This node is replacing its store with a copy from another node. Try another node.";
 
   private static final String MARKER = "REPAIR";
-  private static final int ROW_BYTES = 3 * Long.BYTES;
 
   private final Path marker;
   private final Path positionFile;
@@ -235,7 +234,8 @@ public final class Quarantine {
   AppliedIndex position() {
     try {
       byte[] content = Files.readAllBytes(positionFile);
-      AppliedIndex found = AppliedIndex.read(ByteBuffer.wrap(Arrays.copyOf(content, ROW_BYTES)));
+      AppliedIndex found =
+          AppliedIndex.read(ByteBuffer.wrap(Arrays.copyOf(content, AppliedIndex.ROW_BYTES)));
       return Arrays.equals(content, encode(found)) ? found : AppliedIndex.START;
     } catch (NoSuchFileException _) {
       return AppliedIndex.START;
@@ -255,7 +255,7 @@ public final class Quarantine {
     byte[] row = position.toRow();
     CRC32C sum = new CRC32C();
     sum.update(row);
-    return ByteBuffer.allocate(ROW_BYTES + Integer.BYTES)
+    return ByteBuffer.allocate(AppliedIndex.ROW_BYTES + Integer.BYTES)
         .put(row)
         .putInt((int) sum.getValue())
         .array();

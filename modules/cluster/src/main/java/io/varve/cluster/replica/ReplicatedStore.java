@@ -301,6 +301,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
         endLeadership(); // whatever it has ordered since is not what the cluster has
         follow(entry.records());
       }
+      LogRecord first = entry.records().getFirst();
+      position.termStarts().add(entry.term(), first.revision(), first.timeMs());
       position.advance(termIndex, entry.records().getLast().revision());
     } finally {
       applying.unlock();
