@@ -67,6 +67,8 @@ logging:
     org.apache.catalina.core: warn
     org.springframework.boot.web.context.servlet: warn
     org.springframework.web.servlet.DispatcherServlet: warn
+    # No chain of bean names before the report of a failed start, which gives the cause and the remedy.
+    org.springframework.boot.web.server.servlet.context: error
     # Tomcat quotes the header, cookie or request line that it cannot parse, which may contain a token.
     org.apache.coyote: warn
     org.apache.tomcat.util.http: warn
