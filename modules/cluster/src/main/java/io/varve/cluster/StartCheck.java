@@ -94,9 +94,9 @@ public record StartCheck(
     if (newStoreMarker != null && !Files.exists(newStoreMarker)) {
       throw StoreErrors.unavailable(
           ("The members file lists only this node, and the node in %s %s. To keep the data of a"
-               + " cluster, list its other nodes again and start them. If no other node has the"
-               + " data, create the empty file %s. With the Helm chart, set"
-               + " persistence.newStore=true instead.")
+                  + " cluster, list its other nodes again and start them. If no other node has the"
+                  + " data, create the empty file %s. With the Helm chart, set"
+                  + " persistence.newStore=true instead.")
               .formatted(dataDirectory, state, newStoreMarker));
     }
   }
