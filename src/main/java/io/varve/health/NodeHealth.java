@@ -3,7 +3,7 @@ package io.varve.health;
 import io.varve.backup.ContinuousBackup;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.MemberState;
-import io.varve.cluster.replica.Divergence;
+import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.model.status.StoreState;
 import io.varve.store.StoreManager;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class NodeHealth implements HealthIndicator {
   private @Nullable String outage() {
     StoreState state = stores.state();
     if (cluster != null && cluster.state() == MemberState.DIVERGED) {
-      return Divergence.REFUSAL;
+      return DivergenceMarker.REFUSAL;
     } else if (state != StoreState.OPEN
         && state != StoreState.FOLLOWING
         && state != StoreState.READ_ONLY) {

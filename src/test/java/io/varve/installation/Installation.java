@@ -38,11 +38,12 @@ public final class Installation implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
 
   private final List<Integer> apiPorts = FreePorts.find(NODES.size());
-  private final List<Integer> clusterPorts = FreePorts.find(NODES.size());
+
   private final int proxyPort = FreePorts.find(1).getFirst();
   private final Map<String, ServerProcess> nodes = new ConcurrentHashMap<>();
   private final Path directory;
   private @Nullable Nginx nginx;
+  private List<Integer> clusterPorts = FreePorts.find(NODES.size());
   private int launches;
 
   private Installation(Path directory) {
@@ -64,10 +65,8 @@ public final class Installation implements AutoCloseable {
   private void install() throws IOException {
     createCertificates();
     nginx = Nginx.start(directory, proxyPort, localized("nginx.conf"));
-    AgedStore.copyTo(directory.resolve("n1/data"));
+    AgedStore.copyTo(dataDirectory("n1"));
     for (String id : NODES) {
-      Path home = Files.createDirectories(directory.resolve(id));
-      Files.writeString(home.resolve("application.yml"), localized("application.yml"));
       launch(id);
     }
     awaitReady();
@@ -101,9 +100,21 @@ public final class Installation implements AutoCloseable {
         .replace("/mnt/varve-backup", directory.resolve("backup").toString());
   }
 
-  /** Starts a node that is not running, and does not wait. */
-  public void launch(String id) throws IOException {
-    Path home = directory.resolve(id);
+  /** Gives all nodes new cluster ports, from their next start on. */
+  void moveClusterPorts() {
+    clusterPorts = FreePorts.find(NODES.size());
+  }
+
+  Path dataDirectory(String id) {
+    return directory.resolve(id).resolve("data");
+  }
+
+  /** Starts a node that is not running, with more lines of YAML, and does not wait. */
+  public void launch(String id, String... settings) throws IOException {
+    Path home = Files.createDirectories(directory.resolve(id));
+    Files.writeString(
+        home.resolve("application.yml"),
+        localized("application.yml") + String.join("\n", settings));
     launches++;
     nodes.put(
         id,

@@ -31,8 +31,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -40,10 +43,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
 
 /** The installation of the cluster guide, as its teams see it. */
 @Tag("system")
 @Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class InstallationIT {
   private static final int ROUNDS = 10;
 
@@ -204,6 +209,66 @@ final class InstallationIT {
       countThrough("pay/paused", leader::pause);
     } finally {
       leader.resume();
+    }
+  }
+
+  @Test
+  void cluster_movesAtOnce_andShowsASettingThatDiffers() throws Exception {
+    for (String id : Installation.NODES) {
+      installation.node(id).kill();
+    }
+    installation.moveClusterPorts();
+    installation.launch("n1");
+    installation.launch("n2");
+    installation.launch("n3", "varve.prune.keep-versions: 1");
+
+    try (VarveClient varve = installation.client(Account.ADMIN)) {
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .untilAsserted(
+              () -> {
+                assertThat(varve.admin().cluster().json()).contains("varve.prune");
+                assertThat(varve.history("web/config/release").versions()).hasSize(10);
+              });
+    } finally {
+      installation.node("n3").kill();
+      installation.launch("n3");
+    }
+  }
+
+  /** The last test, because the backup may have the write that the cluster loses. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void node_whoseWriteTheClusterHasLost_servesNothing(@TempDir Path image) throws Exception {
+    installation.node("n2").kill();
+    installation.node("n3").kill();
+    FileSystemUtils.copyRecursively(installation.dataDirectory("n3"), image);
+    installation.launch("n3");
+    awaitWrite("n1", "pay/lost");
+    installation.node("n1").kill();
+    installation.node("n3").kill();
+    FileSystemUtils.deleteRecursively(installation.dataDirectory("n3"));
+    FileSystemUtils.copyRecursively(image, installation.dataDirectory("n3"));
+    installation.launch("n2");
+    installation.launch("n3");
+    awaitWrite("n2", "pay/later");
+
+    installation.launch("n1");
+
+    ServerProcess witness = installation.node("n1").awaitStarted();
+    await().atMost(PATIENCE).until(() -> witness.log().contains("commits that its cluster lacks"));
+    try (VarveClient varve = installation.client(Account.PAY)) {
+      for (int i = 0; i < ROUNDS; i++) {
+        assertThat(varve.get("pay/lost")).isEmpty();
+        assertThat(varve.get("pay/later")).isPresent();
+      }
+    }
+  }
+
+  private static void awaitWrite(String id, String key) {
+    try (VarveClient varve = installation.client(Account.PAY, id)) {
+      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> assertWrites(varve, key));
     }
   }
 

@@ -20,7 +20,7 @@ import io.varve.cluster.peer.PeerStream;
 import io.varve.cluster.peer.RpcExecutorSupplier;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.read.ReadIndex;
-import io.varve.cluster.replica.Divergence;
+import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.cluster.replica.Proposal;
 import io.varve.cluster.replica.RaftCommitLog;
 import io.varve.cluster.replica.RaftStateMachine;
@@ -38,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -50,6 +51,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** This node as a member of its cluster, which it joins when it is started. Thread-safe. */
 public final class ClusterNode implements AutoCloseable {
@@ -57,6 +59,7 @@ public final class ClusterNode implements AutoCloseable {
 
   private static final long TICK_INTERVAL_MS = 200;
   private static final long MAINTENANCE_INTERVAL_MS = 1_000;
+  private static final int FAILURES_UNTIL_WARNING = 30;
 
   /**
    * The pause between attempts to rejoin. The pause is needed because a node whose disk is full
@@ -164,8 +167,10 @@ public final class ClusterNode implements AutoCloseable {
     divergenceCheck.start(started.peers);
     running = started;
     started.elections.start();
-    maintain(new MemberLocator(settings, started.node, started.peers, peerClient)::runOnce);
-    maintain(new RaftLogTrimmer(started.node, started.peers, store)::runOnce);
+    maintain(
+        "look for moved members",
+        new MemberLocator(settings, started.node, started.peers, peerClient)::runOnce);
+    maintain("trim its Raft log", new RaftLogTrimmer(started.node, started.peers, store)::runOnce);
     started.reconciler.start();
     started.stateMonitor.start();
     started.consistency.start();
@@ -174,14 +179,23 @@ public final class ClusterNode implements AutoCloseable {
             this::tick, TICK_INTERVAL_MS, TICK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
-  private void maintain(Runnable task) {
+  /** Repeats a task. Single failures are normal while the store or the Raft server restarts. */
+  private void maintain(String description, Runnable task) {
+    var failures = new AtomicInteger();
     Runnable guarded =
         () -> {
           try {
             task.run();
+            failures.set(0);
           } catch (RuntimeException e) {
-            log.debug(
-                "A task cannot use the store or the Raft log at the moment, and is retried", e);
+            log.atLevel(
+                    failures.incrementAndGet() == FAILURES_UNTIL_WARNING ? Level.WARN : Level.DEBUG)
+                .setCause(e)
+                .log(
+                    "Node {} cannot {}, and keeps retrying. {}",
+                    nodeId(),
+                    description,
+                    e.getMessage());
           }
         };
     var _ =
@@ -370,7 +384,7 @@ public final class ClusterNode implements AutoCloseable {
   private void keepStoreAndLeave(LocalRaftServer node) {
     if (!store.isStopped()) {
       store.stopApplying();
-      store.sessions().suspend(Divergence.REFUSAL);
+      store.sessions().suspend(DivergenceMarker.REFUSAL);
       node.close();
     }
   }

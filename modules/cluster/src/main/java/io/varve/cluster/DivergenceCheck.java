@@ -9,7 +9,7 @@ import io.varve.cluster.peer.PeerCall;
 import io.varve.cluster.peer.PeerConnection;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.peer.RpcExecutorSupplier;
-import io.varve.cluster.replica.Divergence;
+import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.StoreException;
 import io.varve.mvcc.Replica;
@@ -55,14 +55,16 @@ final class DivergenceCheck implements LeaderRequestCheck {
   /** The response for a time that is pruned is this value, minus the earliest possible time. */
   private static final long NOT_BEFORE = -4;
 
-  /** How long a snapshot, which destroys this store, waits for the response. */
-  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(10);
+  /**
+   * How long a snapshot, which destroys this store, waits for the response before it is refused.
+   */
+  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(25);
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
   private final ReplicatedStore store;
-  private final Divergence divergence;
+  private final DivergenceMarker divergence;
   private final Duration appendTimeout;
   private final ThrottledWarning warning = new ThrottledWarning(log);
 
@@ -117,7 +119,7 @@ final class DivergenceCheck implements LeaderRequestCheck {
       awaitResponse(inquiryFor(request), request.isSnapshot());
     }
     if (divergence.isFound()) {
-      throw new IOException(Divergence.REFUSAL);
+      throw new IOException(DivergenceMarker.REFUSAL);
     }
   }
 
@@ -147,12 +149,12 @@ final class DivergenceCheck implements LeaderRequestCheck {
     return next;
   }
 
-  private void awaitResponse(Inquiry asked, boolean isSnapshot) throws InterruptedIOException {
+  private void awaitResponse(Inquiry asked, boolean isSnapshot) throws IOException {
     try {
       if (!isSnapshot) {
         var _ = await(asked.responded, asked.startNanos + appendTimeout.toNanos());
-      } else if (!await(asked.decided, asked.startNanos + SNAPSHOT_TIMEOUT.toNanos())) {
-        warnOfSnapshot(asked);
+      } else if (!await(asked.decided, System.nanoTime() + SNAPSHOT_TIMEOUT.toNanos())) {
+        throw refuseSnapshot(asked);
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -160,10 +162,12 @@ final class DivergenceCheck implements LeaderRequestCheck {
     }
   }
 
-  private synchronized void warnOfSnapshot(Inquiry asked) {
-    warning.log(
-        "A snapshot replaces the store of this node, although no member could confirm its revision %s. Check that this node reaches the other members."
-            .formatted(asked.revision));
+  private synchronized IOException refuseSnapshot(Inquiry asked) {
+    String reason =
+        "This node refuses a snapshot, because no member has confirmed that the cluster has its revision %s. Check that this node reaches the other members. If all of them were replaced while it was away, add it again with an empty data directory."
+            .formatted(asked.revision);
+    warning.log(reason);
+    return new IOException(reason);
   }
 
   /** Returns whether the last leader has confirmed this store before the deadline. */

@@ -5,7 +5,7 @@ import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.replica.AppliedIndex;
-import io.varve.cluster.replica.Divergence;
+import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.cluster.replica.Quarantine;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.log.LogReplication;
@@ -136,7 +136,8 @@ public final class ForceStandalone {
       Replica replica = store.replica();
       if (replica.position() != null) {
         requireTrusted(acceptsDataLoss);
-        if (!Divergence.isRecordedIn(directory)) { // else the entries may be of another history
+        if (!DivergenceMarker.isRecordedIn(
+            directory)) { // else the entries may be of another history
           forEachEntry(entry -> apply(entry, replica));
         }
         var _ = store.flush();

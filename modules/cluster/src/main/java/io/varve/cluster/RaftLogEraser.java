@@ -3,7 +3,6 @@ package io.varve.cluster;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.Handshake;
 import io.varve.cluster.peer.PeerCall;
-import io.varve.cluster.peer.PeerConnection;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.RaftEntry;
@@ -187,12 +186,8 @@ public final class RaftLogEraser {
   /** Whether a follower that responds lacks the entry of this index. */
   private boolean hasFollowerBelow(long index) {
     return node.matchIndexes().entrySet().stream()
-        .anyMatch(follower -> follower.getValue() < index && responds(follower.getKey()));
-  }
-
-  private boolean responds(RaftPeerId id) {
-    PeerConnection peer = peers.get(id);
-    return peer != null && peer.isReachable();
+        .anyMatch(
+            follower -> follower.getValue() < index && !peers.isUnreachable(follower.getKey()));
   }
 
   /** Whether the entries from {@code index} on have only records above {@code revision}. */

@@ -1,6 +1,5 @@
 package io.varve.cluster;
 
-import io.varve.cluster.peer.PeerConnection;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.RaftOptions;
@@ -94,13 +93,8 @@ final class RaftLogTrimmer {
   }
 
   private void countAbsences(Set<RaftPeerId> followers) {
-    List<RaftPeerId> absent = followers.stream().filter(this::isUnreachable).toList();
+    List<RaftPeerId> absent = followers.stream().filter(peers::isUnreachable).toList();
     absences.keySet().retainAll(absent);
     absent.forEach(id -> absences.merge(id, 1L, Long::sum));
-  }
-
-  private boolean isUnreachable(RaftPeerId id) {
-    PeerConnection peer = peers.get(id); // null while the node is being added
-    return peer != null && !peer.isReachable();
   }
 }

@@ -135,6 +135,38 @@ final class ClusterOperationTest {
     }
   }
 
+  @Test
+  void restartedNode_isReady_onlyWithTheWritesThatItMissed() {
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(2))) {
+      Node away = followers(cluster).getFirst();
+      away.stop();
+      Node leader = cluster.leader();
+      IntStream.range(0, 500).forEach(number -> leader.put("x", "missed " + number));
+      long missed = leader.sessions().visible().value();
+
+      away.start();
+      await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(away.member()::isReady);
+
+      assertThat(away.sessions().visible().value()).isGreaterThanOrEqualTo(missed);
+    }
+  }
+
+  @Test
+  void node_isCutOff_onlyWithoutAMajority() {
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node leader = cluster.leader();
+      List<Node> followers = followers(cluster);
+      ClusterNode last = followers.getLast().member();
+
+      followers.getFirst().kill();
+      assertThat(last.isCutOff()).isFalse();
+      leader.kill();
+
+      await().atMost(TIMEOUT).until(last::isCutOff);
+      assertThat(last.isAboutToLead()).isFalse();
+    }
+  }
+
   private static List<Node> followers(TestCluster cluster) {
     Node leader = cluster.leader();
     return cluster.nodes().stream().filter(node -> node != leader).toList();

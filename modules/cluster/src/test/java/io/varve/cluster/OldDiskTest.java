@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.corrections.LeaderRequestCheck;
 import io.varve.cluster.model.MemberState;
-import io.varve.cluster.replica.Divergence;
+import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,19 @@ final class OldDiskTest {
     assertWitnessLeavesAndKeepsTheWrite();
   }
 
+  @Test
+  void snapshot_isRefused_whileNoMemberCanBeAsked() {
+    var unconnected = new DivergenceCheck(witness.replicated(), Duration.ofSeconds(1));
+    var snapshot =
+        new LeaderRequestCheck.Request(RaftPeerId.valueOf("stranger"), 99, List.of(), true);
+    try {
+      assertThatThrownBy(() -> unconnected.check(snapshot, () -> 1))
+          .hasMessageContaining("refuses a snapshot");
+    } finally {
+      unconnected.stop();
+    }
+  }
+
   private void pruneTimes(Node leader) {
     long lost = witness.sessions().visible().value();
     MvccStore store = leader.sessions().store();
@@ -147,7 +162,7 @@ final class OldDiskTest {
             () -> {
               assertThat(witness.member().awaitCurrent()).isFalse();
               return witness.replicated().isStopped()
-                  && Divergence.isRecordedIn(witness.raftDirectory());
+                  && DivergenceMarker.isRecordedIn(witness.raftDirectory());
             });
     assertThat(witness.member().state()).isEqualTo(MemberState.DIVERGED);
     assertThat(witness.member().isReady()).isFalse();

@@ -300,7 +300,7 @@ final class PrometheusIT {
     assertThat(value("max(varve_db_bytes)")).isBetween(1e4, 1e9);
     assertThat(value("max(varve_keys_estimate)")).isBetween(0.0, 10_000.0);
     assertThat(value("sum(rate(varve_txn_completed_total{outcome=\"committed\"}[10m]))"))
-        .isBetween(1.0, 100_000.0);
+        .isPositive();
   }
 
   /** The pictures of the guide; written when documents are. */

@@ -102,6 +102,12 @@ public final class PeerRegistry implements AutoCloseable {
     return 1 + all.stream().filter(PeerConnection::isReachable).count() > (1 + all.size()) / 2;
   }
 
+  /** Whether a member does not respond to probes. A node that is being added is not probed yet. */
+  public boolean isUnreachable(RaftPeerId id) {
+    PeerConnection peer = get(id);
+    return peer != null && !peer.isReachable();
+  }
+
   /** The members that have responded to their last probe. */
   public List<Member> reachable() {
     return connected.values().stream()

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
@@ -18,7 +19,9 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChann
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeTimeoutException;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,7 +105,7 @@ final class TlsHandshakes {
                 .addListener(
                     handshake -> {
                       finish(context.channel());
-                      if (!handshake.isSuccess()) {
+                      if (isRefusal(handshake.cause())) {
                         record(client.getAddress(), handshake.cause());
                       }
                     });
@@ -110,6 +113,11 @@ final class TlsHandshakes {
       context.pipeline().remove(this);
       context.fireChannelRead(bytes);
     }
+  }
+
+  /** A handshake also fails if either process pauses, which says nothing about certificates. */
+  private static boolean isRefusal(@Nullable Throwable failure) {
+    return failure instanceof SSLException && !(failure instanceof SslHandshakeTimeoutException);
   }
 
   private synchronized void begin(Channel channel) {

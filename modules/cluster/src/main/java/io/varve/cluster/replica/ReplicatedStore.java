@@ -64,7 +64,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private final Condition roleChanged = applying.newCondition();
   private final AppliedIndexTracker position;
   private final Quarantine quarantine;
-  private final Divergence divergence;
+  private final DivergenceMarker divergence;
 
   private volatile BooleanSupplier retentionAgreement = () -> false;
 
@@ -99,7 +99,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   public ReplicatedStore(Path dataDirectory, ClusterSettings settings) {
     this.replacer = new FollowerStoreInstaller(this, dataDirectory);
     this.quarantine = new Quarantine(dataDirectory, settings);
-    this.divergence = new Divergence(settings);
+    this.divergence = new DivergenceMarker(settings);
     this.position = new AppliedIndexTracker(applying, this::sessions, quarantine);
     this.snapshots = new SnapshotTransfer(dataDirectory, this::copyTo);
   }
@@ -122,7 +122,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return quarantine;
   }
 
-  public Divergence divergence() {
+  public DivergenceMarker divergence() {
     return divergence;
   }
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The revision and the commit time of the first record of recent terms. Two histories can part only
- * at such a record, so these times reveal a {@link Divergence} after prune has removed all other
- * times. Thread-safe.
+ * at such a record, so these times reveal a {@link DivergenceMarker} after prune has removed all
+ * other times. Thread-safe.
  */
 public final class TermStarts {
   static final int MAX_TERMS = 256;

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * a store in {@link Quarantine}, such a store is never replaced, because it may hold the only copy
  * of acknowledged writes. Thread-safe.
  */
-public final class Divergence {
-  private static final Logger log = LoggerFactory.getLogger(Divergence.class);
+public final class DivergenceMarker {
+  private static final Logger log = LoggerFactory.getLogger(DivergenceMarker.class);
 
   private static final String MARKER = "DIVERGED";
 
@@ -30,7 +30,7 @@ public final class Divergence {
   private volatile boolean isFound;
   private volatile Runnable listener = () -> {};
 
-  Divergence(ClusterSettings settings) {
+  DivergenceMarker(ClusterSettings settings) {
     this.settings = settings;
   }
 
