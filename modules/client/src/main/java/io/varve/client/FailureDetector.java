@@ -28,7 +28,8 @@ final class FailureDetector {
    * waiting exchange, and to all endpoints while that probe has no response. There are two proofs:
    *
    *   - The leader reports that the node is silent. The node hangs, or is cut off from its peers.
-   *   - A probe gets no response, while several later probes do. The path to the node is broken.
+   *   - A probe gets no response, while several later probes get theirs at once.
+   *     The path to the node is broken.
    *
    * Both need a leader that responds, so nothing is aborted while there is no better place to go.
    * Time is counted in ticks of the watchdog, so a pause of this process counts as a single tick.
@@ -173,6 +174,9 @@ final class FailureDetector {
     reportedTick = probe.tick;
     nodes.reported(report, baseUri -> endpoints.apply(baseUri).nodeId());
     abortSuspects(exchange -> isOnSilentNode(exchange, report));
+    if (ticks - probe.tick > 1) {
+      return; // a slow response shows overload, under which a new connection may take any time
+    }
     for (Probe earlier : List.copyOf(unanswered)) {
       if (earlier.tick < probe.tick && ++earlier.overtakes >= MAX_OVERTAKES) {
         Endpoint broken = earlier.exchange.endpoint();

@@ -33,6 +33,7 @@ final class FailureDetectorTest {
   private final List<Exchange> running = new ArrayList<>();
   private final List<Endpoint> probed = new ArrayList<>();
   private Set<Endpoint> hanging = Set.of();
+  private CompletableFuture<Boolean> arrival = CompletableFuture.completedFuture(true);
 
   /** For how long the leader, which is n3, has not heard n1; 0 if it hears all members. */
   private long silentMs;
@@ -52,8 +53,8 @@ final class FailureDetectorTest {
     String report = ("{'leader':'n3','members':[" + member + "]}").replace('\'', '"');
     Headers headers =
         Headers.NONE.with("Varve-Node", Objects.requireNonNullElse(probe.nodeId(), "n2"));
-    return CompletableFuture.completedFuture(
-        new Response(LeaderReport.REQUEST, 200, headers, Utf8.encode(report)));
+    return arrival.thenApply(
+        unused -> new Response(LeaderReport.REQUEST, 200, headers, Utf8.encode(report)));
   }
 
   private Exchange send(Call call, Endpoint to) {
@@ -141,6 +142,20 @@ final class FailureDetectorTest {
     tick(MANY_TICKS);
 
     assertThat(bound.isAborted()).isFalse();
+  }
+
+  @Test
+  void slowResponsesOfOtherNodes_proveNoBrokenPath() {
+    Exchange slow = send(GET, n1);
+    hanging = Set.of(n1);
+
+    for (int i = 0; i < MANY_TICKS; i++) {
+      arrival = new CompletableFuture<>();
+      tick(4);
+      arrival.complete(true);
+    }
+
+    assertThat(slow.isAborted()).isFalse();
   }
 
   @Test
