@@ -25,7 +25,6 @@ import io.varve.metrics.TableMeters;
 import io.varve.metrics.TransactionMeters;
 import io.varve.metrics.TransactionRateWindow;
 import io.varve.model.capacity.TableUsage;
-import io.varve.mvcc.read.KeyCounter;
 import io.varve.runtime.MemoryBudget;
 import io.varve.schedules.JobIntervals;
 import io.varve.security.CertificateMonitor;
@@ -173,7 +172,6 @@ final class MetricsConfiguration {
       var _ = scheduler.scheduleWithFixedDelay(engine::refresh, ENGINE_INTERVAL);
       var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshCheckpoints, CHECKPOINTS_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(readings::refreshKeys, KeyCounter.TICK);
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshRetention, RETENTION_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(tables::warnOfFullTables, TABLES_INTERVAL);

@@ -30,11 +30,6 @@ public final class CachedStoreStats {
     this.checkpoints = checkpoints;
   }
 
-  /** Continues the count of the keys; see {@link KeyCounter#advance}. */
-  public void refreshKeys() {
-    sessions.latest().store().keyCounter().advance();
-  }
-
   /** Reads how far back history reaches. This costs a few seeks for each retention rule. */
   public void refreshRetention() {
     try {
@@ -56,9 +51,9 @@ public final class CachedStoreStats {
         found.stream().map(Checkpoint::manifest).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
-  /** Returns the last count of the keys, or NaN before the first count is complete. */
+  /** Returns the number of flushed keys, or NaN while an older store is converted. */
   double keys() {
-    KeyCounter.Result counted = sessions.latest().store().keyCounter().last();
+    KeyCounter.Result counted = sessions.latest().store().keyCounter().flushed();
     return counted.revision() == null ? Double.NaN : counted.keys();
   }
 

@@ -80,7 +80,7 @@ public final class RevisionMeters implements MeterBinder {
 
   private void bindVersions(MeterRegistry registry) {
     Gauge.builder("varve.keys.estimate", readings, CachedStoreStats::keys)
-        .description("Number of keys in the store, according to the last background count")
+        .description("Number of keys in the store, according to the last flush")
         .register(registry);
     statusGauge(
             "varve.versions.estimate",

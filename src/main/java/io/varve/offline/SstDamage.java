@@ -1,6 +1,7 @@
 package io.varve.offline;
 
 import io.varve.model.Key;
+import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionRowKeys;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
@@ -27,6 +28,9 @@ final class SstDamage {
               + " idempotency records.")
           .formatted(table(lost.first()), table(lost.last()));
     }
+    if (all.family() == ColumnFamily.CURRENT) {
+      return describeCurrent(storage.locateDamage(file.name(), all, _ -> {}));
+    }
     LongSummaryStatistics revisions = new LongSummaryStatistics();
     Consumer<byte[]> note =
         row -> {
@@ -49,6 +53,18 @@ final class SstDamage {
         : keys
             + " The readable versions in this file have revisions %s to %s."
                 .formatted(revisions.getMin(), revisions.getMax());
+  }
+
+  private static String describeCurrent(StorageFile.Rows lost) {
+    Key first = CurrentRow.userKey(lost.first());
+    Key last = CurrentRow.userKey(lost.last());
+    if (first == null) {
+      return "No key. The damage is in the record of the flushed revision.";
+    }
+    return (last == null
+            ? "The keys from \"%s\" on.".formatted(first)
+            : "The keys from \"%s\" to \"%s\".".formatted(first, last))
+        + " This file has current versions.";
   }
 
   /** Returns the leading letters of a metadata row, which name its table. */

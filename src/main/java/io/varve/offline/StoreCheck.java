@@ -14,6 +14,7 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.ScrubTask;
+import io.varve.mvcc.read.TableComparison;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.StorageFile;
@@ -71,6 +72,9 @@ final class StoreCheck {
       storage.files().stream()
           .filter(file -> file.name().endsWith(".sst"))
           .forEach(file -> checkSst(storage, file));
+      if (refusal == null && storage.damage() == null) {
+        compareTables(storage);
+      }
     } catch (StoreException e) {
       refusal = refusal == null ? requireDamage(e) : refusal;
     }
@@ -78,6 +82,19 @@ final class StoreCheck {
       addRefusal(refusal);
     }
     return findings;
+  }
+
+  private void compareTables(StorageService storage) {
+    try {
+      TableComparison.run(storage);
+    } catch (StoreException e) {
+      findings.add(
+          new Finding(
+              "db",
+              StoreErrors.damage(requireDamage(e)),
+              "Reads of the present and of the past may contradict each other.",
+              remedies.replace()));
+    }
   }
 
   private static StoreException requireDamage(StoreException e) {

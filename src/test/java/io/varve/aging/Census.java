@@ -1,6 +1,8 @@
 package io.varve.aging;
 
+import io.varve.model.Key;
 import io.varve.model.capacity.TableUsage;
+import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
@@ -42,6 +44,7 @@ final class Census {
 
   /** Counts the rows, the tables for callers, the files and the heap of a server. */
   void addServer(String name, AgingServer server) {
+    addRows(name, server, ColumnFamily.CURRENT);
     addRows(name, server, ColumnFamily.VERSIONS);
     addRows(name, server, ColumnFamily.META);
     server.beans().getBeansOfType(TableUsage.Source.class).values().stream()
@@ -63,6 +66,10 @@ final class Census {
   }
 
   private static String kindOf(ColumnFamily family, byte[] row) {
+    if (family == ColumnFamily.CURRENT) {
+      Key key = CurrentRow.userKey(row);
+      return key == null ? "(reserved)" : kindOf(ColumnFamily.VERSIONS, key.array());
+    }
     boolean isMeta = family == ColumnFamily.META;
     if (!isMeta && Arrays.compareUnsigned(row, VersionedKeyCodec.FIRST_VERSION) < 0) {
       return "(reserved)";

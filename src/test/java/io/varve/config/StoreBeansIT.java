@@ -1,7 +1,7 @@
 package io.varve.config;
 
+import static io.varve.storage.ColumnFamily.CURRENT;
 import static io.varve.storage.ColumnFamily.META;
-import static io.varve.storage.ColumnFamily.VERSIONS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -104,8 +104,8 @@ final class StoreBeansIT {
 
     assertThat(get()).isEqualTo("in the checkpoint");
     assertThat(storeId()).isEqualTo(restored.storeId().text()).isNotEqualTo(replaced);
-    try (StorageIterator rows = storage.iterate(VERSIONS)) {
-      rows.seekToLast();
+    try (StorageIterator rows = storage.iterate(CURRENT)) {
+      rows.seekToFirst();
       assertThat(new String(rows.value(), US_ASCII)).endsWith("in the checkpoint");
     }
     put("in the restored store");
@@ -165,8 +165,8 @@ final class StoreBeansIT {
     List<ThrowingCallable> writes =
         List.of(
             () -> storage.write(new StorageBatch().delete(META, STORE_ID)),
-            () -> storage.ingest(VERSIONS),
-            () -> storage.compact(VERSIONS),
+            () -> storage.ingest(CURRENT),
+            () -> storage.compact(CURRENT),
             () -> storage.checkpoint(data.resolve("copy")));
 
     for (ThrowingCallable write : writes) {

@@ -148,7 +148,8 @@ final class CheckCommandTest {
 
     String report = check(data, false);
 
-    assertThat(report).contains("Damaged: db/" + file.getFileName(), "revisions 1 to 4", "export");
+    assertThat(report)
+        .contains("Damaged: db/" + file.getFileName(), "This file has current versions.", "export");
     Matcher keys = find("keys from \"(.*)\" to \"(.*)\"", report);
     try (MvccStore store = open(data);
         Snapshot now = store.snapshot()) {

@@ -117,7 +117,7 @@ final class StatusController {
     StoreSession session = stores.current();
     StoreStatus store = session.store().status(storage.stats());
     Instant now = clock.instant();
-    KeyCounter.Result keys = session.store().keyCounter().refreshIfSmall(store);
+    KeyCounter.Result keys = session.store().keyCounter().newest(store.unflushed().versions());
     Revision counted = keys.revision();
     long oldestMs = store.unflushed().oldestMs();
     RetentionJson retention =
@@ -260,14 +260,14 @@ final class StatusController {
           List<LostRangeJson> lostRanges,
       @Schema(
               description =
-                  "The number of keys at `keysRevision`, without deleted and expired keys. The"
-                      + " server counts them in the background.",
+                  "The number of keys at `keysRevision`. An expired key counts until it is"
+                      + " deleted.",
               example = "4200")
           long keys,
       @Schema(
               description =
-                  "The revision at which `keys` was counted. It is omitted until the first count"
-                      + " after a start is complete; `keys` is then the number found so far.",
+                  "The revision at which `keys` was counted. It is omitted while an older store is"
+                      + " converted; `keys` is then the number converted so far.",
               example = "913")
           @Nullable Long keysRevision,
       @Schema(

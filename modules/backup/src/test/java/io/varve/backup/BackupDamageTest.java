@@ -214,7 +214,7 @@ final class BackupDamageTest {
     List<Path> healable = new ArrayList<>(objects("checkpoints", "copies", "log"));
     for (StorageFile file : source.store().storage().files()) {
       StorageFile.Rows rows = file.rows();
-      if (rows != null && rows.family() == ColumnFamily.VERSIONS) {
+      if (rows != null && rows.family() != ColumnFamily.META) {
         byte[] content = Files.readAllBytes(source.directory.resolve("db").resolve(file.name()));
         healable.add(source.objects("files").getFirst().resolveSibling(Sha256.of(content)));
       }

@@ -288,6 +288,7 @@ final class ClusterBootstrap {
     if (incompatibility != null) {
       throw cannotJoin(member, incompatibility);
     }
+    handshake.requireReads(store.sessions().store().formatVersion());
     List<RaftPeer> members = new ArrayList<>(node.members());
     RaftPeer joining = member.joiningWith(handshake.httpPort()).toPeer(handshake.incarnation());
     if (!joining.getId().equals(node.id()) && node.addresses().update(joining)) {

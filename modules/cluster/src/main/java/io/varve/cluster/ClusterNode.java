@@ -163,7 +163,7 @@ public final class ClusterNode implements AutoCloseable {
     store.divergence().onFound(() -> lifecycle.enter(MemberState.DIVERGED));
     Running started =
         assemble(new LocalRaftServer(settings, this::newStateMachine, divergenceCheck), peerClient);
-    store.setRetentionAgreement(started.failover::membersAgreeOnRetention);
+    store.setMemberReports(started.failover);
     divergenceCheck.start(started.peers);
     running = started;
     started.elections.start();

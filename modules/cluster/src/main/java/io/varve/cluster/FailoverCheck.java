@@ -9,6 +9,7 @@ import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.peer.Handshake;
 import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.replica.MemberReports;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks in advance whether the nodes have what they will need after a failover. Thread-safe. */
-final class FailoverCheck implements AutoCloseable {
+final class FailoverCheck implements MemberReports, AutoCloseable {
   /*
    * A cluster in service uses only the links to its leader. After a failover it needs:
    *
@@ -173,8 +174,22 @@ final class FailoverCheck implements AutoCloseable {
     return profiles;
   }
 
-  /** Whether all members respond, and have the same retention settings. */
-  boolean membersAgreeOnRetention() {
+  @Override
+  public boolean allMembersRead(int format) {
+    long others =
+        peers.handshakes().stream().filter(other -> other.storeFormat() >= format).count();
+    return !monitor.isForming()
+        && others + 1 == monitor.status().members().size()
+        && others == peers.profiles().size();
+  }
+
+  @Override
+  public void requireReadable(int format) {
+    peers.handshakes().forEach(other -> other.requireReads(format));
+  }
+
+  @Override
+  public boolean membersAgreeOnRetention() {
     Map<String, NodeProfile> profiles = profiles();
     return monitor.status().members().stream()
             .allMatch(each -> profiles.containsKey(each.member().id()))

@@ -185,6 +185,15 @@ public record WriteRules(
     return Math.max(byDisk, isTight ? used - (long) (maxStoreBytes * QUOTA_RELIEVED) : 0);
   }
 
+  /** Returns by how many bytes the store may grow before it has {@link #excessBytes}. */
+  public long headroomBytes(Reading reading) {
+    long reserve = reserveBytes(reading.diskBytes());
+    long onDisk = reading.freeBytes() - claimedBytes(reading, reserve) - RESERVES_TIGHT * reserve;
+    long inQuota =
+        (long) (maxStoreBytes * QUOTA_TIGHT) - reading.storeBytes() - reading.pendingBytes();
+    return Math.max(0, maxStoreBytes > 0 ? Math.min(onDisk, inQuota) : onDisk);
+  }
+
   /** Returns the new verdict, given the previous verdict {@code before}. */
   public Verdict evaluate(Verdict before, Reading reading) {
     Admitted byDisk = byDisk(before, reading);

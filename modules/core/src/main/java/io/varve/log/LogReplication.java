@@ -41,6 +41,11 @@ public interface LogReplication {
     return true;
   }
 
+  /** Whether every member responds, and reads this version of the on-disk format. */
+  default boolean allMembersRead(int format) {
+    return true;
+  }
+
   /**
    * The log that the store appends to. Called at each opening.
    *

@@ -9,7 +9,7 @@ import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.ErasureTable;
-import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.time.Duration;
@@ -239,10 +239,7 @@ public final class Eraser {
     KeyRanges keys = KeyRanges.of(erasures.stream().map(Erasure::range).toList());
     store.idempotency().redact(content -> redaction.apply(content, keys));
     for (KeyRange range : keys.ranges()) {
-      storage.compact(
-          ColumnFamily.VERSIONS,
-          VersionedKeyCodec.lowerBound(range),
-          VersionedKeyCodec.upperBound(range));
+      VersionTables.compact(storage, range);
     }
     storage.compact(ColumnFamily.META);
     return new Purge(erasures, sealed, new HashSet<>(storage.unlistedFiles()));

@@ -7,7 +7,9 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTableLimits;
 import io.varve.memtable.MemTables;
+import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.mvcc.recovery.ReopenState;
 import java.util.List;
@@ -32,6 +34,8 @@ final class LogReplay {
 
   /** Estimated heap bytes at which the memtables are written out before the start continues. */
   private final long flushThresholdBytes;
+
+  private boolean mayFlush = true;
 
   LogReplay(
       OpenedLog opened,
@@ -77,8 +81,16 @@ final class LogReplay {
    * startup.
    */
   private void flushIfLarge() {
-    if (state.isLive() && memTables.view().bytes() >= flushThresholdBytes) {
-      var _ = maintenance.flush();
+    if (mayFlush && state.isLive() && memTables.view().bytes() >= flushThresholdBytes) {
+      try {
+        var _ = maintenance.flush();
+      } catch (StoreException e) {
+        if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
+          throw e;
+        }
+        mayFlush =
+            false; // the store reports the damaged file once it is open, and still serves reads
+      }
     }
   }
 

@@ -71,7 +71,7 @@ public final class MvccStore implements AutoCloseable {
     this.integrity = new StoreIntegrity(parts);
     this.metadata = new StoreMetadata(parts);
     this.shutdown = new StoreShutdown(parts);
-    this.keyCounter = new KeyCounter(snapshots, watermarks::visible, parts.clock);
+    this.keyCounter = new KeyCounter(snapshots);
     this.eraser =
         new Eraser(
             this,
@@ -266,6 +266,11 @@ public final class MvccStore implements AutoCloseable {
   /** Writes every ordered commit to SST files. Waits for the commits to become visible. */
   public FlushResult flush() {
     return maintenance.flush();
+  }
+
+  /** The version of the on-disk format that a reader of this store's files must know. */
+  public int formatVersion() {
+    return parts.format.version();
   }
 
   /**

@@ -102,7 +102,7 @@ public final class RevisionHolds {
   /** Registers the holds that have rows. Must run before anything is flushed or pruned. */
   void load() {
     writing.lock();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, HoldCodec.PREFIX)) {
       for (rows.seek(HoldCodec.PREFIX); StoreMeta.hasPrefix(rows, HoldCodec.PREFIX); rows.next()) {
         keep(HoldCodec.decode(rows.key(), rows.value()));
       }

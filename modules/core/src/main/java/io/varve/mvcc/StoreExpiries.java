@@ -1,6 +1,7 @@
 package io.varve.mvcc;
 
 import io.varve.commit.StoreStateMachine;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
@@ -54,7 +55,7 @@ public final class StoreExpiries {
       return 0;
     }
     try (Snapshot now = snapshots.newest();
-        LatestVersionCheck versions = now.checkVersions()) {
+        LatestVersionCheck versions = now.checkVersions(KeyRange.ALL)) {
       List<Expiry> replaced = due.stream().filter(versions::isReplaced).toList();
       if (!replaced.isEmpty()) {
         forgetExpired(replaced, now.revision());

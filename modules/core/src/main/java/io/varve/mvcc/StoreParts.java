@@ -6,6 +6,7 @@ import io.varve.commit.RevisionAllocator;
 import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
+import io.varve.log.LogReplication;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableView;
 import io.varve.memtable.MemTables;
@@ -23,6 +24,7 @@ import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.gc.LogTrimmer;
 import io.varve.mvcc.gc.PruneIndex;
+import io.varve.mvcc.gc.TableConversion;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.LogPins;
@@ -40,6 +42,7 @@ import io.varve.mvcc.schema.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.FirstCorruption;
 import io.varve.storage.ReadOnlyStorage;
@@ -91,6 +94,7 @@ final class StoreParts {
   final RetentionManager retention;
   private final CommitTimes times;
   final GarbageCompactor garbage;
+  final TableConversion conversion;
   final MaintenanceCoordinator maintenance;
 
   final LoggedRetention logged;
@@ -136,9 +140,10 @@ final class StoreParts {
     times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
     ReadCache cache = new ReadCache(settings.cacheMaxBytes());
     LogPins pins = new LogPins(clock);
+    VersionTables tables = new VersionTables(storage);
     snapshots =
         new SnapshotManager(
-            storage,
+            tables,
             commitLog,
             memTables,
             cache,
@@ -195,9 +200,13 @@ final class StoreParts {
         new RetentionManager(settings, logged, metadataLog, holds, times, safePoint, index, clock);
     garbage =
         new GarbageCompactor(storage, () -> idempotency.expiredBytes() + expiries.removedBytes());
+    LogReplication cluster = settings.logs().replication();
+    conversion =
+        new TableConversion(
+            tables, format, garbage, cluster == null ? _ -> true : cluster::allMembersRead);
     Flusher flusher =
         new Flusher(
-            storage, memTables, safePoint, cache, expiries, idempotency, index, retention::rules);
+            tables, memTables, safePoint, cache, expiries, idempotency, index, retention::rules);
     GarbageCollector collector =
         new GarbageCollector(
             storage,
@@ -207,6 +216,7 @@ final class StoreParts {
             expiries,
             lost,
             garbage,
+            conversion,
             new LogTrimmer(
                 commitLog,
                 settings.log(),

@@ -8,6 +8,7 @@ import io.varve.memtable.MemTables;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
 import io.varve.model.history.SafePoints;
+import io.varve.mvcc.flush.PreparedVersions;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.recovery.RecoveryPlan;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
@@ -73,6 +74,9 @@ record StoreRecovery(
     }
     if (plan.readOnlyReason() != null) {
       state.becomeReadOnly(plan.readOnlyReason());
+    }
+    if (state.isLive()) {
+      PreparedVersions.discardAbove(storage, plan.recovered());
     }
     if (metadataEnd < flushed && state.isOpen()) {
       rebuildMetadata(metadataEnd, safePoints);

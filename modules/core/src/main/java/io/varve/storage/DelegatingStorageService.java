@@ -38,8 +38,9 @@ public final class DelegatingStorageService implements StorageService {
   }
 
   @Override
-  public StorageIterator iterate(ColumnFamily family) {
-    return current.get().iterate(family);
+  public StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
+    return current.get().iterate(family, from, to);
   }
 
   @Override

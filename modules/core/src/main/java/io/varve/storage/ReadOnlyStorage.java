@@ -44,8 +44,9 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
-  public synchronized StorageIterator iterate(ColumnFamily family) {
-    Cursor cursor = new Cursor(engine().iterate(family));
+  public synchronized StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
+    Cursor cursor = new Cursor(engine().iterate(family, from, to));
     cursors.add(cursor);
     return cursor;
   }

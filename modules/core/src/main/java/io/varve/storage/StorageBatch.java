@@ -22,20 +22,20 @@ public final class StorageBatch {
   private final List<Mutation> mutations = new ArrayList<>();
   private long bytes;
 
-  /** Adds a put; {@link ColumnFamily#VERSIONS} is refused, since it is only ever ingested. */
+  /** Adds a put; only {@link ColumnFamily#META} is accepted, since the others are ingested. */
   public StorageBatch put(ColumnFamily family, byte[] key, byte[] value) {
     return add(new Mutation(family, key, value));
   }
 
-  /** Adds a delete; {@link ColumnFamily#VERSIONS} is refused, since it is only ever ingested. */
+  /** Adds a delete; only {@link ColumnFamily#META} is accepted, since the others are ingested. */
   public StorageBatch delete(ColumnFamily family, byte[] key) {
     return add(new Mutation(family, key, null));
   }
 
   private StorageBatch add(Mutation mutation) {
-    if (mutation.family() == ColumnFamily.VERSIONS) {
+    if (mutation.family() != ColumnFamily.META) {
       throw new IllegalArgumentException(
-          "A batch cannot write the column family VERSIONS; use ingest.");
+          "A batch cannot write the column family " + mutation.family() + "; use ingest.");
     }
     mutations.add(mutation);
     byte[] value = mutation.value();

@@ -1,5 +1,7 @@
 package io.varve.storage;
 
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
@@ -15,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * {@code STORAGE_IO} if the file system fails and {@code STORAGE_CORRUPTED} if a file is damaged.
  * Keys are ordered as unsigned bytes.
  *
- * <p>{@link ColumnFamily#VERSIONS} changes only through {@link #ingest}, because an ingestion that
- * overlaps a memtable would stall all writers while the memtable is flushed. {@link
- * ColumnFamily#META} changes only through {@link #write}.
+ * <p>{@link ColumnFamily#CURRENT} and {@link ColumnFamily#VERSIONS} change only through {@link
+ * #ingest}, because an ingestion that overlaps a memtable would stall all writers while the
+ * memtable is flushed. {@link ColumnFamily#META} changes only through {@link #write}.
  *
  * <p>The bean of this type is a {@link ReadOnlyStorage} of the store that is open now, whose {@link
  * #close()} does nothing.
@@ -46,8 +48,23 @@ public interface StorageService extends AutoCloseable {
         : new StorageRow(row.key(), Arrays.copyOf(row.value(), maxBytes));
   }
 
-  /** Opens a cursor over the current state of {@code family}. */
-  StorageIterator iterate(ColumnFamily family);
+  /**
+   * Opens a cursor over the rows that {@code family} has now, at or above {@code from} and below
+   * {@code to}. A null bound leaves that side open. Bounds keep the cursor from walking over the
+   * removed rows of its neighbors.
+   */
+  StorageIterator iterate(ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to);
+
+  /** Opens a cursor over the rows that begin with {@code prefix}, which is not empty. */
+  default StorageIterator iterate(ColumnFamily family, byte[] prefix) {
+    Key end = KeyRange.prefix(Key.wrap(prefix)).end();
+    return iterate(family, prefix, end == null ? null : end.array());
+  }
+
+  /** Opens a cursor over all rows of {@code family}. */
+  default StorageIterator iterate(ColumnFamily family) {
+    return iterate(family, null, null);
+  }
 
   /**
    * Compacts all of {@code family} to free the space of removed entries. Blocks until it is done.
@@ -63,9 +80,9 @@ public interface StorageService extends AutoCloseable {
   void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last);
 
   /**
-   * Starts or stops letting more ingestions into {@code VERSIONS} accumulate before they are
-   * compacted. Postponing saves writes, but slows down seeks. The setting is a hint, which is
-   * forgotten when the engine is reopened.
+   * Starts or stops letting more ingestions accumulate before they are compacted. Postponing saves
+   * writes, but slows down seeks. The setting is a hint, which is forgotten when the engine is
+   * reopened.
    */
   default void postponeCompaction(boolean postpone) {}
 

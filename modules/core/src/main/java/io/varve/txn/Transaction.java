@@ -280,7 +280,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** Opens a check of the versions in its snapshot, which does not count as a read. */
   LatestVersionCheck checkVersions() {
     requireActive();
-    return snapshot.checkVersions();
+    return snapshot.checkVersions(KeyRange.ALL);
   }
 
   /**

@@ -163,7 +163,7 @@ final class ScrubJobTest {
 
     assertStaysReadOnly(file);
     assertThat(has(key(0))).isTrue();
-    assertThatCode(sessions.store().keyCounter()::advance).doesNotThrowAnyException();
+    assertThatCode(() -> sessions.store().keyCounter().newest(1)).doesNotThrowAnyException();
     sessions.close();
     open(durability);
     assertStaysReadOnly(file);

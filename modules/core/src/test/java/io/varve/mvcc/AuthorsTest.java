@@ -16,6 +16,7 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.AuthorTable;
+import io.varve.mvcc.schema.OlderStores;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
@@ -82,11 +83,14 @@ final class AuthorsTest extends CrashFixture {
 
   @Test
   void commitWithNeither_addsNoRow_andKeepsTheFormat() {
+    OlderStores.setFormat(storage(), StoreFormat.OLDEST);
+    endProcess();
+    open();
     commit(null);
     store().flush();
 
     assertThat(hasRows()).isFalse();
-    assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(StoreFormat.INITIAL);
+    assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(StoreFormat.OLDEST);
     commit(AL);
     assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(6);
   }

@@ -105,7 +105,7 @@ final class CheckpointedStoreTest {
     long revision = made.revision().value();
     assertThat(revision).isEqualTo(model.newest() - 5);
     assertThat(made.storeId()).isEqualTo(ID);
-    assertThat(made.formatVersion()).isEqualTo(StoreFormat.INITIAL);
+    assertThat(made.formatVersion()).isEqualTo(StoreFormat.NEWEST);
     assertThat(made.ceiling().value()).isGreaterThanOrEqualTo(model.newest());
     work(store, random, 100);
     long lastAssigned = model.newest();

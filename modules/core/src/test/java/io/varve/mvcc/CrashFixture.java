@@ -2,8 +2,9 @@ package io.varve.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.model.KeyRange;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -71,8 +72,13 @@ abstract class CrashFixture {
 
   /** The versions on disk. */
   final List<String> versions() {
+    return versions(VersionTables.union(storage(), KeyRange.ALL));
+  }
+
+  /** Lists the versions of an iterator, and closes it. */
+  static List<String> versions(StorageIterator rows) {
     List<String> found = new ArrayList<>();
-    try (StorageIterator rows = storage().iterate(ColumnFamily.VERSIONS)) {
+    try (rows) {
       for (rows.seek(VersionedKeyCodec.FIRST_VERSION); rows.valid(); rows.next()) {
         found.add(VersionedKeyCodec.key(rows.key()) + "@" + VersionedKeyCodec.revision(rows.key()));
       }

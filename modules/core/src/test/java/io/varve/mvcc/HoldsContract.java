@@ -708,9 +708,8 @@ abstract class HoldsContract extends CrashFixture {
     assertThat(StoreCommits.logged(store(), model.newest()))
         .singleElement()
         .isInstanceOfSatisfying(
-            LogRecord.RetentionChange.class,
-            change ->
-                assertThat(change.retention()).isEqualTo(milder.retention().defaultRetention()));
+            LogRecord.RetentionStateChange.class,
+            change -> assertThat(change.state().policy()).isEqualTo(milder.retention()));
     model.committed(store().visible().value());
     reopenAfterCrash(milder);
     model.checkNewest(store()); // the log knows the rule

@@ -388,7 +388,7 @@ abstract class MvccStoreContract extends CrashFixture {
     StoreException failure =
         StoreFailure.expect(
             ErrorCode.UNKNOWN_FORMAT, () -> open(settings(Durability.SYNC_ON_COMMIT)));
-    assertThat(failure.context()).containsEntry("found", 9).containsEntry("known", 7);
+    assertThat(failure.context()).containsEntry("found", 9).containsEntry("known", 8);
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, storage()::stats);
   }
 

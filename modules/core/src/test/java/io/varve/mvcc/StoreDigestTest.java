@@ -17,7 +17,7 @@ import io.varve.model.Value;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.StateDigest;
-import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.schema.CurrentRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.SstIngestion;
@@ -177,8 +177,8 @@ final class StoreDigestTest {
     MvccStore store = open(storage);
     long revision = commit(store, put("k", Value.of("v")));
     var _ = store.flush();
-    try (SstIngestion rows = storage.ingest(ColumnFamily.VERSIONS)) {
-      rows.put(VersionedKeyCodec.encode(Key.of("k"), revision), new byte[] {-1, -1});
+    try (SstIngestion rows = storage.ingest(ColumnFamily.CURRENT)) {
+      rows.put(CurrentRow.key(Key.of("k")), CurrentRow.of(revision, new byte[] {-1, -1}).encode());
       rows.commit();
     }
     assertThat(store.integrity().damage()).isNull();

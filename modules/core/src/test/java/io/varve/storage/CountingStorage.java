@@ -1,6 +1,7 @@
 package io.varve.storage;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Counts how often cursors move, and what is read through one. */
 @NullMarked
@@ -15,8 +16,9 @@ public final class CountingStorage extends ForwardingStorageService {
   }
 
   @Override
-  public StorageIterator iterate(ColumnFamily family) {
-    return new Counted(super.iterate(family));
+  public StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
+    return new Counted(super.iterate(family, from, to));
   }
 
   private final class Counted implements StorageIterator {

@@ -38,8 +38,9 @@ public class ForwardingStorageService implements StorageService {
   }
 
   @Override
-  public StorageIterator iterate(ColumnFamily family) {
-    return delegate.iterate(family);
+  public StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
+    return delegate.iterate(family, from, to);
   }
 
   @Override

@@ -32,9 +32,29 @@ public final class InMemoryStorageService implements StorageService {
 
     private static Map<ColumnFamily, Rows> empty() {
       Map<ColumnFamily, Rows> families = new EnumMap<>(ColumnFamily.class);
-      families.put(ColumnFamily.VERSIONS, new Rows());
-      families.put(ColumnFamily.META, new Rows());
+      for (ColumnFamily family : ColumnFamily.values()) {
+        families.put(family, new Rows());
+      }
       return families;
+    }
+
+    @GuardedBy("this")
+    private long capacityBytes = Long.MAX_VALUE;
+
+    /** Lets the values grow by only this many bytes, beyond which an ingestion fails. */
+    public synchronized void leaveFree(long bytes) {
+      capacityBytes = valueBytes() + bytes;
+    }
+
+    private synchronized long valueBytes() {
+      return current.values().stream()
+          .flatMap(rows -> rows.map.values().stream())
+          .mapToLong(value -> value.length)
+          .sum();
+    }
+
+    private synchronized long freeBytes() {
+      return capacityBytes == Long.MAX_VALUE ? capacityBytes : capacityBytes - valueBytes();
     }
 
     /** A copy of what it has now. */
@@ -173,9 +193,12 @@ public final class InMemoryStorageService implements StorageService {
   }
 
   @Override
-  public StorageIterator iterate(ColumnFamily family) {
+  public StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
     enter();
-    return new Cursor(state.snapshot(family));
+    NavigableMap<byte[], byte[]> rows = state.snapshot(family);
+    rows = from == null ? rows : rows.tailMap(from, true);
+    return new Cursor(to == null ? rows : rows.headMap(to, false));
   }
 
   @Override
@@ -194,7 +217,7 @@ public final class InMemoryStorageService implements StorageService {
     return inside(
         () ->
             new StorageStats(
-                state.size(ColumnFamily.VERSIONS),
+                state.size(ColumnFamily.CURRENT) + state.size(ColumnFamily.VERSIONS),
                 0,
                 0,
                 0,
@@ -210,7 +233,7 @@ public final class InMemoryStorageService implements StorageService {
                 0,
                 0,
                 false,
-                Long.MAX_VALUE,
+                state.freeBytes(),
                 0,
                 EngineTickers.NONE));
   }
@@ -294,6 +317,9 @@ public final class InMemoryStorageService implements StorageService {
           throw new IllegalArgumentException("The rest of an ingestion must lie above its rows.");
         }
         all.add(mutation);
+      }
+      if (bytes() > state.freeBytes()) {
+        throw StoreErrors.io("ingest", "No space left on device", null);
       }
       state.ingest(all);
     }

@@ -795,6 +795,18 @@ public abstract class StorageServiceContract {
     storage = open(directory);
   }
 
+  @Test
+  void iterate_staysWithinItsBounds() {
+    ingest(VERSIONS, "a=1", "b1=2", "b2=3", "c=4");
+    try (StorageIterator cursor = storage.iterate(VERSIONS, bytes("b"))) {
+      assertThat(rows(cursor)).containsExactly("b1=2", "b2=3");
+      assertThat(keyAfter(cursor::seekToLast, cursor)).isEqualTo("b2");
+      assertThat(keyAfter(() -> cursor.seekForPrev(bytes("z")), cursor)).isEqualTo("b2");
+      assertThat(keyAfter(() -> cursor.seek(bytes("a")), cursor)).isEqualTo("b1");
+      assertThat(keyAfter(cursor::prev, cursor)).isNull();
+    }
+  }
+
   /** Writes {@code batch} to the store under test. */
   protected final void write(StorageBatch batch) {
     storage.write(batch);

@@ -49,6 +49,15 @@ final class ControlledStorage extends ForwardingStorageService {
   }
 
   @Override
+  public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+    byte[] value = super.get(family, key);
+    if (family == ColumnFamily.CURRENT) {
+      passRead();
+    }
+    return value;
+  }
+
+  @Override
   public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
     StorageRow row = super.first(family, from, to);
     passRead();
@@ -56,8 +65,9 @@ final class ControlledStorage extends ForwardingStorageService {
   }
 
   @Override
-  public StorageIterator iterate(ColumnFamily family) {
-    StorageIterator cursor = super.iterate(family);
+  public StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
+    StorageIterator cursor = super.iterate(family, from, to);
     passRead();
     return cursor;
   }

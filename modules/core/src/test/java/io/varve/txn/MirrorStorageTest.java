@@ -21,6 +21,8 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.OlderStores;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
@@ -70,6 +72,7 @@ final class MirrorStorageTest {
                   CommitLogOptions.in(directory.resolve("n" + nodes.size())).with(new Cluster()))
               : alone;
       nodes.add(this);
+      OlderStores.setFormat(InMemoryStorageService.over(engine), StoreFormat.OLDEST);
       open();
     }
 

@@ -22,6 +22,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,18 +46,21 @@ final class PruneGivesWayTest {
         new ForwardingStorageService(InMemoryStorageService.create()) {
           @Override
           public SstIngestion ingest(ColumnFamily family) {
-            events.add("ingest by " + Thread.currentThread().getName());
+            if (family == ColumnFamily.VERSIONS) {
+              events.add("ingest by " + Thread.currentThread().getName());
+            }
             return super.ingest(family);
           }
 
           @Override
-          public StorageIterator iterate(ColumnFamily family) {
+          public StorageIterator iterate(
+              ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
             if (family == ColumnFamily.VERSIONS) {
               events.add("step");
               flushers.forEach(PruneGivesWayTest::startAndAwaitBlocked);
               flushers.clear();
             }
-            return super.iterate(family);
+            return super.iterate(family, from, to);
           }
         };
     try (MvccStore store =

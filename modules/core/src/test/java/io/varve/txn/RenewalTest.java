@@ -17,6 +17,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.schema.OlderStores;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -118,9 +119,15 @@ final class RenewalTest {
 
   @Test
   void format_risesWithTheFirstRenewal() {
+    manager.close();
+    try (var storage =
+        RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db")))) {
+      OlderStores.setFormat(storage, StoreFormat.OLDEST);
+    }
+    open();
     commit(view -> view.put(KEY, Value.wrap(new byte[1024], null)));
     touch(LATER_MS);
-    assertThat(format("before")).isEqualTo(StoreFormat.INITIAL);
+    assertThat(format("before")).isEqualTo(StoreFormat.OLDEST);
 
     commit(view -> view.put(KEY, Value.wrap(new byte[1025], null)));
     touch(LATER_MS);

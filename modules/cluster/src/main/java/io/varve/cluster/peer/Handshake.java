@@ -5,6 +5,7 @@ import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
+import io.varve.model.StoreErrors;
 import io.varve.mvcc.schema.StoreFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -102,6 +103,15 @@ public record Handshake(
         0,
         Map.of(),
         NodeProfile.NONE);
+  }
+
+  /** Throws {@code STORE_UNAVAILABLE} unless the node reads this version of the on-disk format. */
+  public void requireReads(int version) {
+    if (storeFormat < version) {
+      throw StoreErrors.unavailable(
+          "Node %s reads stores up to format %s, but the cluster has format %s. Upgrade that node."
+              .formatted(nodeId, storeFormat, version));
+    }
   }
 
   /** Returns this handshake with the current state of its node. */

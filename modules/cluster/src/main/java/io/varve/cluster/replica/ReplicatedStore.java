@@ -66,7 +66,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private final Quarantine quarantine;
   private final DivergenceMarker divergence;
 
-  private volatile BooleanSupplier retentionAgreement = () -> false;
+  /** Null until the node has joined its cluster. */
+  private volatile @Nullable MemberReports reports;
 
   /** Set once, before anything is applied. */
   private @Nullable StoreManager sessions;
@@ -126,14 +127,18 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return divergence;
   }
 
-  /** Sets the source of {@link #membersAgreeOnRetention}. It must not block. */
-  public void setRetentionAgreement(BooleanSupplier agreement) {
-    retentionAgreement = agreement;
+  public void setMemberReports(MemberReports members) {
+    reports = members;
   }
 
   @Override
   public boolean membersAgreeOnRetention() {
-    return retentionAgreement.getAsBoolean();
+    return reports instanceof MemberReports members && members.membersAgreeOnRetention();
+  }
+
+  @Override
+  public boolean allMembersRead(int format) {
+    return reports instanceof MemberReports members && members.allMembersRead(format);
   }
 
   private static ExecutorService thread(String name) {
@@ -143,6 +148,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Copies the store with everything applied so far; returns the position of the copy. */
   public AppliedIndex copyTo(Path target) {
     quarantine.requireTrusted();
+    if (reports instanceof MemberReports members) {
+      members.requireReadable(sessions().store().formatVersion());
+    }
     AppliedIndex copied = position.flushAndPersist();
     MvccStore store = sessions().store();
     var _ = store.checkpoint(target);

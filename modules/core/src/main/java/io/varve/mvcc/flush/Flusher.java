@@ -24,6 +24,7 @@ import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
@@ -33,6 +34,7 @@ import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -43,8 +45,9 @@ public final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
    * and must not outrun it. Then one synced batch writes the time index, the idempotency records, the
-   * expiries, and the changes of state. Then come the keys for prune. Last come the versions, in one ingestion that has the
-   * flushed revision among its first rows. A crash in between leaves the flushed revision where it
+   * expiries, and the changes of state. Then come the keys for prune. Last come the history
+   * and then the current table, whose ingestion has the flushed revision.
+   * A crash in between leaves the flushed revision where it
    * was, and the next start replays the log from there: every step can be done twice.
    *
    * A large flush is written by two threads, half of the keys each; the order of the steps stays.
@@ -53,6 +56,7 @@ public final class Flusher {
    * memtables leave the view of readers.
    */
 
+  private final VersionTables tables;
   private final StorageService storage;
   private final MemTables memTables;
   private final SnapshotRegistry registry;
@@ -66,8 +70,11 @@ public final class Flusher {
   /** Written by the maintenance thread, and read by any thread. */
   private volatile long flushed;
 
+  /** False from the start of an ingestion until the read cache has learned its versions. */
+  private boolean isCacheCurrent = true;
+
   public Flusher(
-      StorageService storage,
+      VersionTables tables,
       MemTables memTables,
       GcSafePoint safePoint,
       ReadCache cache,
@@ -75,7 +82,8 @@ public final class Flusher {
       IdempotencyTable idempotency,
       PruneIndex index,
       Supplier<RangeMap<PruneRule>> retention) {
-    this.storage = storage;
+    this.tables = tables;
+    this.storage = tables.storage();
     this.memTables = memTables;
     this.registry = safePoint.snapshots();
     this.cache = cache;
@@ -84,7 +92,7 @@ public final class Flusher {
     this.index = index;
     this.retention = retention;
     this.safePoint = safePoint;
-    this.flushed = VersionedKeyCodec.flushed(storage);
+    this.flushed = tables.state().flushed();
   }
 
   /** The revision up to which everything is in SST files. */
@@ -130,12 +138,12 @@ public final class Flusher {
     expiries.noteFlushed(expiring);
 
     RangeMap<PruneRule> rules = retention.get();
+    FlushCollapse collapse = FlushCollapse.plan(immutable, rules, safePoint, held);
     Written written =
-        ingestVersions(
-            immutable,
-            FlushCollapse.plan(immutable, rules, safePoint, held),
-            new FlushIndexer(storage, index, rules, flushed, records));
+        ingestWithRoom(
+            immutable, collapse, () -> new FlushIndexer(storage, index, rules, flushed, records));
     immutable.forEachKey(this::cacheNewest, this::cacheNewest);
+    isCacheCurrent = true;
     long oldestSnapshot = registry.oldestReader();
     for (MemTable memTable : immutable.oldestFirst()) {
       memTables.drop(memTable, oldestSnapshot);
@@ -188,16 +196,36 @@ public final class Flusher {
 
   private record Written(long versions, long collapsed, long bytes) {}
 
-  private Written ingestVersions(
+  private Written ingestWithRoom(
+      ImmutableMemTables immutable,
+      @Nullable FlushCollapse collapse,
+      Supplier<FlushIndexer> indexer) {
+    Written written = ingestVersions(immutable, collapse, indexer.get());
+    if (written != null) {
+      return written;
+    }
+    new CurrentEviction(tables, memTables.view()::mayChange).run();
+    return Objects.requireNonNull(
+        ingestVersions(immutable, collapse, indexer.get()),
+        "nothing is left to move after an eviction");
+  }
+
+  /** Returns null, and ingests nothing, if the replaced versions do not fit on the disk. */
+  private @Nullable Written ingestVersions(
       ImmutableMemTables immutable, @Nullable FlushCollapse collapse, FlushIndexer indexer) {
-    try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
-      if (collapse != null) {
-        safePoint.addTo(files);
-      }
-      files.put(
-          VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(immutable.lastRevision()));
-      SortedRowWriter first = indexer.indexing(files);
-      SortedRowWriter rest = immutable.isLarge() ? indexer.indexing(files.rest()) : first;
+    try (SstIngestion history = storage.ingest(ColumnFamily.VERSIONS);
+        SstIngestion current = storage.ingest(ColumnFamily.CURRENT)) {
+      var files =
+          new FlushIngestion(
+              tables,
+              history,
+              current,
+              immutable.lastRevision(),
+              isCacheCurrent ? cache : null,
+              collapse == null ? null : safePoint);
+      isCacheCurrent = false;
+      SortedRowWriter first = indexer.indexing(files.newWriter());
+      SortedRowWriter rest = immutable.isLarge() ? indexer.indexing(files.newWriter()) : first;
       VersionWriter lower = new VersionWriter(first, collapse);
       VersionWriter upper = new VersionWriter(rest, collapse);
       long ofRanges = 0;
@@ -206,12 +234,15 @@ public final class Flusher {
       } else {
         ofRanges = writeWithRangeDeletes(immutable, first, lower);
       }
+      if (!files.finish()) {
+        return null;
+      }
       indexer.finish();
       files.commit();
       return new Written(
           lower.written + upper.written + ofRanges,
           lower.collapsed + upper.collapsed,
-          files.bytes());
+          history.bytes() + current.bytes());
     }
   }
 
@@ -221,7 +252,7 @@ public final class Flusher {
    */
   private long writeWithRangeDeletes(
       ImmutableMemTables immutable, SortedRowWriter target, VersionWriter versions) {
-    RangeDeleteExpander deletes = new RangeDeleteExpander(storage, immutable, cache, target);
+    RangeDeleteExpander deletes = new RangeDeleteExpander(tables, immutable, cache, target);
     KeyVisitor both =
         (key, newestFirst) -> {
           deletes.writeBelow(key);

@@ -4,15 +4,13 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.mvcc.read.FlushedCursor;
 import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.SortedRowWriter;
-import io.varve.storage.StorageService;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Queue;
@@ -35,7 +33,7 @@ final class RangeDeleteExpander {
   private static final ScanOptions KEYS =
       new ScanOptions(KEYS_AT_A_TIME, Long.MAX_VALUE, false, true);
 
-  private final StorageService storage;
+  private final VersionTables tables;
   private final ImmutableMemTables immutable;
   private final ReadCache cache;
   private final SortedRowWriter target;
@@ -52,11 +50,8 @@ final class RangeDeleteExpander {
   private record Live(Key key, long revision) {}
 
   RangeDeleteExpander(
-      StorageService storage,
-      ImmutableMemTables immutable,
-      ReadCache cache,
-      SortedRowWriter target) {
-    this.storage = storage;
+      VersionTables tables, ImmutableMemTables immutable, ReadCache cache, SortedRowWriter target) {
+    this.tables = tables;
     this.immutable = immutable;
     this.cache = cache;
     this.target = target;
@@ -113,8 +108,9 @@ final class RangeDeleteExpander {
    * because an open cursor prevents the deletion of files that compactions have replaced.
    */
   private void readAhead(KeyRange range) {
-    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
-      FlushedCursor flushed = new FlushedCursor(rows, range, Revision.MAX_VALUE, KEYS);
+    long before = immutable.firstRevision() - 1; // a failed flush may have left newer tombstones
+    try (var rows = new MeteredIterator(tables.iterateLive(range, before))) {
+      FlushedCursor flushed = new FlushedCursor(rows, range, before, KEYS);
       int seen = 0;
       for (Key key = flushed.key(); key != null; key = flushed.key()) {
         if (seen == KEYS_AT_A_TIME || (seen > 0 && rows.isStepFull())) {

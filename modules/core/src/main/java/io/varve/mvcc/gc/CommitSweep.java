@@ -7,6 +7,7 @@ import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
@@ -123,7 +124,7 @@ final class CommitSweep {
 
     /** Marks the next versions. Returns the row to continue from, or null. */
     private byte @Nullable [] mark(byte[] from) {
-      try (var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
+      try (var versions = new MeteredIterator(VersionTables.union(storage, KeyRange.ALL))) {
         versions.seek(from);
         for (int i = 0; i < MARKS_PER_STEP && versions.valid(); i++) {
           if (i > 0 && versions.isStepFull()) {

@@ -5,6 +5,8 @@ import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.model.capacity.HeapShare;
 import io.varve.model.history.RangeMap;
+import io.varve.mvcc.schema.CurrentRow;
+import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
@@ -54,6 +56,7 @@ public final class FlushIndexer {
   private final StorageService storage;
   private final PruneIndex index;
   private final Flush flush;
+  private final TableState state;
   private final List<RangeProgress> ranges;
   private final List<Writer> writers = new ArrayList<>();
 
@@ -68,6 +71,7 @@ public final class FlushIndexer {
     this.storage = storage;
     this.index = index;
     this.flush = flush;
+    this.state = TableState.read(storage);
     this.ranges = index.align(ranges, flushed);
   }
 
@@ -114,12 +118,7 @@ public final class FlushIndexer {
       Key key =
           keys.get(random.nextInt(i * keys.size() / samples, (i + 1) * keys.size() / samples));
       try {
-        StorageRow row =
-            storage.first(
-                ColumnFamily.VERSIONS,
-                VersionedKeyCodec.lowerBound(key),
-                VersionedKeyCodec.upperBound(key));
-        bytes += row == null ? 0 : row.key().length + row.value().length + flush.bytesPerVersion;
+        bytes += newestBytes(key);
       } catch (StoreException e) {
         if (e.code() != ErrorCode.STORAGE_CORRUPTED) { // a damaged file must not stop a flush
           throw e;
@@ -127,6 +126,24 @@ public final class FlushIndexer {
       }
     }
     return (long) (bytes * keys.size() / samples);
+  }
+
+  private double newestBytes(Key key) {
+    int versionBytes;
+    if (state.isConverted(key)) {
+      CurrentRow row = CurrentRow.find(storage, key);
+      versionBytes = row == null ? 0 : Math.max(row.historyBytes(), row.version().length);
+    } else {
+      StorageRow row =
+          storage.first(
+              ColumnFamily.VERSIONS,
+              VersionedKeyCodec.lowerBound(key),
+              VersionedKeyCodec.upperBound(key));
+      versionBytes = row == null ? 0 : row.value().length;
+    }
+    return versionBytes == 0
+        ? 0
+        : VersionedKeyCodec.encode(key, 0).length + versionBytes + flush.bytesPerVersion;
   }
 
   private final class Writer implements SortedRowWriter {

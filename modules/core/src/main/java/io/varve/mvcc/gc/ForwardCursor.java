@@ -1,6 +1,7 @@
 package io.varve.mvcc.gc;
 
-import io.varve.storage.ColumnFamily;
+import io.varve.model.KeyRange;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageService;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ final class ForwardCursor implements AutoCloseable {
   static final long MAX_BYTES = 1 << 20;
 
   private final StorageService storage;
+  private final KeyRange range;
   private MeteredIterator rows;
   private byte @Nullable [] row;
   private boolean isPastEnd;
@@ -27,7 +29,8 @@ final class ForwardCursor implements AutoCloseable {
   /** Bytes of the rows that the earlier cursors have visited. */
   private long earlierBytes;
 
-  ForwardCursor(StorageService storage) {
+  ForwardCursor(StorageService storage, KeyRange range) {
+    this.range = range;
     this.storage = storage;
     this.rows = open();
   }
@@ -70,7 +73,7 @@ final class ForwardCursor implements AutoCloseable {
   }
 
   private MeteredIterator open() {
-    return new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS));
+    return new MeteredIterator(VersionTables.union(storage, range));
   }
 
   private void load() {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Runs a prune: trims the commit log, removes obsolete versions, and sweeps the tables of {@code
- * meta}, in this order. Used by one thread at a time.
+ * Runs a prune: trims the commit log, removes obsolete versions, sweeps the tables of {@code meta},
+ * and continues the conversion of an older store, in this order. Used by one thread at a time.
  */
 public final class GarbageCollector {
   private final MemTables memTables;
@@ -27,6 +27,7 @@ public final class GarbageCollector {
   private final VersionPruner pruner;
   private final OneTimePrune oneTime;
   private final CommitSweep commitSweep;
+  private final TableConversion conversion;
 
   /**
    * The rules and orders that a prune applies.
@@ -52,11 +53,13 @@ public final class GarbageCollector {
       ExpiryTable expiries,
       LostRevisionTable lost,
       GarbageCompactor garbage,
+      TableConversion conversion,
       LogTrimmer logTrimmer,
       LongSupplier flushed,
       long maxHeapBytes,
       TemporaryKeys temporary) {
     this.index = index;
+    this.conversion = conversion;
     this.memTables = memTables;
     this.logTrimmer = logTrimmer;
     this.step =
@@ -126,6 +129,7 @@ public final class GarbageCollector {
     complete &=
         step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
     complete &= commitSweep.resume(step.flushed().getAsLong(), run);
+    conversion.resume(run.restart(request.budget()));
     step.garbage().store();
     return complete;
   }

@@ -166,6 +166,7 @@ public final class GarbageCompactor {
 
   /** Rewrites all SST files. Blocks. */
   public void compactAll() {
+    storage.compact(ColumnFamily.CURRENT);
     var _ = compactVersions(true);
     compactMeta();
   }

@@ -105,7 +105,7 @@ record HeldKeyTable(StorageService storage) {
   Page released(long[] inUse, Predicate<HeldKey> wanted) {
     List<HeldKey> found = new ArrayList<>();
     long keyBytes = 0;
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       rows.seek(PREFIX);
       while (StoreMeta.hasPrefix(rows, PREFIX)) {
         if (PrunePlan.fillsStep(found.size(), keyBytes)) {

@@ -195,7 +195,7 @@ public final class PruneIndex {
 
   /** Visits the chunks from a key on, in order: by range, and then oldest first. */
   void visit(byte[] from, ChunkVisitor visitor) {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, IndexChunk.PREFIX)) {
       rows.seek(from);
       IndexChunk chunk = IndexChunk.at(rows);
       while (chunk != null && visitor.visit(chunk, () -> IndexChunk.decodeKeys(rows.value()))) {
@@ -223,7 +223,7 @@ public final class PruneIndex {
 
   /** Adds deletes for the chunks of ids in [from, to). Returns whether that has filled a step. */
   private boolean addDeletes(StorageBatch orphans, long from, long to) {
-    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META))) {
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, IndexChunk.PREFIX))) {
       rows.seek(IndexChunk.key(from, 0, 0));
       IndexChunk chunk = IndexChunk.at(rows);
       while (chunk != null && chunk.rangeId() < to) {

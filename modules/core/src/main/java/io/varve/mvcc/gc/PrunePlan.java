@@ -2,6 +2,7 @@ package io.varve.mvcc.gc;
 
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -93,7 +94,8 @@ final class PrunePlan {
   boolean step(StorageService storage) {
     int end = Math.min(keys.size(), index + KEYS_PER_STEP);
     versionsLeft = VERSIONS_PER_STEP;
-    try (ForwardCursor rows = new ForwardCursor(storage)) {
+    var range = new KeyRange(keys.get(index), keys.get(end - 1).successor());
+    try (ForwardCursor rows = new ForwardCursor(storage, range)) {
       while (index < end && !rows.isStepFull() && evaluate(keys.get(index), rows)) {
         index++;
       }

@@ -8,6 +8,7 @@ import io.varve.model.history.SafePoints;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.read.FlushedCursor;
 import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.SstIngestion;
@@ -159,7 +160,7 @@ record PruneStep(
   KeyPage firstKeys(KeyRange range) {
     List<Key> keys = new ArrayList<>();
     ScanOptions keysOnly = new ScanOptions(1, Long.MAX_VALUE, false, true);
-    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
+    try (var rows = new MeteredIterator(VersionTables.union(storage, range))) {
       FlushedCursor cursor = new FlushedCursor(rows, range, Revision.MAX_VALUE, keysOnly);
       for (Key key = cursor.key(); key != null; key = cursor.key()) {
         if (keys.size() == PrunePlan.KEYS_PER_STEP || (rows.isStepFull() && !keys.isEmpty())) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionTables.Version;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -94,12 +95,12 @@ final class CacheStripe {
     return (long) Integer.BYTES * bucketsFor(bytes);
   }
 
-  ReadCache.@Nullable Cached get(Key key, int hash) {
+  @Nullable Version get(Key key, int hash) {
     return get(key, hash, Integer.MAX_VALUE);
   }
 
   /** Decodes only the first {@code maxBytes} of the row, so the value may be cut off. */
-  synchronized ReadCache.@Nullable Cached get(Key key, int hash, int maxBytes) {
+  synchronized @Nullable Version get(Key key, int hash, int maxBytes) {
     int position = find(key, hash);
     if (position == 0) {
       return null;
@@ -111,12 +112,12 @@ final class CacheStripe {
     }
     long revision = (long) LONG.get(segment, at + REVISION);
     if (revision == 0) {
-      return ReadCache.Cached.ABSENT;
+      return Version.ABSENT;
     }
     int valueAt = at + HEADER_BYTES + key.length();
     int valueLength = Math.min(maxBytes, (int) INT.get(segment, at + VALUE_LENGTH));
     Value value = VersionValueCodec.read(ByteBuffer.wrap(segment, valueAt, valueLength));
-    return new ReadCache.Cached(revision, value);
+    return new Version(revision, value);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.varve.mvcc.read;
 
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionTables.Version;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +28,6 @@ public final class ReadCache {
 
   private final AtomicIntegerArray stamps = new AtomicIntegerArray(STAMPS);
   private final CacheStripe[] stripes;
-
-  /**
-   * The cached state of a key.
-   *
-   * @param revision of the newest flushed version, or 0 where the key has none
-   * @param value its value, or null where the key is deleted or has no version
-   */
-  record Cached(long revision, @Nullable Value value) {
-    static final Cached ABSENT = new Cached(0, null);
-  }
 
   /**
    * Creates a cache that grows to at most {@code maxBytes} of heap. A version is not cached if its
@@ -65,7 +56,7 @@ public final class ReadCache {
   }
 
   /** Decodes only the first {@code maxBytes} of the row, so the value may be cut off. */
-  @Nullable Cached get(Key key, int maxBytes) {
+  public @Nullable Version get(Key key, int maxBytes) {
     int hash = hash(key);
     return stripe(hash).get(key, hash, maxBytes);
   }
@@ -73,7 +64,7 @@ public final class ReadCache {
   /**
    * Caches the version that a reader found, unless a flush has touched the key since {@code stamp}.
    */
-  void fill(Key key, int stamp, Cached found) {
+  void fill(Key key, int stamp, Version found) {
     int hash = hash(key);
     CacheStripe stripe = stripe(hash);
     synchronized (stripe) {

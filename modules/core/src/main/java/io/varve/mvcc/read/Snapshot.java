@@ -195,9 +195,9 @@ public final class Snapshot implements AutoCloseable {
     return read(() -> snapshots.reader().renewals().resolve(key, written));
   }
 
-  /** Opens a check of versions, which must be closed before this snapshot is. */
-  public LatestVersionCheck checkVersions() {
-    return snapshots.reader().checkVersions(lease.revision());
+  /** Opens a check of the versions in a range, which must be closed before this snapshot is. */
+  public LatestVersionCheck checkVersions(KeyRange range) {
+    return snapshots.reader().checkVersions(range, lease.revision());
   }
 
   /** The first entries of {@code range}, in the order of {@code options}. */

@@ -74,8 +74,8 @@ public final class SnapshotDiff {
   private DiffPage compare(ChangePage written, KeyRange range, long maxBytes) {
     List<Difference> differences = new ArrayList<>();
     long bytes = 0;
-    try (LatestVersionCheck earlier = from.checkVersions();
-        LatestVersionCheck later = to.checkVersions()) {
+    try (LatestVersionCheck earlier = from.checkVersions(range);
+        LatestVersionCheck later = to.checkVersions(range)) {
       for (Change change : written.changes()) {
         Key key = change.key();
         if (bytes >= maxBytes) {

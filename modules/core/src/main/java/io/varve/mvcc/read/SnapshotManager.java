@@ -16,8 +16,8 @@ import io.varve.model.history.ClockError;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.FirstCorruption;
-import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -46,7 +46,7 @@ public final class SnapshotManager {
   private volatile List<ClockError> clockErrors;
 
   public SnapshotManager(
-      StorageService storage,
+      VersionTables tables,
       CommitLog log,
       MemTables memTables,
       ReadCache cache,
@@ -66,13 +66,13 @@ public final class SnapshotManager {
     this.times = times;
     this.damage = damage;
     this.clock = clock;
-    this.clockErrorTable = new ClockErrorTable(storage);
+    this.clockErrorTable = new ClockErrorTable(tables.storage());
     this.clockErrors = clockErrorTable.list();
     TombstoneRunCache runs = new TombstoneRunCache(memTables);
-    this.scan = new VersionScan(memTables, runs, storage);
+    this.scan = new VersionScan(memTables, runs, tables);
     this.recentDeletes =
         new RecentDeletes(runs, scan, registry, watermarks, RecentDeletes.DELETES_PER_SCAN);
-    this.reader = new VersionReader(memTables, cache, storage, times);
+    this.reader = new VersionReader(memTables, cache, tables, times);
     this.recent = new LogChangeScan(log, reader);
   }
 

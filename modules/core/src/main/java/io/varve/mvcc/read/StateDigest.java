@@ -8,8 +8,8 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
@@ -74,7 +74,8 @@ public record StateDigest(long keys, String sha256) {
     requireFlushed(storage, revision);
     MessageDigest hash = newHash();
     long keys = 0;
-    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+    try (StorageIterator rows =
+        new VersionTables(storage).iterateLive(KeyRange.ALL, revision.value())) {
       FlushedCursor cursor =
           new FlushedCursor(rows, KeyRange.ALL, revision.value(), ScanOptions.first(1));
       for (Key key = cursor.key(); key != null; key = cursor.key()) {

@@ -7,7 +7,6 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -121,7 +120,7 @@ public final class Timeline {
   /** Reads the next flushed versions. Returns whether another step must follow. */
   public boolean step() {
     if (position != null) {
-      try (StorageIterator rows = snapshots.scan().storage().iterate(ColumnFamily.VERSIONS)) {
+      try (StorageIterator rows = snapshots.scan().tables().iterateAll(range)) {
         rows.seek(position);
         position = read(rows);
       } catch (StoreException e) {

@@ -1,13 +1,11 @@
 package io.varve.mvcc.read;
 
-import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.MemTables;
 import io.varve.memtable.VersionNode;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.StorageService;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +44,7 @@ record TtlRenewalResolver(MemTables memTables, StorageService storage) {
   }
 
   private static @Nullable Value findFlushed(StorageService storage, Key key, Value renewal) {
-    byte[] row =
-        storage.get(
-            ColumnFamily.VERSIONS, VersionedKeyCodec.encode(key, renewal.renewedRevision()));
-    return row == null ? null : renewed(VersionValueCodec.decode(row), renewal);
+    return renewed(VersionTables.exactly(storage, key, renewal.renewedRevision()), renewal);
   }
 
   private static @Nullable Value renewed(@Nullable Value value, Value renewal) {
@@ -59,7 +54,7 @@ record TtlRenewalResolver(MemTables memTables, StorageService storage) {
   private static Value required(@Nullable Value value, Value renewal) {
     if (value == null) {
       throw StoreErrors.corrupted(
-          "a TTL renewal refers to the version of revision "
+          "a key refers to the version of revision "
               + renewal.renewedRevision()
               + ", which is missing.",
           null);

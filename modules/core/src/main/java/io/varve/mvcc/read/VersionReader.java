@@ -7,27 +7,26 @@ import io.varve.memtable.MemTableView;
 import io.varve.memtable.MemTables;
 import io.varve.memtable.VersionNode;
 import io.varve.model.Entry;
-import io.varve.model.Invariant;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionTables.Version;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
-import io.varve.storage.StorageRow;
-import io.varve.storage.StorageService;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads single keys: the memtables first, then the read cache, then one seek. Thread-safe. */
+/** Reads single keys: the memtables first, then the read cache, then the tables. Thread-safe. */
 record VersionReader(
-    MemTables memTables, ReadCache cache, StorageService storage, CommitTimes times) {
+    MemTables memTables, ReadCache cache, VersionTables tables, CommitTimes times) {
   /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
   @Nullable Entry get(Key key, long snapshot) {
     Entry stored = stored(key, snapshot);
@@ -42,13 +41,13 @@ record VersionReader(
     return cut == null ? null : new Entry(key, cut.value().expiryOnly(), cut.revision());
   }
 
-  LatestVersionCheck checkVersions(long snapshot) {
+  LatestVersionCheck checkVersions(KeyRange range, long snapshot) {
     MemTableView view = memTables.view();
-    return new LatestVersionCheck(snapshot, view, storage.iterate(ColumnFamily.VERSIONS));
+    return new LatestVersionCheck(snapshot, view, tables.iterateLive(range, snapshot));
   }
 
   TtlRenewalResolver renewals() {
-    return new TtlRenewalResolver(memTables, storage);
+    return new TtlRenewalResolver(memTables, tables.storage());
   }
 
   /** Reads like {@link #get}, but the value may be a renewal. */
@@ -64,40 +63,36 @@ record VersionReader(
     if (unflushed != null) {
       return entry(key, unflushed.revision(), unflushed.value());
     }
-    ReadCache.Cached cached = cache.get(key, maxBytes);
+    Version cached = cache.get(key, maxBytes);
     if (cached != null && cached.revision() <= snapshot) {
       return entry(key, cached.revision(), cached.value());
     }
-    if (!view.mayChange(key)) {
-      ReadCache.Cached newest = seek(key, Revision.MAX_VALUE, maxBytes);
-      if (VersionValueCodec.size(newest.value()) < maxBytes) { // otherwise it may be cut off
-        cache.fill(key, stamp, newest);
-      }
+    if (cached == null && !view.mayChange(key)) {
+      Version newest = newest(key, snapshot, maxBytes, stamp);
       if (newest.revision() <= snapshot) {
         return entry(key, newest.revision(), newest.value());
       }
     }
-    ReadCache.Cached found = seek(key, snapshot, maxBytes);
+    Version found = tables.at(key, snapshot, maxBytes);
     return entry(key, found.revision(), found.value());
   }
 
-  private ReadCache.Cached seek(Key key, long snapshot, int maxBytes) {
-    StorageRow row =
-        storage.firstUpTo(
-            ColumnFamily.VERSIONS,
-            VersionedKeyCodec.encode(key, snapshot),
-            VersionedKeyCodec.upperBound(key),
-            maxBytes);
-    if (row == null) {
-      return ReadCache.Cached.ABSENT;
+  /** Reads the newest flushed version, and caches it if all of it was read. */
+  private Version newest(Key key, long snapshot, int maxBytes, int stamp) {
+    boolean isConverted = tables.state().isConverted(key);
+    Version newest = tables.newest(key, maxBytes);
+    Value value = newest.value();
+    // Prune may remove the target of a pointer that the snapshot does not see.
+    if (value != null
+        && newest.isPointer()
+        && maxBytes == Integer.MAX_VALUE
+        && newest.revision() <= snapshot) {
+      newest = new Version(newest.revision(), renewals().resolve(key, value));
     }
-    long revision = VersionedKeyCodec.revision(row.key());
-    Invariant.check(
-        revision > 0 && revision <= snapshot,
-        "a seek must not find a version above its snapshot",
-        revision,
-        snapshot);
-    return new ReadCache.Cached(revision, VersionValueCodec.decode(row.value()));
+    if (!newest.isPointer() && (isConverted || VersionValueCodec.size(value) < maxBytes)) {
+      cache.fill(key, stamp, newest);
+    }
+    return newest;
   }
 
   static @Nullable Entry entry(Key key, long revision, @Nullable Value value) {
@@ -131,7 +126,7 @@ record VersionReader(
   /** Returns the attribution of a commit, flushed or not, or null if none is kept. */
   @Nullable Attribution attributionOf(long revision) {
     return switch (memTables.find(revision)) {
-      case null -> new AuthorTable(storage).find(revision);
+      case null -> new AuthorTable(tables.storage()).find(revision);
       case Commit commit -> commit.attribution();
       default -> null;
     };
@@ -140,8 +135,8 @@ record VersionReader(
   private void addFlushed(Key key, History versions) {
     byte[] prefix = VersionedKeyCodec.lowerBound(key);
     // The authors first: prune removes an author only after the versions of its commit.
-    try (AuthorTable.Search authors = new AuthorTable(storage).search();
-        StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS);
+    try (AuthorTable.Search authors = new AuthorTable(tables.storage()).search();
+        StorageIterator rows = tables.iterateAll(KeyRange.single(key));
         TimeIndex.Search commitTimes = times.searchFlushed()) {
       rows.seek(VersionedKeyCodec.encode(key, versions.below - 1));
       while (!versions.isFull() && rows.valid()) {

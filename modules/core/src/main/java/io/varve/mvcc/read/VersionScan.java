@@ -15,9 +15,8 @@ import io.varve.model.ScanPage;
 import io.varve.model.Value;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.StorageIterator;
-import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads ranges: merges the unflushed memtables with the flushed versions. Thread-safe. */
 record VersionScan(
-    MemTables memTables, TombstoneRunCache deleted, StorageService storage, ExpiryFilter filter) {
+    MemTables memTables, TombstoneRunCache deleted, VersionTables tables, ExpiryFilter filter) {
   /*
    * A scan goes in steps. Each takes a fresh memtable view and then a fresh iterator, in this order,
    * so that a version which is flushed in between is met once and never missed; and it holds
@@ -40,13 +39,13 @@ record VersionScan(
   /** One key at a time, without its value. */
   private static final ScanOptions KEYS = new ScanOptions(1, Long.MAX_VALUE, false, true);
 
-  VersionScan(MemTables memTables, TombstoneRunCache deleted, StorageService storage) {
-    this(memTables, deleted, storage, ExpiryFilter.NONE);
+  VersionScan(MemTables memTables, TombstoneRunCache deleted, VersionTables tables) {
+    this(memTables, deleted, tables, ExpiryFilter.NONE);
   }
 
   /** Returns a scan whose pages and counts omit the keys that {@code other} hides. */
   VersionScan with(ExpiryFilter other) {
-    return new VersionScan(memTables, deleted, storage, other);
+    return new VersionScan(memTables, deleted, tables, other);
   }
 
   /** The next page of {@code range} at {@code snapshot}, which the caller has registered. */
@@ -69,7 +68,7 @@ record VersionScan(
   boolean hasKeys(KeyRange range, long snapshot) {
     // A few flushed keys usually decide it, and then the unflushed ones need not be sorted.
     MemTableView view = memTables.view();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+    try (StorageIterator rows = tables.iterateLive(range, snapshot)) {
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, KEYS);
       for (int i = 0; i < FEW_KEYS && flushed.key() != null; i++) {
         VersionNode newer = view.find(flushed.key(), snapshot);
@@ -123,7 +122,7 @@ record VersionScan(
   }
 
   private TtlRenewalResolver renewals() {
-    return new TtlRenewalResolver(memTables, storage);
+    return new TtlRenewalResolver(memTables, tables.storage());
   }
 
   private TombstoneRun tombstoneRun(KeyRange range, ScanOptions options, long snapshot) {
@@ -146,7 +145,10 @@ record VersionScan(
     long deadline = System.nanoTime() + STEP_NANOS;
     MemTableView view = memTables.view();
     Visitor pass = view.hasDeletedRanges() ? new RangeDeleteFilter(wanted, view, snapshot) : wanted;
-    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+    try (StorageIterator rows =
+        wanted instanceof LiveKeys
+            ? tables.iterateLive(range, snapshot)
+            : tables.iterateAll(range)) {
       MemTableCursor unflushed = new MemTableCursor(view, range, reverse);
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, options);
       for (int visited = 0; ; visited++) {

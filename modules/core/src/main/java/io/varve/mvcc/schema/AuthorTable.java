@@ -71,7 +71,7 @@ public record AuthorTable(StorageService storage) {
 
   private long retain(StorageBatch rows, long from, long below, LongPredicate isKept, int maxRows) {
     LongPredicate stays = revision -> revision < from || revision >= below || isKept.test(revision);
-    try (StorageIterator found = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator found = storage.iterate(ColumnFamily.META, PREFIX)) {
       long next = from;
       found.seek(key(from));
       for (int read = 0; next < below && StoreMeta.hasPrefix(found, PREFIX); read++) {
@@ -120,7 +120,7 @@ public record AuthorTable(StorageService storage) {
 
   /** Begins to look up attributions in the table as it is now. */
   public Search search() {
-    return new Search(storage.iterate(ColumnFamily.META));
+    return new Search(storage.iterate(ColumnFamily.META, PREFIX));
   }
 
   /**

@@ -33,7 +33,7 @@ public record ClockErrorTable(StorageService storage) {
   /** Reads all errors, in the order of their ends. */
   public List<ClockError> list() {
     List<ClockError> errors = new ArrayList<>();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       for (rows.seek(PREFIX); StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         long sinceMs = StoreMeta.fields("clock-error", rows.value(), Long.BYTES).getLong();
         errors.add(new ClockError(sinceMs, StoreMeta.numberAfter(PREFIX, rows.key())));

@@ -43,7 +43,7 @@ public record ErasureTable(StorageService storage) {
   /** Reads the erasures, the oldest first. */
   public List<Erasure> list() {
     List<Erasure> erasures = new ArrayList<>();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       for (rows.seek(PREFIX); StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         long revision = StoreMeta.numberAfter(PREFIX, rows.key());
         erasures.add(

@@ -6,6 +6,7 @@ import io.varve.log.Write;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
@@ -115,7 +116,7 @@ public final class ExpiryTable {
   /** Writes the rows of all flushed versions above {@code revision} again. Reads every version. */
   public void rebuildAbove(long revision) {
     StorageBatch rows = new StorageBatch();
-    try (StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
+    try (StorageIterator versions = VersionTables.union(storage, KeyRange.ALL)) {
       for (versions.seek(VersionedKeyCodec.FIRST_VERSION); versions.valid(); versions.next()) {
         byte[] version = versions.key();
         long written = VersionedKeyCodec.revision(version);
@@ -167,7 +168,7 @@ public final class ExpiryTable {
 
   private void addFlushedDue(List<Expiry> due, int limit, Predicate<Expiry> wanted, long now) {
     byte[] from = lowest.get();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       rows.seek(from);
       lowest.compareAndSet(from, StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : END);
       long keyBytes = 0;
@@ -238,8 +239,8 @@ public final class ExpiryTable {
 
   /** Returns the first row that is left to be checked, or no bytes if there is none. */
   private byte[] sweepStep(byte[] from, long flushed, StorageBatch removals) {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META);
-        var versions = new MeteredIterator(storage.iterate(ColumnFamily.VERSIONS))) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX);
+        var versions = new MeteredIterator(VersionTables.union(storage, KeyRange.ALL))) {
       rows.seek(from);
       for (int i = 0;
           i < STEP_ROWS

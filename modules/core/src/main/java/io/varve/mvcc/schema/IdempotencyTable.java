@@ -299,7 +299,7 @@ public final class IdempotencyTable {
   }
 
   private long msToNextEnd() {
-    try (StorageIterator ends = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator ends = storage.iterate(ColumnFamily.META, END_PREFIX)) {
       ends.seek(END_PREFIX);
       return StoreMeta.hasPrefix(ends, END_PREFIX)
           ? endOf(ends.key()).timeMs() - clock.millis()
@@ -402,7 +402,7 @@ public final class IdempotencyTable {
   /** Returns the row at which the next step begins, or null at the end. */
   private byte @Nullable [] redactStep(byte[] from, UnaryOperator<byte[]> redaction) {
     writing.lock();
-    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META))) {
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, ROW_PREFIX))) {
       StorageBatch changed = new StorageBatch();
       rows.seek(from);
       for (int read = 0;
@@ -455,7 +455,7 @@ public final class IdempotencyTable {
 
   private Step expireStep(long now) {
     writing.lock();
-    try (StorageIterator ends = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator ends = storage.iterate(ColumnFamily.META, END_PREFIX)) {
       StorageBatch rows = new StorageBatch();
       Total before = readTotal();
       Total next = before;

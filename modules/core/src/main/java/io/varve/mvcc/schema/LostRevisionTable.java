@@ -56,7 +56,7 @@ public final class LostRevisionTable {
 
   public void load() {
     List<Loss> found = new ArrayList<>();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       for (rows.seek(PREFIX); StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         Revision above = StoreMeta.revision("lost", StoreMeta.numberAfter(PREFIX, rows.key()));
         long upTo = StoreMeta.fields("lost", rows.value(), Long.BYTES).getLong();

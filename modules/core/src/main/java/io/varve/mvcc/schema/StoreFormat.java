@@ -8,13 +8,13 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version of a store's on-disk format, and the row of {@code meta} that records it. A store has
- * version {@link #INITIAL} until the first record that needs a later version, so that older
- * releases of Varve can open the store for as long as possible. Thread-safe.
+ * The version of a store's on-disk format, and the row of {@code meta} that records it. An older
+ * store keeps its version until the first row that needs a later version, so that older releases of
+ * Varve can open the store for as long as possible. Thread-safe.
  */
 public final class StoreFormat {
-  /** The version of a new store, and the oldest version that this program reads. */
-  public static final int INITIAL = 3;
+  /** The oldest version that this program reads. */
+  public static final int OLDEST = 3;
 
   /** The version that adds renewals. */
   private static final int RENEWALS = 4;
@@ -28,8 +28,11 @@ public final class StoreFormat {
   /** The version that adds erasures. */
   public static final int ERASURES = 7;
 
-  /** The newest version that this program reads. */
-  public static final int NEWEST = ERASURES;
+  /** The version that adds the current table. */
+  public static final int CURRENT_TABLE = 8;
+
+  /** The version of a new store, and the newest version that this program reads. */
+  public static final int NEWEST = CURRENT_TABLE;
 
   private final StoreMeta meta;
   private volatile int version;
@@ -89,7 +92,8 @@ public final class StoreFormat {
     }
   }
 
-  private synchronized void raiseTo(int needed) {
+  /** Raises the version, on stable storage, unless it is high enough. */
+  public synchronized void raiseTo(int needed) {
     if (version < needed) {
       meta.writeFormat(needed);
       version = needed;
@@ -98,7 +102,7 @@ public final class StoreFormat {
 
   /** Whether this program reads stores of this version. */
   public static boolean isKnown(int version) {
-    return version >= INITIAL && version <= NEWEST;
+    return version >= OLDEST && version <= NEWEST;
   }
 
   /** Returns the key of the row, which is the same in every version. */

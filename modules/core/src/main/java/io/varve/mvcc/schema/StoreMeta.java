@@ -105,7 +105,7 @@ public record StoreMeta(StorageService storage) {
     byte[] id = get(STORE_ID_KEY);
     if (format == null && id == null) {
       StorageBatch rows = new StorageBatch();
-      put(rows, StoreFormat.key(), StoreFormat.row(StoreFormat.INITIAL));
+      put(rows, StoreFormat.key(), StoreFormat.row(StoreFormat.NEWEST));
       put(rows, STORE_ID_KEY, ascii(idOfNewStore.text()));
       write(rows);
       return idOfNewStore;

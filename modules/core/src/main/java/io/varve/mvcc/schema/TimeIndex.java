@@ -69,7 +69,7 @@ public record TimeIndex(StorageService storage) {
    * Returns the newest row that is left, or null.
    */
   public @Nullable Row removeAbove(StorageBatch rows, long revision) {
-    try (StorageIterator found = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator found = storage.iterate(ColumnFamily.META, PREFIX)) {
       found.seekForPrev(key(Long.MAX_VALUE));
       Row row = row(found);
       while (row != null && row.commits().lastRevision() > revision) {
@@ -89,7 +89,7 @@ public record TimeIndex(StorageService storage) {
 
   /** The newest revision in the index; 0 if there is none. Its row is never removed by prune. */
   public long lastRevision() {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       rows.seekForPrev(key(Long.MAX_VALUE));
       return isOnRow(rows) ? lastRevision(rows) : 0;
     }
@@ -121,7 +121,7 @@ public record TimeIndex(StorageService storage) {
       return 0; // its row would sort above all others
     }
     long second = timeMs / MS_PER_SECOND;
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       rows.seekForPrev(key(second));
       if (isOnRow(rows) && second(rows) == second) {
         int millisecond = (int) (timeMs % MS_PER_SECOND);
@@ -144,7 +144,7 @@ public record TimeIndex(StorageService storage) {
 
   /** Begins to look up commit times in the index as it is now. */
   public Search search() {
-    return new Search(storage.iterate(ColumnFamily.META));
+    return new Search(storage.iterate(ColumnFamily.META, PREFIX));
   }
 
   /**
@@ -218,7 +218,7 @@ public record TimeIndex(StorageService storage) {
     StorageBatch changed = new StorageBatch();
     long reached = 0;
     int read = 0;
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       rows.seekForPrev(key(Math.max(0, fromSecond - 1)));
       long previous = fromSecond > 0 && isOnRow(rows) ? lastRevision(rows) : 0;
       rows.seek(key(fromSecond));

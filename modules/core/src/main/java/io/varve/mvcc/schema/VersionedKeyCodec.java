@@ -4,7 +4,6 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +34,10 @@ public final class VersionedKeyCodec {
   /** Reserved row: the safe points of all ranges, written with {@link #SAFE_POINT}. */
   public static final byte[] SAFE_POINTS = reserved("floors");
 
-  /** Reserved row: the flushed revision, 8 bytes. */
+  /** Reserved row: the history has no version above this revision (8 bytes) that is not flushed. */
+  public static final byte[] PREPARED = reserved("prepared");
+
+  /** Reserved row: the flushed revision, 8 bytes, until the store has a {@link TableState}. */
   public static final byte[] FLUSHED = reserved("flushed");
 
   /** A row key that sorts below every version and above every reserved row. */
@@ -190,6 +192,6 @@ public final class VersionedKeyCodec {
 
   /** The flushed revision of a store; 0 if nothing was flushed. */
   public static long flushed(StorageService storage) {
-    return revisionOf(storage.get(ColumnFamily.VERSIONS, FLUSHED));
+    return TableState.read(storage).flushed();
   }
 }

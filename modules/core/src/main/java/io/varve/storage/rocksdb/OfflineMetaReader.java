@@ -16,11 +16,14 @@ import org.rocksdb.RocksDBException;
 
 /** Reads the metadata of a closed database without changing any file. Thread-safe. */
 public final class OfflineMetaReader {
+  /** RocksDB always opens {@link ColumnFamily#CURRENT} too, which may be large or damaged. */
+  private static final int MAX_OPEN_FILES = 20;
+
   private OfflineMetaReader() {}
 
   /**
-   * Returns the value of {@code key} in {@link ColumnFamily#META}. Opens no other column family, so
-   * it does not matter which others exist or how large they are.
+   * Returns the value of {@code key} in {@link ColumnFamily#META}. It does not matter which other
+   * column families exist, or how large they are.
    *
    * @return null if there is no such row, no database, or one that cannot be read; opening the
    *     database repairs an unfinished database and explains any other failure
@@ -38,7 +41,10 @@ public final class OfflineMetaReader {
         var familyOptions = new ColumnFamilyOptions();
         RocksDB db =
             RocksDB.openReadOnly(
-                options.setMaxFileOpeningThreads(1),
+                options
+                    .setMaxFileOpeningThreads(1)
+                    .setMaxOpenFiles(MAX_OPEN_FILES)
+                    .setParanoidChecks(false),
                 directory.toString(),
                 List.of(
                     new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions),

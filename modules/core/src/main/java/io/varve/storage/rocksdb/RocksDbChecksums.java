@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -28,6 +30,8 @@ import org.rocksdb.Status;
 final class RocksDbChecksums {
 
   private static final Pattern CURRENT = Pattern.compile("MANIFEST-\\d+\n");
+
+  private static final long FILTER_CACHE_BYTES = 64 << 10;
 
   private RocksDbChecksums() {}
 
@@ -66,10 +70,15 @@ final class RocksDbChecksums {
   }
 
   private static void verifyBlocks(Path file, boolean isDirect) throws RocksDBException {
-    try (Options options = new Options()) {
+    // verifyChecksum skips the partitions of a filter, but a reader that uses the filter loads
+    // them.
+    try (var filter = new BloomFilter();
+        var cache = new LRUCache(FILTER_CACHE_BYTES);
+        Options options = new Options()) {
       options
           .setUseDirectReads(isDirect)
-          .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
+          .setTableFormatConfig(
+              new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
       try (SstFileReader reader = new SstFileReader(options)) {
         reader.open(file.toString());
         reader.verifyChecksum();

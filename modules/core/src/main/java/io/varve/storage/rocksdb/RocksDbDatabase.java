@@ -22,6 +22,7 @@ import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
 
 /**
  * An open database with its column families and the options for writing their SST files. Its native
@@ -53,8 +54,7 @@ record RocksDbDatabase(
       descriptors.add(new ColumnFamilyDescriptor(diskName(family), familyOptions));
       fileOptions.put(family, handles.own(new Options(dbOptions, familyOptions)));
     }
-    descriptors.add(
-        new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.defaultFamily(cache)));
+
     if (directory.hasUnusedFamily()) {
       byte[] name = RocksDbDirectory.UNUSED_FAMILY.getBytes(StandardCharsets.UTF_8);
       descriptors.add(new ColumnFamilyDescriptor(name, options.unusedFamily(cache)));
@@ -131,17 +131,29 @@ record RocksDbDatabase(
   }
 
   /**
-   * Bytes that a compaction of all of level 0 of the versions writes before it frees any space. The
-   * files of level 0 overlap, so the compaction rewrites all of them together with the next level.
+   * Bytes that a compaction of all of level 0 of a column family writes before it frees any space.
+   * The files of level 0 overlap, so the compaction rewrites all of them together with the next
+   * level.
    */
-  long level0CompactionBytes() throws RocksDBException {
-    Map<String, String> stats = stats(ColumnFamily.VERSIONS);
+  long level0CompactionBytes(ColumnFamily family) throws RocksDBException {
+    Map<String, String> stats = stats(family);
     long level0 = levelBytes(stats, 0);
     long next = 0;
     for (int level = 1; level < LEVELS && next == 0; level++) {
       next = levelBytes(stats, level);
     }
     return level0 == 0 ? 0 : level0 + next;
+  }
+
+  long level0Files(ColumnFamily family) throws RocksDBException {
+    return Long.parseLong(db.getProperty(family(family), "rocksdb.num-files-at-level0"));
+  }
+
+  /** The number of RocksDB's own tombstones at level 0. */
+  long level0Deletions(ColumnFamily family) {
+    return db.getColumnFamilyMetaData(family(family)).levels().getFirst().files().stream()
+        .mapToLong(SstFileMetaData::numDeletions)
+        .sum();
   }
 
   private static long levelBytes(Map<String, String> stats, int level) {
@@ -157,11 +169,9 @@ record RocksDbDatabase(
     return Double.parseDouble(stats.getOrDefault(name, "0"));
   }
 
-  /** The ids of the column families in a write batch. */
+  /** The ids of the column families that a write batch may name. */
   Map<ColumnFamily, Integer> familyIds() {
-    Map<ColumnFamily, Integer> ids = new EnumMap<>(ColumnFamily.class);
-    families.forEach((family, handle) -> ids.put(family, handle.getID()));
-    return ids;
+    return Map.of(ColumnFamily.META, family(ColumnFamily.META).getID());
   }
 
   private static byte[] diskName(ColumnFamily family) {

@@ -126,7 +126,7 @@ record RocksDbDirectory(Path path) {
     }
     found.remove(UNUSED_FAMILY);
     var expected = new TreeSet<String>();
-    expected.add(name(RocksDB.DEFAULT_COLUMN_FAMILY));
+    expected.add(ColumnFamily.CURRENT.diskName());
     expected.add(ColumnFamily.VERSIONS.diskName());
     expected.add(ColumnFamily.META.diskName());
     if (found.equals(expected)) {

@@ -31,6 +31,7 @@ final class RocksDbIngest implements SstIngestion {
   private final CloseBarrier barrier;
   private final int entry;
   private final FirstCorruption damage;
+  private final SstWriter.NativeStep afterCommit;
   private final SstWriter rows;
   private final SstWriter rest;
   private boolean closed;
@@ -40,7 +41,13 @@ final class RocksDbIngest implements SstIngestion {
    * ingestion.
    */
   RocksDbIngest(
-      Target target, String filePrefix, CloseBarrier barrier, int entry, FirstCorruption damage) {
+      Target target,
+      String filePrefix,
+      CloseBarrier barrier,
+      int entry,
+      FirstCorruption damage,
+      SstWriter.NativeStep afterCommit) {
+    this.afterCommit = afterCommit;
     this.damage = damage;
     this.target = target;
     this.barrier = barrier;
@@ -85,6 +92,7 @@ final class RocksDbIngest implements SstIngestion {
           .db()
           .ingestExternalFile(
               target.family(), files.stream().map(Path::toString).toList(), target.ingestion());
+      afterCommit.run();
     } catch (RocksDBException e) {
       throw damage.note(RocksDbErrors.translate("ingest SST files", e));
     }

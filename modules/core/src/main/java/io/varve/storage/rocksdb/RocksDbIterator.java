@@ -2,11 +2,15 @@ package io.varve.storage.rocksdb;
 
 import io.varve.storage.FirstCorruption;
 import io.varve.storage.StorageIterator;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 
 /** A cursor over a column family. Stays inside the barrier from its creation until it is closed. */
 final class RocksDbIterator implements StorageIterator {
@@ -15,6 +19,7 @@ final class RocksDbIterator implements StorageIterator {
   private final int entry;
   private final FirstCorruption damage;
   private final ReadOptions options;
+  private final List<Slice> bounds = new ArrayList<>(2);
   private final RocksIterator cursor;
 
   /** Whether the cursor is on a key; otherwise native code must not be asked to move or read. */
@@ -27,6 +32,8 @@ final class RocksDbIterator implements StorageIterator {
       RocksDB db,
       ColumnFamilyHandle family,
       ReadOptions options,
+      byte @Nullable [] from,
+      byte @Nullable [] to,
       CloseBarrier barrier,
       int entry,
       FirstCorruption damage) {
@@ -34,7 +41,18 @@ final class RocksDbIterator implements StorageIterator {
     this.barrier = barrier;
     this.entry = entry;
     this.options = NativeLeakDetector.track(options);
+    if (from != null) {
+      options.setIterateLowerBound(bound(from));
+    }
+    if (to != null) {
+      options.setIterateUpperBound(bound(to));
+    }
     this.cursor = NativeLeakDetector.track(db.newIterator(family, options));
+  }
+
+  private Slice bound(byte[] key) {
+    bounds.add(NativeLeakDetector.track(new Slice(key)));
+    return bounds.getLast();
   }
 
   @Override
@@ -126,6 +144,7 @@ final class RocksDbIterator implements StorageIterator {
     try {
       NativeLeakDetector.close(cursor);
       NativeLeakDetector.close(options);
+      bounds.forEach(NativeLeakDetector::close);
     } finally {
       barrier.exit(entry);
     }

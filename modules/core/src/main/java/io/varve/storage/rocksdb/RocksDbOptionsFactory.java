@@ -5,6 +5,7 @@ import io.varve.model.Invariant;
 import io.varve.storage.ColumnFamily;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -22,9 +23,10 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.LRUCache;
-import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.SkipListMemTableConfig;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteOptions;
 
@@ -72,7 +74,10 @@ final class RocksDbOptionsFactory {
   private static final int INDEX_RESTART_INTERVAL = 16;
 
   /** About 1 % of the lookups of a missing row pass the filter. */
-  private static final int META_FILTER_BITS_PER_KEY = 10;
+  private static final int FILTER_BITS_PER_KEY = 10;
+
+  /** A file is compacted again if half of this many consecutive rows are tombstones. */
+  private static final int DELETION_WINDOW_ROWS = 4096;
 
   /**
    * The bytes of block cache per open file. With the default block cache, this ratio allows 4,096
@@ -242,21 +247,32 @@ final class RocksDbOptionsFactory {
     return Math.clamp(fitting, MIN_OPEN_FILES, Integer.MAX_VALUE);
   }
 
-  /** Options of RocksDB's own column family, which must exist and stays empty. */
-  ColumnFamilyOptions defaultFamily(Cache cache) {
-    return base(cache, 4 * KIB).setWriteBufferSize(64 * KIB);
-  }
-
   ColumnFamilyOptions family(ColumnFamily family, Cache cache) {
     return switch (family) {
-      case VERSIONS -> versions(cache);
+      case CURRENT -> current(cache);
+      case VERSIONS -> ingested(cache);
       case META -> meta(cache);
     };
   }
 
-  private ColumnFamilyOptions versions(Cache cache) {
+  /** Compactions push files with many tombstones down until the tombstones are gone. */
+  private ColumnFamilyOptions current(Cache cache) {
+    ColumnFamilyOptions common = ingested(cache);
+    // RocksJava accepts a collector only in the options of a whole database.
+    try (DBOptions database = fromProperties();
+        var all = new Options(database, common);
+        var deletions =
+            TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                DELETION_WINDOW_ROWS, DELETION_WINDOW_ROWS / 2, 0)) {
+      all.setTablePropertiesCollectorFactory(List.of(deletions));
+      return handles.own(new ColumnFamilyOptions(all));
+    }
+  }
+
+  private ColumnFamilyOptions ingested(Cache cache) {
     // A compaction holds the index of its output in memory. A block of 4 KB has only one long key.
-    ColumnFamilyOptions options = base(cache, hasLittleMemory() ? 6 * KIB : 4 * KIB);
+    long blockBytes = hasLittleMemory() ? 6 * KIB : 4 * KIB;
+    ColumnFamilyOptions options = base(cache, blockBytes);
     options
         .setWriteBufferSize(64 * KIB) // never written to
         .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
@@ -268,27 +284,15 @@ final class RocksDbOptionsFactory {
     return options;
   }
 
-  /**
-   * Returns the compaction trigger of level 0, which is the only option of the versions that
-   * changes while the database is open.
-   */
-  MutableColumnFamilyOptions level0Trigger(boolean isPostponed) {
-    return MutableColumnFamilyOptions.builder()
-        .setLevel0FileNumCompactionTrigger(
-            isPostponed && !hasLittleMemory() ? POSTPONED_LEVEL_0_FILES : LEVEL_0_FILES)
-        .build();
+  /** Returns the number of files at level 0 that triggers a compaction of an ingested table. */
+  int level0Trigger(boolean isPostponed) {
+    return isPostponed && !hasLittleMemory() ? POSTPONED_LEVEL_0_FILES : LEVEL_0_FILES;
   }
 
   private ColumnFamilyOptions meta(Cache cache) {
     ColumnFamilyOptions options = base(cache, 4 * KIB);
     options
-        .setTableFormatConfig(
-            table(cache, 4 * KIB)
-                .setBlockSizeDeviation(META_BLOCK_FREE_PERCENT)
-                // Most lookups of idempotency records miss, and would read a neighboring row. The
-                // filter is in parts, as the index is.
-                .setFilterPolicy(handles.own(new BloomFilter(META_FILTER_BITS_PER_KEY)))
-                .setPartitionFilters(true))
+        .setTableFormatConfig(table(cache, 4 * KIB).setBlockSizeDeviation(META_BLOCK_FREE_PERCENT))
         .setWriteBufferSize(settings.metaWriteBufferBytes())
         .setMaxWriteBufferNumber(2)
         .setLevel0FileNumCompactionTrigger(4)
@@ -346,8 +350,10 @@ final class RocksDbOptionsFactory {
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
         .setPinL0FilterAndIndexBlocksInCache(true)
         .setPinTopLevelIndexAndFilter(true)
-        // Keys are found by seeking, which neither a hash index nor a filter helps. The index of a
-        // file is in parts, so that a read which misses it in the cache loads one small block.
+        // The filter and the index of a file are in parts, so that a read which misses them in the
+        // cache loads one small block.
+        .setFilterPolicy(handles.own(new BloomFilter(FILTER_BITS_PER_KEY)))
+        .setPartitionFilters(true)
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setMetadataBlockSize(INDEX_PART_BYTES)
         .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)

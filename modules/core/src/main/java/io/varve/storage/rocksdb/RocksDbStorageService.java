@@ -65,6 +65,7 @@ public final class RocksDbStorageService implements StorageService {
   private final WriteBatchEncoder encoder;
   private final WriteOptions synced;
   private final RocksDbPointReads pointReads;
+  private final Level0Triggers triggers;
   private final CompactRangeOptions compaction;
   private final AtomicLong ingestions = new AtomicLong();
   private final boolean readOnly;
@@ -141,6 +142,7 @@ public final class RocksDbStorageService implements StorageService {
             var _ = store.damage.note(known);
           }
           directory.clearStaging();
+          store.triggers.update();
           store.manifest.noteLength();
           return store;
         });
@@ -236,6 +238,7 @@ public final class RocksDbStorageService implements StorageService {
     this.database = RocksDbDatabase.open(directory, dbOptions, options, handles, readOnly);
     this.db = database.db();
     this.pointReads = new RocksDbPointReads(db, options, pointRead);
+    this.triggers = new Level0Triggers(database, options);
     this.encoder = new WriteBatchEncoder(database.familyIds());
   }
 
@@ -261,7 +264,8 @@ public final class RocksDbStorageService implements StorageService {
     requireWritable();
     RocksDbIngest.Target target = database.ingestTarget(family);
     String prefix = directory.staging().resolve(ingestions.incrementAndGet() + "-").toString();
-    return openGuarded(entry -> new RocksDbIngest(target, prefix, barrier, entry, damage));
+    return openGuarded(
+        entry -> new RocksDbIngest(target, prefix, barrier, entry, damage, triggers::update));
   }
 
   @Override
@@ -281,10 +285,11 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   @Override
-  public StorageIterator iterate(ColumnFamily family) {
+  public StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
     ColumnFamilyHandle handle = database.family(family);
     return openGuarded(
-        entry -> new RocksDbIterator(db, handle, options.read(), barrier, entry, damage));
+        entry -> new RocksDbIterator(db, handle, options.read(), from, to, barrier, entry, damage));
   }
 
   @Override
@@ -295,17 +300,7 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public void postponeCompaction(boolean postpone) {
-    guardedWrite(
-        "change its options",
-        () -> {
-          try {
-            db.setOptions(database.family(ColumnFamily.VERSIONS), options.level0Trigger(postpone));
-          } catch (RocksDBException e) {
-            // As on a full disk. The option is in force by then, and Varve never reads that file.
-            log.warn(
-                "RocksDB could not write its OPTIONS file: {}. Check the disk.", e.getMessage());
-          }
-        });
+    guardedWrite("change its options", () -> triggers.postpone(postpone));
   }
 
   @Override
@@ -411,21 +406,28 @@ public final class RocksDbStorageService implements StorageService {
     return guarded(
         "read RocksDB's statistics",
         () -> {
+          ColumnFamilyHandle current = database.family(ColumnFamily.CURRENT);
           ColumnFamilyHandle versions = database.family(ColumnFamily.VERSIONS);
           return new StorageStats(
-              db.getLongProperty(versions, "rocksdb.estimate-num-keys"),
+              db.getLongProperty(current, "rocksdb.estimate-num-keys")
+                  + db.getLongProperty(versions, "rocksdb.estimate-num-keys"),
               db.getAggregatedLongProperty("rocksdb.live-sst-files-size"),
               db.getAggregatedLongProperty("rocksdb.total-sst-files-size"),
               db.getAggregatedLongProperty("rocksdb.size-all-mem-tables"),
-              Long.parseLong(db.getProperty(versions, "rocksdb.num-files-at-level0")),
-              database.level0CompactionBytes(),
+              Math.max(
+                  database.level0Files(ColumnFamily.CURRENT),
+                  database.level0Files(ColumnFamily.VERSIONS)),
+              database.level0CompactionBytes(ColumnFamily.CURRENT)
+                  + database.level0CompactionBytes(ColumnFamily.VERSIONS),
               db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
               database.compactionMs(),
               database.cache().getUsage(),
               database.cache().getPinnedUsage(),
               options.blockCacheBytes(),
               db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"),
-              db.getLongProperty(versions, "rocksdb.num-live-versions"),
+              Math.max(
+                  db.getLongProperty(current, "rocksdb.num-live-versions"),
+                  db.getLongProperty(versions, "rocksdb.num-live-versions")),
               db.getLongProperty("rocksdb.num-running-compactions"),
               db.getLongProperty("rocksdb.background-errors"),
               db.getLongProperty("rocksdb.is-write-stopped") != 0,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.model.Key;
 import io.varve.model.RandomBytes;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionTables.Version;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -36,9 +37,9 @@ final class CacheStripeTest {
     stripe.put(key(2), 2, 6, null);
     stripe.put(key(3), 3, 0, null);
 
-    assertThat(stripe.get(key(1), 1)).isEqualTo(new ReadCache.Cached(5, value));
-    assertThat(stripe.get(key(2), 2)).isEqualTo(new ReadCache.Cached(6, null));
-    assertThat(stripe.get(key(3), 3)).isEqualTo(ReadCache.Cached.ABSENT);
+    assertThat(stripe.get(key(1), 1)).isEqualTo(new Version(5, value));
+    assertThat(stripe.get(key(2), 2)).isEqualTo(new Version(6, null));
+    assertThat(stripe.get(key(3), 3)).isEqualTo(Version.ABSENT);
   }
 
   @Test
@@ -47,7 +48,7 @@ final class CacheStripeTest {
       put(i, 7);
     }
     for (int i = 0; i < PER_SEGMENT; i++) {
-      assertThat(stripe.get(key(i), 7)).isEqualTo(new ReadCache.Cached(i + 1, value()));
+      assertThat(stripe.get(key(i), 7)).isEqualTo(new Version(i + 1, value()));
     }
     assertThat(stripe.get(key(99), 7)).isNull();
   }
@@ -74,11 +75,11 @@ final class CacheStripeTest {
       put(i, i);
     }
     for (int i = 0; i < 4 * PER_SEGMENT + 1; i++) {
-      ReadCache.Cached cached = stripe.get(key(i), i);
+      Version cached = stripe.get(key(i), i);
       if (i < PER_SEGMENT) {
         assertThat(cached).as("key %d", i).isNull();
       } else {
-        assertThat(cached).as("key %d", i).isEqualTo(new ReadCache.Cached(i + 1, value()));
+        assertThat(cached).as("key %d", i).isEqualTo(new Version(i + 1, value()));
       }
     }
   }
@@ -92,10 +93,10 @@ final class CacheStripeTest {
     assertThat(stripe.get(key(6), 0)).isNotNull();
     put(100, 0);
 
-    assertThat(stripe.get(key(2), 2)).isEqualTo(new ReadCache.Cached(3, value()));
-    assertThat(stripe.get(key(6), 0)).isEqualTo(new ReadCache.Cached(7, value()));
+    assertThat(stripe.get(key(2), 2)).isEqualTo(new Version(3, value()));
+    assertThat(stripe.get(key(6), 0)).isEqualTo(new Version(7, value()));
     assertThat(stripe.get(key(1), 1)).isNull();
-    assertThat(stripe.get(key(100), 0)).isEqualTo(new ReadCache.Cached(101, value()));
+    assertThat(stripe.get(key(100), 0)).isEqualTo(new Version(101, value()));
   }
 
   /** A cache may forget, but what it says must be what was put last. */
@@ -106,17 +107,17 @@ final class CacheStripeTest {
     CacheStripe small = new CacheStripe(1 << (8 + random.nextInt(5)), 2 + random.nextInt(6));
     int keys = 1 + random.nextInt(400);
     int hashes = 1 + random.nextInt(keys);
-    Map<Key, ReadCache.Cached> last = new HashMap<>();
+    Map<Key, Version> last = new HashMap<>();
     int hits = 0;
     for (int step = 1; step <= 50_000; step++) {
       Key key = key(random.nextInt(keys));
       int hash = Math.floorMod(key.hashCode(), hashes);
       if (random.nextInt(3) == 0) {
-        var put = new ReadCache.Cached(step, valueOrNot(random));
+        var put = new Version(step, valueOrNot(random));
         small.put(key, hash, put.revision(), put.value());
         last.put(key, put);
       } else {
-        ReadCache.Cached got = small.get(key, hash);
+        Version got = small.get(key, hash);
         if (got != null) {
           assertThat(got).as("step %d", step).isEqualTo(last.get(key));
           hits++;

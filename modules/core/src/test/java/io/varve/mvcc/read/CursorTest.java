@@ -20,6 +20,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
@@ -195,7 +196,13 @@ final class CursorTest {
         boolean reverse = random.nextBoolean();
         long snapshot = random.nextBoolean() ? revision : random.nextLong(revision + 1);
         int limit = 1 + random.nextInt(6);
-        assertThat(scan(new VersionScan(memTables, runs, storage), range, reverse, snapshot, limit))
+        assertThat(
+                scan(
+                    new VersionScan(memTables, runs, new VersionTables(storage)),
+                    range,
+                    reverse,
+                    snapshot,
+                    limit))
             .as("round %d, %s at %d", round, range, snapshot)
             .isEqualTo(expected(range, reverse, snapshot));
       }
@@ -218,12 +225,13 @@ final class CursorTest {
           private int opened;
 
           @Override
-          public StorageIterator iterate(ColumnFamily family) {
+          public StorageIterator iterate(
+              ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
             if (++opened == 2) {
               commit(put("k00001", "newer"), delete("k02498"));
               flushAll();
             }
-            StorageIterator rows = super.iterate(family);
+            StorageIterator rows = super.iterate(family, from, to);
             if (opened == 1) {
               flushAll(); // these rows are not in the iterator, so they must be in the view
             } else if (opened == 3) {
@@ -236,7 +244,7 @@ final class CursorTest {
 
     List<Entry> found =
         scan(
-            new VersionScan(memTables, runs, flushing),
+            new VersionScan(memTables, runs, new VersionTables(flushing)),
             KeyRange.ALL,
             reverse,
             keys,
@@ -252,7 +260,7 @@ final class CursorTest {
   @Test
   void page_bounds() {
     commit(put("a", "1234"), put("b", "1234"), put("c", "1234"));
-    VersionScan scan = new VersionScan(memTables, runs, storage);
+    VersionScan scan = new VersionScan(memTables, runs, new VersionTables(storage));
 
     ScanPage bytes = scan.page(KeyRange.ALL, new ScanOptions(10, 6, false), 1);
     assertThat(bytes.entries()).as("it may exceed the bytes by one entry").hasSize(2);

@@ -14,6 +14,8 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionTables.Version;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
@@ -27,8 +29,8 @@ import org.junit.jupiter.api.Test;
 /** Tests for {@link ReadCache}, and for {@link VersionReader} where the two meet. */
 final class ReadCacheTest {
   private static final Key KEY = Key.of("k");
-  private static final ReadCache.Cached OLD = new ReadCache.Cached(1, Value.of("old"));
-  private static final ReadCache.Cached NEW = new ReadCache.Cached(2, Value.of("new"));
+  private static final Version OLD = new Version(1, Value.of("old"));
+  private static final Version NEW = new Version(2, Value.of("new"));
 
   private final ReadCache cache = new ReadCache(1 << 20);
 
@@ -62,9 +64,9 @@ final class ReadCacheTest {
   @Test
   void fill_absence() {
     assertThat(cache.get(KEY, Integer.MAX_VALUE)).isNull();
-    cache.fill(KEY, cache.stamp(KEY), ReadCache.Cached.ABSENT);
+    cache.fill(KEY, cache.stamp(KEY), Version.ABSENT);
 
-    assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(ReadCache.Cached.ABSENT);
+    assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(Version.ABSENT);
   }
 
   @Test
@@ -211,7 +213,7 @@ final class ReadCacheTest {
       return new VersionReader(
           memTables,
           cache,
-          watched,
+          new VersionTables(watched),
           new CommitTimes(memTables, new Watermarks(), new TimeIndex(storage)));
     }
   }

@@ -12,6 +12,7 @@ import io.varve.memtable.MemTables;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.InMemoryStorageService;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ final class RecentDeletesTest {
   private final RecentDeletes spans =
       new RecentDeletes(
           runs,
-          new VersionScan(memTables, runs, InMemoryStorageService.create()),
+          new VersionScan(memTables, runs, new VersionTables(InMemoryStorageService.create())),
           new SnapshotRegistry((_, _) -> false),
           watermarks,
           LOOK_AFTER);

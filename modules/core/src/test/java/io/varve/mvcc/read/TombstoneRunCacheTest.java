@@ -16,6 +16,7 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.CountingStorage;
@@ -38,7 +39,7 @@ final class TombstoneRunCacheTest {
   private final MemTables memTables = new MemTables(commitLock, 1 << 24);
   private final TombstoneRunCache runs = new TombstoneRunCache(memTables);
   private final CountingStorage storage = new CountingStorage(InMemoryStorageService.create());
-  private final VersionScan scan = new VersionScan(memTables, runs, storage);
+  private final VersionScan scan = new VersionScan(memTables, runs, new VersionTables(storage));
   private long revision;
 
   private static String key(int number) {

@@ -47,7 +47,7 @@ final class StoreMetaTest {
     assertThat(meta.openOrCreate(ID)).isEqualTo(ID);
 
     assertThat(rows())
-        .containsExactly("format=00000003", "store-id=" + hexOfText("0000000000abcdef"));
+        .containsExactly("format=00000008", "store-id=" + hexOfText("0000000000abcdef"));
   }
 
   @Test
@@ -60,11 +60,11 @@ final class StoreMetaTest {
   @Test
   void openOrCreate_unknownFormat() {
     meta.openOrCreate(ID);
-    write(text("format"), hex("00000008"));
+    write(text("format"), hex("00000009"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", 8)
-        .containsEntry("known", 7);
+        .containsEntry("found", 9)
+        .containsEntry("known", 8);
   }
 
   @ParameterizedTest

@@ -198,7 +198,8 @@ final class RocksDbOptionsFactoryTest {
             prefix,
             barrier,
             barrier.enter(),
-            new FirstCorruption())) {
+            new FirstCorruption(),
+            () -> {})) {
       ingest.put(RocksDbTestStore.key(1), new byte[10_000]); // compresses
       ingest.put(RocksDbTestStore.key(2), new byte[10_000]);
       ingest.commit();

@@ -131,9 +131,10 @@ final class CrashingStorage implements StorageService {
   }
 
   @Override
-  public StorageIterator iterate(ColumnFamily family) {
+  public StorageIterator iterate(
+      ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
     requireAlive();
-    return inner.iterate(family);
+    return inner.iterate(family, from, to);
   }
 
   /** Changes nothing of what is stored. */

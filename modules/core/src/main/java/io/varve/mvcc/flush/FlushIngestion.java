@@ -1,0 +1,180 @@
+package io.varve.mvcc.flush;
+
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.model.Key;
+import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.schema.CurrentRow;
+import io.varve.mvcc.schema.TableState;
+import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
+import io.varve.storage.StorageService;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Distributes the versions of one flush between the current table and the history, and moves the
+ * versions that they replace to the history (ADR 47). Each writer is used by one thread.
+ */
+final class FlushIngestion {
+  /** Bytes that a flush moves without a look at the free space; the disk's reserve covers them. */
+  private static final long UNCHECKED_BYTES = 1 << 20;
+
+  private final VersionTables tables;
+  private final StorageService storage;
+  private final SstIngestion history;
+  private final SstIngestion current;
+  private final @Nullable ReadCache cache;
+  private final TableState before;
+  private final long revision;
+  private final List<Writer> writers = new ArrayList<>();
+  private final long markerBytes;
+
+  /**
+   * Begins a flush up to {@code revision}.
+   *
+   * @param cache null if an earlier attempt has failed, after which the cache may differ from the
+   *     current table
+   * @param safePoint null unless the flush leaves versions out
+   */
+  FlushIngestion(
+      VersionTables tables,
+      SstIngestion history,
+      SstIngestion current,
+      long revision,
+      @Nullable ReadCache cache,
+      @Nullable GcSafePoint safePoint) {
+    this.tables = tables;
+    this.storage = tables.storage();
+    this.history = history;
+    this.current = current;
+    this.revision = revision;
+    this.cache = cache;
+    this.before = tables.reload();
+    if (safePoint != null) {
+      safePoint.addTo(history);
+    }
+    long start = history.bytes();
+    if (before.hasOneTable()) {
+      history.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(revision));
+    } else {
+      PreparedVersions.announce(storage, history, revision);
+    }
+    markerBytes = history.bytes() - start;
+  }
+
+  /** Returns a writer for rows of {@link VersionedKeyCodec}. A second writer takes higher keys. */
+  SortedRowWriter newWriter() {
+    writers.add(
+        writers.isEmpty()
+            ? new Writer(history, current)
+            : new Writer(history.rest(), current.rest()));
+    return writers.getLast();
+  }
+
+  /** Ends the writers. Returns false if the replaced versions do not fit on the disk. */
+  boolean finish() {
+    writers.forEach(Writer::moveReplaced);
+    return writers.stream().allMatch(Writer::hasRoom);
+  }
+
+  void commit() {
+    if (before.hasOneTable() || history.bytes() > markerBytes) {
+      history.commit();
+    }
+    if (!before.hasOneTable()) {
+      long keys = before.keys() + writers.stream().mapToLong(writer -> writer.addedKeys).sum();
+      var after = new TableState(revision, keys, before.boundary());
+      after.addTo(writers.getLast().currentRows);
+      tables.commit(current, after);
+    }
+  }
+
+  private final class Writer implements SortedRowWriter {
+    private final SortedRowWriter historyRows;
+    private final SortedRowWriter currentRows;
+    private final CurrentLookup lookup = new CurrentLookup(storage, cache);
+    private byte[] lastRow = {};
+
+    /** The version of the last key that follows its new versions into the history, or null. */
+    private @Nullable CurrentRow replaced;
+
+    private long addedKeys;
+    private long movedBytes;
+    private long maxMovedBytes = UNCHECKED_BYTES;
+    private boolean hasCheckedSpace;
+
+    Writer(SortedRowWriter historyRows, SortedRowWriter currentRows) {
+      this.historyRows = historyRows;
+      this.currentRows = currentRows;
+    }
+
+    @Override
+    public void put(byte[] row, byte[] version) {
+      boolean isNewest = !VersionedKeyCodec.areOfOneKey(row, lastRow);
+      if (isNewest) {
+        moveReplaced();
+      }
+      lastRow = row;
+      if (!isNewest || !makeCurrent(row, version)) {
+        historyRows.put(row, version);
+      }
+    }
+
+    /** Updates the current table. Returns whether that table now has the whole version. */
+    private boolean makeCurrent(byte[] row, byte[] version) {
+      Key key = VersionedKeyCodec.key(row);
+      if (!before.isConverted(key)) {
+        return false;
+      }
+      replaced = lookup.find(key);
+      if (VersionValueCodec.decodeHead(version) == null) {
+        if (replaced != null) {
+          currentRows.delete(CurrentRow.key(key));
+          addedKeys--;
+        }
+        return false;
+      }
+      CurrentRow next = CurrentRow.of(VersionedKeyCodec.revision(row), version);
+      currentRows.put(CurrentRow.key(key), next.encode());
+      addedKeys += replaced == null ? 1 : 0;
+      return !next.isPointer();
+    }
+
+    void moveReplaced() {
+      CurrentRow old = replaced;
+      replaced = null;
+      // A version that is not older comes from an earlier attempt of this flush.
+      if (old != null && !old.isPointer() && old.revision() < VersionedKeyCodec.revision(lastRow)) {
+        movedBytes += CurrentEviction.freedBytes(old.version());
+        if (hasRoom()) {
+          historyRows.put(
+              VersionedKeyCodec.encode(VersionedKeyCodec.key(lastRow), old.revision()),
+              old.version());
+        }
+      }
+    }
+
+    /** Once false, it stays false. The two writers may take half of the free space. */
+    boolean hasRoom() {
+      if (movedBytes > maxMovedBytes && !hasCheckedSpace) {
+        hasCheckedSpace = true;
+        maxMovedBytes += storage.stats().diskFreeBytes() / 2 / writers.size();
+      }
+      return movedBytes <= maxMovedBytes;
+    }
+
+    @Override
+    public void delete(byte[] row) {
+      throw new UnsupportedOperationException("A flush removes no version.");
+    }
+
+    @Override
+    public long bytes() {
+      return historyRows.bytes() + currentRows.bytes();
+    }
+  }
+}
