@@ -196,7 +196,7 @@ final class ActiveSegmentOpener {
     files.delete(temporary); // what a start that was cut short has left
     LogFile file = files.open(temporary);
     try {
-      SegmentPreallocator.fill(file, size);
+      SegmentPreallocator.fill(file, size, () -> false);
       file.write(header.encode(), 0);
       LogPosition end =
           records == null

@@ -2,7 +2,10 @@ package io.varve.log.segment;
 
 import io.varve.log.LogIdentity;
 import io.varve.log.LogListener;
+import io.varve.log.LogRetention;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -42,6 +45,14 @@ public record LogSettings(
    */
   private static final int GROWTH = 4;
 
+  private static final int MAX_REUSABLE_FILES = 4;
+
+  /** The files that wait for reuse take at most the retained bytes divided by this number. */
+  private static final int REUSABLE_SHARE = 4;
+
+  /** The period whose writes predict the demand for files. It spans several scheduled prunes. */
+  private static final Duration DEMAND_PERIOD = Duration.ofMinutes(5);
+
   /** Throws {@link IllegalArgumentException} if the segment size is out of range. */
   public LogSettings {
     if (segmentBytes < 2L * SegmentHeader.BYTES || segmentBytes > Integer.MAX_VALUE) {
@@ -58,6 +69,21 @@ public record LogSettings(
   /** Returns the size of the segment that follows a segment of {@code bytes} bytes. */
   long segmentBytesAfter(long bytes) {
     return Math.min(segmentBytes, bytes * GROWTH);
+  }
+
+  /**
+   * Returns how many trimmed files may wait for reuse: at most as many as the log has filled
+   * recently. An idle log therefore keeps no such file, and neither does a trim that must free
+   * space.
+   */
+  long maxReusableFiles(List<Segment> segments, LogRetention keep) {
+    long sinceMs = clock.millis() - DEMAND_PERIOD.toMillis();
+    long filled =
+        segments.subList(0, segments.size() - 1).stream()
+            .filter(segment -> segment.lastTimeMs() >= sinceMs)
+            .count();
+    long affordable = keep.keepBytes() / REUSABLE_SHARE / segmentBytes;
+    return Math.min(MAX_REUSABLE_FILES, Math.min(filled, affordable));
   }
 
   /** A nonce that is not 0. */

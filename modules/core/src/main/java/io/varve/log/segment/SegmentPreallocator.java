@@ -6,6 +6,10 @@ import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +20,17 @@ import org.jspecify.annotations.Nullable;
  * reserved block changes the file's metadata, which would double the cost of that sync. If the log
  * does not sync each batch, the zeros would only double the bytes written.
  *
- * <p>The file of a trimmed segment is reused. The old batches in that file are invalid in the new
- * segment, because they have another nonce. A segment file is renamed, and the directory is synced,
- * before the file is written again. All file system calls are made under the lock of this object,
- * so that only one file is created at a time.
+ * <p>The files of trimmed segments are reused, which saves the zeros. A few such files wait for
+ * their turn, because a trim frees several files at once, usually while a file is ready. The old
+ * batches in a reused file are invalid in the new segment, because they have another nonce. A
+ * segment file is renamed, and the directory is synced, before the file is written again. All file
+ * system calls are made under the lock of this object, so that only one file is created at a time.
  */
 final class SegmentPreallocator {
   private static final int CHUNK_BYTES = 1 << 18;
+
+  /** The most zeros that one sync writes. The sync of a commit may have to wait for that sync. */
+  static final int SYNC_BYTES = 4 * CHUNK_BYTES;
 
   /** A file of the pool. The file is open, and does not have the name of a segment. */
   record Spare(LogFile file, String name, long bytes) {}
@@ -47,6 +55,21 @@ final class SegmentPreallocator {
   @GuardedBy("this")
   private long firstReusedSequence;
 
+  /** The files of trimmed segments that wait for reuse. Changed only under the lock. */
+  private final Queue<String> reusable = new ConcurrentLinkedQueue<>();
+
+  @GuardedBy("this")
+  private long maxReusable;
+
+  /**
+   * The files to delete. A name stays until its file is gone, so that no erasure misses the file.
+   */
+  @GuardedBy("this")
+  private final Queue<String> obsolete = new ArrayDeque<>();
+
+  /** Whether a commit waits for the next file, which is then filled as fast as possible. */
+  private volatile boolean isAwaited;
+
   private volatile @Nullable Spare ready;
 
   SegmentPreallocator(LogFiles files, LogSettings settings) {
@@ -60,6 +83,7 @@ final class SegmentPreallocator {
    * A failure is reported when the file is taken.
    */
   void prepareLater(long least) {
+    isAwaited = least > 0;
     settings
         .preparer()
         .execute(
@@ -78,12 +102,17 @@ final class SegmentPreallocator {
     if (isClosed || (small != null && small.bytes >= least)) {
       return;
     }
-    ready = null;
     if (small != null) {
-      small.file.close();
-      files.delete(small.name);
+      dropReady();
+      deleteObsolete();
     }
-    ready = create(least);
+    ready = reusable.isEmpty() || least > settings.segmentBytes() ? create(least) : openReusable();
+  }
+
+  @GuardedBy("this")
+  private Spare openReusable() throws IOException {
+    LogFile file = files.open(reusable.element());
+    return new Spare(file, reusable.remove(), settings.segmentBytes());
   }
 
   /**
@@ -106,7 +135,7 @@ final class SegmentPreallocator {
       if (!settings.syncsBatches() && file.allocate(bytes)) {
         file.force();
       } else {
-        fill(file, bytes);
+        fill(file, bytes, () -> !isAwaited);
       }
       nextBytes = settings.segmentBytesAfter(nextBytes);
       return new Spare(file, name, bytes);
@@ -142,10 +171,15 @@ final class SegmentPreallocator {
   /**
    * Fills the file with zeros and syncs it, so that all blocks are allocated and the size of the
    * file no longer changes.
+   *
+   * @param syncsInSteps whether to sync after every {@link #SYNC_BYTES}, and not only at the end
    */
-  static void fill(LogFile file, long bytes) throws IOException {
+  static void fill(LogFile file, long bytes, BooleanSupplier syncsInSteps) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, bytes));
     for (long at = 0; at < bytes; at += zeros.limit()) {
+      if (at > 0 && at % SYNC_BYTES == 0 && syncsInSteps.getAsBoolean()) {
+        file.force();
+      }
       zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
       file.write(zeros, at);
     }
@@ -153,17 +187,12 @@ final class SegmentPreallocator {
   }
 
   /**
-   * Replaces the prepared file with a small new file, and reuses no file until {@link #reuseFrom}
-   * is called.
+   * Replaces all files of the pool with a small new file, and reuses no file until {@link
+   * #reuseFrom} is called.
    */
   synchronized void stopReuse() throws IOException {
     firstReusedSequence = Long.MAX_VALUE;
-    Spare old = ready;
-    ready = null;
-    if (old != null) {
-      old.file.close();
-      files.delete(old.name);
-    }
+    deleteAll();
     nextBytes = settings.firstSegmentBytes();
     prepare(0);
   }
@@ -174,8 +203,8 @@ final class SegmentPreallocator {
   }
 
   /**
-   * Takes the file of a segment that is no longer read. The pool keeps one such file for reuse, and
-   * deletes further files.
+   * Takes the file of a segment that is no longer read. Deletes the file if it cannot be reused, or
+   * if the pool is full.
    *
    * @param isRetry whether an earlier call has failed, in which case the file may no longer exist
    */
@@ -183,10 +212,11 @@ final class SegmentPreallocator {
     if (segment.fileBytes() == settings.segmentBytes()
         && !segment.isDamaged()
         && segment.header().sequence() >= firstReusedSequence
-        && ready == null
+        && (ready == null || reusable.size() < maxReusable)
         && !isRetry
         && !isClosed) {
-      ready = reuse(segment);
+      keepForReuse(segment);
+      prepare(0);
     } else {
       files.delete(segment.name());
       files.syncDirectory(); // before the next, so that segments disappear from the old end
@@ -194,35 +224,86 @@ final class SegmentPreallocator {
   }
 
   @GuardedBy("this")
-  private Spare reuse(Segment segment) throws IOException {
+  private void keepForReuse(Segment segment) throws IOException {
     String name = nextName();
     files.rename(segment.name(), name);
     try {
       files.syncDirectory();
-      return new Spare(files.open(name), name, settings.segmentBytes());
+      reusable.add(name);
     } catch (IOException e) {
+      obsolete.add(name);
       try {
-        files.delete(name);
+        deleteObsolete();
       } catch (IOException second) {
-        e.addSuppressed(second); // the next start deletes it
+        e.addSuppressed(second); // the next trim deletes it
       }
       throw e;
     }
   }
 
-  /** Bytes of the file that is ready; 0 if there is none. */
+  /** Limits the number of files that wait for reuse, and deletes the excess, in the background. */
+  void limitReusableLater(long maxFiles) {
+    settings.preparer().execute(() -> limitReusable(maxFiles));
+  }
+
+  private synchronized void limitReusable(long maxFiles) {
+    if (isClosed) {
+      return;
+    }
+    maxReusable = maxFiles;
+    dropReusableAbove(maxFiles);
+    try {
+      deleteObsolete();
+    } catch (IOException _) {
+      // The next trim tries again, and stopReuse() reports the failure.
+    }
+  }
+
+  @GuardedBy("this")
+  private void dropReusableAbove(long maxFiles) {
+    while (reusable.size() > maxFiles) {
+      obsolete.add(reusable.remove());
+    }
+  }
+
+  @GuardedBy("this")
+  private void dropReady() throws IOException {
+    Spare spare = ready;
+    ready = null;
+    if (spare != null) {
+      obsolete.add(spare.name);
+      spare.file.close();
+    }
+  }
+
+  @GuardedBy("this")
+  private void deleteObsolete() throws IOException {
+    while (!obsolete.isEmpty()) {
+      files.delete(obsolete.element());
+      obsolete.remove();
+    }
+  }
+
+  @GuardedBy("this")
+  private void deleteAll() throws IOException {
+    dropReusableAbove(0);
+    dropReady();
+    deleteObsolete();
+  }
+
+  /** Bytes of the file that is ready, and of the files that wait for reuse. */
   long bytes() {
+    return readyBytes() + reusable.size() * settings.segmentBytes();
+  }
+
+  /** Bytes of the file that is ready; 0 if there is none. */
+  long readyBytes() {
     Spare spare = ready;
     return spare == null ? 0 : spare.bytes;
   }
 
   synchronized void close() throws IOException {
     isClosed = true;
-    Spare spare = ready;
-    ready = null;
-    if (spare != null) {
-      spare.file().close();
-      files.delete(spare.name());
-    }
+    deleteAll();
   }
 }

@@ -150,6 +150,9 @@ public final class SegmentedCommitLog implements CommitLog {
 
   private void writeTo(ActiveSegmentOpener.ActiveSegment first) {
     SegmentPreallocator preallocator = new SegmentPreallocator(files, settings);
+    // Older segments may have values whose erasure the database regards as done, if the database is
+    // a copy from another node.
+    preallocator.reuseFrom(first.segment().header().sequence());
     recycler = new SegmentRecycler(settings, preallocator);
     SegmentWriter writer = new SegmentWriter(files, settings, preallocator, chain, first);
     writing = new Writing(writer, preallocator, new AppendQueue(settings, writer));
@@ -256,6 +259,7 @@ public final class SegmentedCommitLog implements CommitLog {
   @Override
   public synchronized long trimBelow(long revision, LogRetention keep) {
     long limit = Math.min(revision, writing().writer.durable());
+    writing().pool.limitReusableLater(settings.maxReusableFiles(chain.all(), keep));
     recycler.requireDrained();
     long tooOld = settings.clock().millis() - keep.keepAge().toMillis();
     long bytes = segmentBytes();
@@ -333,7 +337,7 @@ public final class SegmentedCommitLog implements CommitLog {
     }
     Segment newest = chain.last();
     long needed = SegmentPreallocator.fileBytes(now.queue.bytes() + BatchCodec.batchBytes(bytes));
-    if (needed <= newest.fileBytes() - newest.end() || needed <= now.pool.bytes()) {
+    if (needed <= newest.fileBytes() - newest.end() || needed <= now.pool.readyBytes()) {
       return true;
     }
     now.pool.prepareLater(needed);
