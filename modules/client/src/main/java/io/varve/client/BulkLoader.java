@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,12 @@ final class BulkLoader {
    * and is never held in memory as a whole.
    */
   private static final int BLOCK_BYTES = 64 << 10;
+
+  /**
+   * The number of request timeouts for which the server may accept no data. The server stops
+   * reading during a write stall, and reports a stall without progress only after a minute.
+   */
+  private static final int SILENT_TIMEOUTS = 10;
 
   private static final int TOO_MANY_REQUESTS = 429;
   private static final Call CALL =
@@ -61,7 +69,9 @@ final class BulkLoader {
 
   BulkLoader(HttpTransport transport, PartLimits limits, Consumer<? super BulkChunk> progress) {
     this.transport = transport;
-    this.timeout = transport.requestTimeout();
+    this.timeout =
+        Collections.min(List.of(transport.requestTimeout(), VarveAdmin.NO_TIMEOUT))
+            .multipliedBy(SILENT_TIMEOUTS);
     this.limits = limits;
     this.progress = progress;
   }

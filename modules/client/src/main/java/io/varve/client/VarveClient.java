@@ -662,9 +662,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets the time limit for one attempt at a call. The default is 30 seconds. For a bulk load,
-     * the limit applies to each period in which the server accepts no data, and not to the whole
-     * load.
+     * Sets the time limit for one attempt at a call. The default is 30 seconds. A bulk load has no
+     * limit as a whole, but fails if the server accepts no data for ten times this limit.
      */
     public Builder requestTimeout(Duration timeout) {
       requestTimeout = positive("requestTimeout", timeout);

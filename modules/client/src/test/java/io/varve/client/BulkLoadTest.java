@@ -191,7 +191,7 @@ final class BulkLoadTest {
     Stream<VarveOperation.Write> writes =
         IntStream.range(0, 1_000).mapToObj(i -> VarveOperation.put("k" + i, large));
     try (VarveClient impatient =
-        VarveClient.builder(server.uri()).requestTimeout(Duration.ofMillis(500)).build()) {
+        VarveClient.builder(server.uri()).requestTimeout(Duration.ofMillis(100)).build()) {
       BulkLoadException failure =
           catchThrowableOfType(BulkLoadException.class, () -> impatient.bulkLoad(writes));
       assertThat(failure.code()).isEqualTo("NO_RESPONSE");

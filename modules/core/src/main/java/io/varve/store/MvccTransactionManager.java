@@ -93,7 +93,7 @@ public interface MvccTransactionManager {
       @Nullable Attribution attribution,
       Consumer<AdaptiveBatchChunk> listener);
 
-  /** Throws STORE_UNAVAILABLE, DISK_FULL or WRITE_STALL if no write could be committed now. */
+  /** Throws STORE_UNAVAILABLE or DISK_FULL if a load cannot begin. Ignores a write stall. */
   void requireWritable();
 
   /** Returns the keys that most transactions conflict on. */

@@ -1,12 +1,14 @@
 package io.varve.txn;
 
 import io.varve.backpressure.WriteAdmission;
+import io.varve.model.ErrorCode;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
@@ -18,6 +20,7 @@ import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.bulk.StallRetry;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.conflict.HotKeys;
@@ -335,20 +338,21 @@ public final class StoreTransactionManager implements AutoCloseable {
 
   /**
    * Returns a writer that loads {@code expected} entries (0 if unknown) in chunks, and reports each
-   * chunk to {@code listener}.
+   * chunk to {@code listener}. The writer waits during a write stall; see {@link StallRetry}.
    */
   public AdaptiveBatchWriter bulkWriter(
       long expected,
       @Nullable String label,
       @Nullable Attribution attribution,
       Consumer<AdaptiveBatchChunk> listener) {
+    StallRetry retry = StallRetry.of(store, settings.stallTimeout());
     return AdaptiveBatchWriter.create(
         store,
-        writes ->
-            committer
-                .commit(
-                    CommitRequest.blind(writes, List.of(), null, label).attributedTo(attribution))
-                .requireOrdered(),
+        writes -> {
+          var request =
+              CommitRequest.blind(writes, List.of(), null, label).attributedTo(attribution);
+          return retry.run(() -> committer.commit(request)).requireOrdered();
+        },
         settings.batch(),
         expected,
         settings.limits(),
@@ -357,11 +361,17 @@ public final class StoreTransactionManager implements AutoCloseable {
   }
 
   /**
-   * Throws STORE_UNAVAILABLE, SHUTTING_DOWN, DISK_FULL or WRITE_STALL if no write could be
-   * committed now.
+   * Throws STORE_UNAVAILABLE, SHUTTING_DOWN or DISK_FULL if a load cannot begin. A write stall is
+   * no obstacle, because a load waits for its end.
    */
   public void requireWritable() {
-    committer.requireAdmitted();
+    try {
+      committer.requireAdmitted();
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.WRITE_STALL) {
+        throw e;
+      }
+    }
   }
 
   /**

@@ -14,6 +14,7 @@ import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
+import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
@@ -30,7 +31,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +97,25 @@ final class WriteAdmissionTest {
             List.of(
                 IdempotencyRecord.of(
                     IdempotencyId.of("t", "1"), Duration.ofHours(1), new byte[1])));
+  }
+
+  @Test
+  void bulkLoad_beginsDuringAStallAndWaitsForItsEnd() {
+    AtomicInteger refusals = new AtomicInteger();
+    Supplier<StoreException> refusal =
+        () -> {
+          if (refusals.incrementAndGet() == 3) {
+            admission.setPolicy(Policy.OPEN, Long.MAX_VALUE);
+          }
+          return LimitErrors.compactionBehind(1, 2, 3);
+        };
+    admission.setPolicy(new Policy(Admitted.NONE, refusal, 0), Long.MAX_VALUE);
+
+    manager.requireWritable();
+    bulk(writer -> writer.put(KEY, VALUE));
+
+    assertThat(refusals).hasValue(3);
+    assertThat(manager.history(KEY, 10)).hasSize(1);
   }
 
   @Test

@@ -6,14 +6,22 @@ import io.varve.cli.output.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /** Calls the etcd API of Varve's nodes with requests that can be repeated. Not thread-safe. */
 final class GatewayNodes implements AutoCloseable {
-  /** The number of attempts, which is enough to outlast a change of leader or a write stall. */
+  /** The number of attempts, which is enough to outlast a change of leader. */
   private static final int ATTEMPTS = 15;
 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+  /** How long a request is repeated while the server asks its clients to slow down. */
+  private static final Duration MAX_STALL = Duration.ofMinutes(5);
+
+  /** The error with which the etcd API reports a write stall or a rate limit. */
+  private static final String STALLED = "etcdserver: too many requests";
 
   private final List<GatewayClient> nodes = new ArrayList<>();
   private int current;
@@ -33,16 +41,35 @@ final class GatewayNodes implements AutoCloseable {
    * server's URLs in turn.
    */
   JsonNode post(String path, JsonNode body) {
-    for (int attempt = 1; ; attempt++) {
+    return repeat(() -> postOnce(path, body), RETRY_PAUSE, System::nanoTime);
+  }
+
+  private JsonNode postOnce(String path, JsonNode body) {
+    try {
+      return nodes.get(current).post(path, body);
+    } catch (CommandException e) {
+      current = (current + 1) % nodes.size();
+      throw e;
+    }
+  }
+
+  /** Repeats a request while the server is unavailable or stalled, each up to its own limit. */
+  static <T> T repeat(Supplier<T> request, Duration pause, LongSupplier nanoTime) {
+    long startNanos = nanoTime.getAsLong();
+    int failures = 0;
+    while (true) {
       try {
-        return nodes.get(current).post(path, body);
+        return request.get();
       } catch (CommandException e) {
-        if (e.exitCode() != ExitCode.UNAVAILABLE || attempt == ATTEMPTS) {
+        if (String.valueOf(e.getMessage()).contains(STALLED)) {
+          if (nanoTime.getAsLong() - startNanos >= MAX_STALL.toNanos()) {
+            throw e;
+          }
+        } else if (e.exitCode() != ExitCode.UNAVAILABLE || ++failures == ATTEMPTS) {
           throw e;
         }
-        current = (current + 1) % nodes.size();
         try {
-          Thread.sleep(RETRY_PAUSE);
+          Thread.sleep(pause);
         } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
           throw e;
