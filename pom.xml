@@ -77,6 +77,7 @@
     <error-prone.version>2.52.0</error-prone.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <ycsb.version>0.17.0</ycsb.version>
     <openapi-request-validator.version>3.0.0</openapi-request-validator.version>
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.14.0</rocksdb.version>

@@ -46,6 +46,7 @@
         <include>commons-io:commons-io</include>
         <include>commons-codec:commons-codec</include>
         <include>org.hdrhistogram:HdrHistogram</include>
+        <include>site.ycsb:core</include>
         <include>info.picocli:picocli</include>
         <include>tools.jackson.core:jackson-core</include>
         <include>tools.jackson.core:jackson-databind</include>

@@ -5,6 +5,7 @@ import io.varve.bench.etcd.EtcdCommand;
 import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.servers.ClientsCommand;
 import io.varve.bench.servers.ServersCommand;
+import io.varve.bench.servers.YcsbCommand;
 import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.tuning.AdaptiveBatchBenchmark;
 import io.varve.bench.tuning.TuningCommand;
@@ -22,7 +23,8 @@ import picocli.CommandLine;
       EvmCommand.class,
       ServersCommand.class,
       TuningCommand.class,
-      WorkerCommand.class
+      WorkerCommand.class,
+      YcsbCommand.class
     })
 final class BenchmarkMain {
   private BenchmarkMain() {}

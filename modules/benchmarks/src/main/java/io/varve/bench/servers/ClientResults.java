@@ -10,9 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 
-/** Collects the rounds of {@link ClientsCommand}, and reports their medians as a Markdown table. */
+/** Collects the rounds of a comparison, and reports their medians as Markdown tables. */
 final class ClientResults {
   private final PrintStream out;
 
@@ -21,18 +24,23 @@ final class ClientResults {
 
   private final Map<Row, List<Result>> rounds = new LinkedHashMap<>();
 
-  private record Row(ClientWorkload workload, int threads, ServerSpec server) {}
+  private record Row(String workload, int threads, ServerSpec server) {}
 
   ClientResults(PrintStream out, ServerSpec subject) {
     this.out = out;
     this.subject = subject;
   }
 
-  void add(ServerSpec server, ClientWorkload workload, int threads, Result result) {
+  void add(ServerSpec server, String workload, int threads, Result result) {
     rounds.computeIfAbsent(new Row(workload, threads, server), _ -> new ArrayList<>()).add(result);
     out.printf(
-        "%-8s %3s threads  %-16s %9s calls/s %7s client us%n",
-        workload, threads, server.name(), whole(result.rate()), whole(result.clientMicros()));
+        "%-8s %3s threads  %-16s %9s calls/s %7s client us  p50 | p99 | p99.9 | max: %s ms%n",
+        workload,
+        threads,
+        server.name(),
+        whole(result.rate()),
+        whole(result.clientMicros()),
+        latencyCells(List.of(result)));
   }
 
   void printMedians() {
@@ -41,6 +49,30 @@ final class ClientResults {
             + " call | Errors |%n|---|--:|---|--:|--:|--:|--:|--:|--:|%n",
         subject.name());
     rounds.forEach(this::print);
+  }
+
+  void printLatencies() {
+    out.printf("%n| Workload | Threads | Server | p50, ms | p99, ms | p99.9, ms | Maximum, ms |%n");
+    out.println("|---|--:|---|--:|--:|--:|--:|");
+    rounds.forEach(
+        (row, all) ->
+            out.printf(
+                "| %s | %s | %s | %s |%n",
+                row.workload(), row.threads(), row.server().name(), latencyCells(all)));
+  }
+
+  /** Takes the percentiles of the calls of all rounds, because a median would hide a rare stall. */
+  private static String latencyCells(List<Result> all) {
+    Histogram calls = new Histogram(all.getFirst().latencies());
+    all.forEach(round -> calls.add(round.latencies()));
+    return DoubleStream.of(50, 99, 99.9, 100)
+        .map(percentile -> calls.getValueAtPercentile(percentile) / 1e6)
+        .mapToObj(millis -> String.format(Locale.ROOT, "%.2f", millis))
+        .collect(Collectors.joining(" | "));
+  }
+
+  boolean hasErrors() {
+    return rounds.values().stream().flatMap(List::stream).anyMatch(round -> round.errors() > 0);
   }
 
   private void print(Row row, List<Result> all) {

@@ -155,7 +155,8 @@ public final class ClientsCommand implements Callable<Integer> {
         for (Server server : servers) {
           server.resume();
           run(server, workload, count, leadIn);
-          results.add(server.spec(), workload, count, run(server, workload, count, seconds));
+          results.add(
+              server.spec(), workload.toString(), count, run(server, workload, count, seconds));
           server.suspend();
         }
       }
@@ -164,12 +165,8 @@ public final class ClientsCommand implements Callable<Integer> {
 
   /** Runs a workload and prints its errors, so that errors outside a measurement appear too. */
   private static Result run(Server server, ClientWorkload workload, int threads, double seconds) {
-    Result result = workload.run(server.client(), threads, seconds);
-    if (result.errors() > 0) {
-      System.out.printf(
-          "%s: %s calls of %s failed, the first with %s%n",
-          server.spec().name(), result.errors(), workload, result.firstError());
-    }
-    return result;
+    return workload
+        .run(server.client(), threads, seconds)
+        .printErrors(server.spec(), workload.toString());
   }
 }

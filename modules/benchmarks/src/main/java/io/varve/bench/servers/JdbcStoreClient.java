@@ -9,9 +9,13 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /** Calls PostgreSQL through JDBC, with a connection for each thread. */
-final class JdbcStoreClient implements StoreClient {
+final class JdbcStoreClient implements OrderedStoreClient {
+  private static final int LOAD_BATCH = 1000;
+  private static final String SCAN = "SELECT k, v FROM entries WHERE k >= ? ORDER BY k LIMIT ?";
   private static final String SELECT = "SELECT v FROM entries WHERE k = ?";
   private static final String UPSERT =
       "INSERT INTO entries VALUES (?, ?) ON CONFLICT (k) DO UPDATE SET v = excluded.v";
@@ -50,6 +54,39 @@ final class JdbcStoreClient implements StoreClient {
       insert.setArray(2, connection.createArrayOf("text", entries.values().toArray()));
       insert.execute();
       statement.execute("ANALYZE entries");
+    }
+  }
+
+  @Override
+  public void load(Stream<Map.Entry<String, String>> entries) throws SQLException {
+    Connection connection = connections.getFirst();
+    try (Statement statement = connection.createStatement();
+        PreparedStatement upsert = connection.prepareStatement(UPSERT)) {
+      var batches = entries.gather(Gatherers.windowFixed(LOAD_BATCH)).iterator();
+      while (batches.hasNext()) {
+        for (Map.Entry<String, String> entry : batches.next()) {
+          upsert.setString(1, entry.getKey());
+          upsert.setString(2, entry.getValue());
+          upsert.addBatch();
+        }
+        upsert.executeBatch();
+      }
+      statement.execute("VACUUM ANALYZE entries");
+    }
+  }
+
+  @Override
+  public List<Map.Entry<String, String>> scan(int thread, String from, int limit)
+      throws SQLException {
+    try (PreparedStatement select = connections.get(thread).prepareStatement(SCAN)) {
+      select.setString(1, from);
+      select.setInt(2, limit);
+      ResultSet rows = select.executeQuery();
+      List<Map.Entry<String, String>> entries = new ArrayList<>();
+      while (rows.next()) {
+        entries.add(Map.entry(rows.getString(1), rows.getString(2)));
+      }
+      return entries;
     }
   }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +46,19 @@ final class Server implements AutoCloseable {
   private volatile @Nullable StoreClient client;
 
   Server(ServerSpec spec, int nodes, Path directory) throws IOException {
+    this(spec, nodes, directory, UnaryOperator.identity());
+  }
+
+  /** Starts a server whose start script is changed by {@code customizer}. */
+  Server(ServerSpec spec, int nodes, Path directory, UnaryOperator<String> customizer)
+      throws IOException {
     List<Integer> ports = FreePorts.find(2);
     this.spec = spec;
     this.log = Files.createDirectory(directory).resolve("server.log");
     this.port = ports.getFirst();
     this.cluster = nodes == 1 ? null : new Cluster(spec, nodes);
     String script = cluster == null ? spec.kind().script(spec.command()) : cluster.script();
-    ProcessBuilder builder = new ProcessBuilder("bash", "-ec", script);
+    ProcessBuilder builder = new ProcessBuilder("bash", "-ec", customizer.apply(script));
     builder.environment().put("DATA", directory.resolve("data").toAbsolutePath().toString());
     builder.environment().put("PORT", Integer.toString(port));
     builder.environment().put("SECOND_PORT", ports.getLast().toString());

@@ -1,13 +1,17 @@
 package io.varve.bench.servers;
 
+import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /** Calls Varve through one {@link VarveClient}, which all threads share. */
-final class VarveStoreClient implements StoreClient {
+final class VarveStoreClient implements OrderedStoreClient {
   private static final int PRELOAD_BATCH = 250;
 
   private final VarveClient client;
@@ -22,6 +26,21 @@ final class VarveStoreClient implements StoreClient {
         .map(entry -> VarveOperation.put(entry.getKey(), entry.getValue()))
         .gather(Gatherers.windowFixed(PRELOAD_BATCH))
         .forEach(client::batch);
+  }
+
+  @Override
+  public void load(Stream<Map.Entry<String, String>> entries) {
+    client.bulkLoad(entries.map(entry -> VarveOperation.put(entry.getKey(), entry.getValue())));
+  }
+
+  @Override
+  public List<Map.Entry<String, String>> scan(int thread, String from, int limit) {
+    try (var entries = client.scan(Scan.range(VarveKey.of(from), null).pageSize(limit))) {
+      return entries
+          .limit(limit)
+          .map(entry -> Map.entry(entry.key().text(), entry.text()))
+          .toList();
+    }
   }
 
   @Override
