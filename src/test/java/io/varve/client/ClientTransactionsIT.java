@@ -8,6 +8,7 @@ import io.varve.web.VarveServer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -133,6 +134,34 @@ final class ClientTransactionsIT {
     }
     assertThat(number(client, "counter")).isEqualTo(THREADS * ADDITIONS);
     assertThat(runs.get()).isGreaterThanOrEqualTo(THREADS * ADDITIONS);
+  }
+
+  @Test
+  void transact_ofSeparateClients_takesTurnsOnAHotKey() throws Exception {
+    int clients = 16;
+    AtomicInteger runs = new AtomicInteger();
+    Runnable additions =
+        () -> {
+          try (VarveClient own = VarveClient.connect(URI.create("http://127.0.0.1:" + port))) {
+            for (int i = 0; i < ADDITIONS; i++) {
+              own.transact(
+                  transaction -> {
+                    transaction.put(
+                        "turns/hot", Long.toString(number(transaction, "turns/hot") + 1));
+                    return runs.incrementAndGet();
+                  });
+            }
+          }
+        };
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var done :
+          threads.invokeAll(Collections.nCopies(clients, Executors.callable(additions)))) {
+        done.get();
+      }
+    }
+
+    assertThat(number(client, "turns/hot")).isEqualTo((long) clients * ADDITIONS);
+    assertThat(runs).hasValueLessThan(2 * clients * ADDITIONS);
   }
 
   private void addOne(AtomicInteger runs) {

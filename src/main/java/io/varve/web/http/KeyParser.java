@@ -103,7 +103,7 @@ public final class KeyParser {
   }
 
   /** Decodes a key in base64url; errors name {@code field}. */
-  static Key fromBase64Url(String field, String text) {
+  public static Key fromBase64Url(String field, String text) {
     byte[] bytes = Base64Url.decode(text);
     if (bytes == null) {
       throw StoreErrors.malformed(field, "This must be base64url without padding.");

@@ -10,10 +10,12 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
+import io.varve.security.access.Principal;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.interactive.TransactionStatus;
+import io.varve.txn.interactive.TurnRequest;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
@@ -107,16 +109,7 @@ final class TransactionsController {
     Caller caller = request.caller();
     caller.requireSome(Action.READ);
     TransactionOperations.Authorized first = operations.authorize(request, begin.operations());
-    TransactionOptions chosen = begin.options(options);
-    boolean mayWrite = caller.principal().allowsSome(Action.WRITE);
-    TransactionStatus begun =
-        transactions
-            .interactive()
-            .begin(
-                caller.principal().id(),
-                mayWrite ? chosen : chosen.with(Isolation.READ_ONLY), // which stores no outcome
-                begin.point(),
-                Boolean.TRUE.equals(begin.numbered()));
+    TransactionStatus begun = begin(request, begin);
     if (begun.lease() != null) {
       headers.set(response, begun.lease().snapshot());
     }
@@ -127,6 +120,21 @@ final class TransactionsController {
     response.setStatus(HttpStatus.CREATED.value());
     response.setHeader(HttpHeaders.LOCATION, request.getContextPath() + PATH + "/" + begun.id());
     operations.send(request, response, json, first.sent().size());
+  }
+
+  /** Begins the transaction. No permit of a bulkhead is held during the wait for a turn. */
+  private TransactionStatus begin(ApiRequest request, BeginRequest begin) {
+    Principal caller = request.caller().principal();
+    TransactionOptions chosen = begin.options(options);
+    if (!caller.allowsSome(Action.WRITE)) {
+      chosen = chosen.with(Isolation.READ_ONLY); // which stores no outcome
+    }
+    boolean isNumbered = Boolean.TRUE.equals(begin.numbered());
+    TurnRequest turn = TurnHeaders.parse(request, caller);
+    TransactionRegistry registry = transactions.interactive();
+    return turn == null
+        ? registry.begin(caller.id(), chosen, begin.point(), isNumbered)
+        : registry.beginInTurn(caller.id(), chosen, begin.point(), isNumbered, turn);
   }
 
   /** Runs the first operations, and rolls back on an error, because the client gets no id. */

@@ -134,7 +134,8 @@ record Call(
     }
     int afterId = target.indexOf('/', TRANSACTIONS.length() + 1);
     return write != null
-        || target.equals(TRANSACTIONS)
+        // A wait for a turn would keep a permit of the lane, and so delay other calls.
+        || (target.equals(TRANSACTIONS) && headers.first(ContendedKeys.KEY_HEADER).isEmpty())
         || target.startsWith("/operations", afterId)
         || (method.equals("GET") && target.startsWith("/kv", afterId));
   }

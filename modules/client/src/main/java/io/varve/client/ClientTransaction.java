@@ -51,6 +51,9 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private final ServerTransaction server;
   private final boolean isReadOnly;
 
+  /** Null if the transaction takes no turns. */
+  private final ContendedKeys.@Nullable Tracker turns;
+
   /** The buffered writes, which have not been sent to the server yet. */
   private final List<VarveOperation> waiting = new ArrayList<>();
 
@@ -63,9 +66,13 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private @Nullable CommitOutcome outcome;
 
   /** Creates a transaction without sending a request. */
-  ClientTransaction(HttpTransport transport, ClientTransactionOptions options) {
+  ClientTransaction(
+      HttpTransport transport,
+      ClientTransactionOptions options,
+      ContendedKeys.@Nullable Tracker turns) {
     this.transport = transport;
-    this.server = new ServerTransaction(transport, options);
+    this.turns = turns;
+    this.server = new ServerTransaction(transport, options, turns);
     this.isReadOnly = options.readOnly();
   }
 
@@ -184,6 +191,9 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   @Override
   public void put(VarveKey key, VarveValue value) {
+    if (turns != null) {
+      turns.notePut(key);
+    }
     if (value.array().length
         > MAX_WAITING_BYTES) { // sent as raw bytes, because JSON would be longer
       server.change(

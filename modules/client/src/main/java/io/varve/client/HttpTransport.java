@@ -46,7 +46,7 @@ final class HttpTransport {
   private final ClientSettings settings;
   private final ClientRuntime runtime;
   private final NodeSelector nodes;
-  private final ConflictQueues conflictQueues;
+  private final ContendedKeys contendedKeys;
   private final TimeoutLimitCache timeoutLimit;
 
   /** The message that is recorded with each commit, or null. */
@@ -63,7 +63,7 @@ final class HttpTransport {
     this.settings = settings;
     this.runtime = runtime;
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
-    this.conflictQueues = new ConflictQueues();
+    this.contendedKeys = new ContendedKeys(settings, runtime.nanoTime());
     this.timeoutLimit = new TimeoutLimitCache();
     this.message = null;
     pool.observe(new FailureDetector(nodes, pool::endpoint, sender::sendInBackground)::tick);
@@ -84,7 +84,7 @@ final class HttpTransport {
     this.settings = base.settings;
     this.runtime = base.runtime;
     this.nodes = base.nodes;
-    this.conflictQueues = base.conflictQueues;
+    this.contendedKeys = base.contendedKeys;
     this.timeoutLimit = base.timeoutLimit;
     this.message = message;
   }
@@ -310,8 +310,8 @@ final class HttpTransport {
     return new Backoff(settings.conflictRetry(), runtime);
   }
 
-  ConflictQueues conflictQueues() {
-    return conflictQueues;
+  ContendedKeys contendedKeys() {
+    return contendedKeys;
   }
 
   ClientRuntime runtime() {

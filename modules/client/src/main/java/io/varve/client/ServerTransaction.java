@@ -24,6 +24,7 @@ final class ServerTransaction {
 
   private final HttpTransport transport;
   private final ClientTransactionOptions options;
+  private final ContendedKeys.@Nullable Tracker turns;
   private final long createdNanos;
   private @Nullable Begun begun;
 
@@ -40,9 +41,13 @@ final class ServerTransaction {
     }
   }
 
-  ServerTransaction(HttpTransport transport, ClientTransactionOptions options) {
+  ServerTransaction(
+      HttpTransport transport,
+      ClientTransactionOptions options,
+      ContendedKeys.@Nullable Tracker turns) {
     this.transport = transport;
     this.options = options;
+    this.turns = turns;
     this.createdNanos = transport.runtime().nanoTime().getAsLong();
   }
 
@@ -84,10 +89,9 @@ final class ServerTransaction {
    * was lost simply expires.
    */
   private OperationResults begin(List<VarveOperation> first) {
-    Response response =
-        transport.send(
-            Call.of("POST", Call.TRANSACTIONS, Call.Kind.SAFE)
-                .json(RequestJson.of(remaining(), first)));
+    Call call =
+        Call.of("POST", Call.TRANSACTIONS, Call.Kind.SAFE).json(RequestJson.of(remaining(), first));
+    Response response = transport.send(turns == null ? call : turns.begin(call, first));
     return response.read(
         json -> {
           begun =

@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +14,7 @@ final class TransactionRunner {
    * same call id. If the outcome stays unknown, the work is not run again.
    */
   private final HttpTransport transport;
+  private final ContendedKeys.Tracker turns;
 
   /**
    * The backoff for conflicts, followed by the backoff for other failures. Each backoff is created
@@ -23,10 +23,10 @@ final class TransactionRunner {
   private @Nullable Backoff conflicts;
 
   private @Nullable Backoff failures;
-  private @Nullable Lock turn;
 
   private TransactionRunner(HttpTransport transport) {
     this.transport = transport;
+    this.turns = transport.contendedKeys().track();
   }
 
   static <T extends @Nullable Object, E extends Exception> T run(
@@ -36,9 +36,7 @@ final class TransactionRunner {
     try {
       return runner.repeat(options, work);
     } finally {
-      if (runner.turn != null) {
-        runner.turn.unlock();
-      }
+      runner.turns.end();
     }
   }
 
@@ -46,7 +44,8 @@ final class TransactionRunner {
       ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
     while (true) {
       VarveException failure;
-      try (ClientTransaction transaction = new ClientTransaction(transport, options)) {
+      try (ClientTransaction transaction =
+          new ClientTransaction(transport, options, options.readOnly() ? null : turns)) {
         try {
           T result = work.run(transaction);
           failure = commit(transaction);
@@ -79,20 +78,14 @@ final class TransactionRunner {
     if (conflicts == null) {
       conflicts = transport.conflictBackoff();
     }
-    if (!conflicts.pause(failure.retryAfter())) {
-      return false;
-    }
-    if (turn == null) {
-      turn = transport.conflictQueues().awaitTurn(failure.problem());
-    }
-    return !Thread.currentThread().isInterrupted();
+    return conflicts.pause(failure.retryAfter());
   }
 
   /**
    * Commits the transaction. Returns null on success, and otherwise the reason why the transaction
    * can never commit.
    */
-  private static @Nullable VarveException commit(ClientTransaction transaction) {
+  private @Nullable VarveException commit(ClientTransaction transaction) {
     // The work may have caught the exception that broke the transaction.
     if (transaction.fatalFailure() != null) {
       return transaction.fatalFailure();
@@ -101,6 +94,7 @@ final class TransactionRunner {
     if (outcome instanceof CommitOutcome.Committed) {
       return null;
     } else if (outcome instanceof CommitOutcome.Conflicted conflicted) {
+      turns.noteConflicts(conflicted.conflicts());
       return failed(conflicted.problem());
     } else if (outcome instanceof CommitOutcome.RolledBack rolledBack) {
       return failed(rolledBack.problem());

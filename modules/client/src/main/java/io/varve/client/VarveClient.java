@@ -458,7 +458,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * committed.
    */
   public ClientTransaction begin(ClientTransactionOptions options) {
-    return new ClientTransaction(transport, options);
+    return new ClientTransaction(transport, options, /* turns= */ null);
   }
 
   /**

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -187,5 +190,69 @@ final class TransactTest {
     begins("t1").problem(413, "VALUE_TOO_LARGE", "").json(200, "{'id':'t1','state':'ROLLED_BACK'}");
     assertThatThrownBy(this::transactWriting).hasMessageContaining("VALUE_TOO_LARGE");
     assertThat(runs).hasValue(0);
+  }
+
+  /**
+   * Runs work that reads "k" and puts {@code written}, and returns the turn that each attempt asked
+   * for.
+   */
+  private List<String> turns(String written, String... conflicts) {
+    int before = server.requests().size();
+    String begun =
+        "{'id':'t','snapshotRevision':9,'expiresAt':'2026-01-01T00:00:10Z','results':[{'get':{'entry':null}}]}";
+    for (String key : conflicts) {
+      server
+          .json(201, begun)
+          .problem(
+              409,
+              "TRANSACTION_CONFLICT",
+              ",'conflicts':[{'key':'"
+                  + key
+                  + "','kind':'READ_WRITE','snapshotRevision':9,'conflictRevision':10}]");
+    }
+    server.json(201, begun);
+    commits("t");
+    client.transact(
+        transaction -> {
+          transaction.put(written, "was " + transaction.get("k"));
+          return "";
+        });
+    return server.requests().stream()
+        .skip(before)
+        .filter(request -> request.target().equals(Call.TRANSACTIONS))
+        .map(request -> Base64.getUrlDecoder().decode(request.header("Turn-Key").orElse("")))
+        .map(key -> new String(key, StandardCharsets.UTF_8))
+        .toList();
+  }
+
+  @Test
+  void retry_asksForATurnOnTheKeyOfItsConflict_unlessTheKeyIsLong() {
+    assertThat(turns("k", "other", "x".repeat(1025))).containsExactly("", "other", "");
+    assertThat(server.requests().get(2).header("Turn-Wait")).contains("PT10S");
+    assertThat(turns("k")).containsExactly("");
+  }
+
+  @Test
+  void firstAttempt_asksForATurn_forAWhileAfterAConflict() {
+    assertThat(turns("k", "k")).containsExactly("", "k");
+    assertThat(turns("k")).containsExactly("k");
+    assertThat(turns("k")).containsExactly("k");
+    time.pass(Duration.ofSeconds(10));
+    assertThat(turns("k")).containsExactly("");
+  }
+
+  @Test
+  void firstAttempts_thatOnlyReadTheKey_stopAskingForTurns() {
+    assertThat(turns("k", "k")).containsExactly("", "k");
+    assertThat(turns("other")).containsExactly("k");
+    assertThat(turns("other", "k")).containsExactly("", "k");
+    assertThat(turns("other")).containsExactly("");
+  }
+
+  @Test
+  void waitForATurn_isNotPartOfASharedRequest() {
+    Call begin = Call.of("POST", Call.TRANSACTIONS, Call.Kind.SAFE);
+    assertThat(begin.isShareable()).isTrue();
+    assertThat(begin.header("Turn-Key", "aw").isShareable()).isFalse();
   }
 }

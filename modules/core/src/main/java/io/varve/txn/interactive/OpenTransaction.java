@@ -21,6 +21,7 @@ final class OpenTransaction {
   private final TransactionRef ref;
   private final Transaction transaction;
   private final Instant expiresAt;
+  private final KeyTurns.@Nullable Turn turn;
   private final AtomicBoolean busy = new AtomicBoolean();
 
   @GuardedBy("this")
@@ -48,10 +49,19 @@ final class OpenTransaction {
   private volatile @Nullable CommittedTransaction commit;
   private volatile List<Conflict> conflicts = List.of();
 
-  OpenTransaction(TransactionRef ref, Transaction transaction, Instant expiresAt) {
+  OpenTransaction(
+      TransactionRef ref,
+      Transaction transaction,
+      Instant expiresAt,
+      KeyTurns.@Nullable Turn turn) {
     this.ref = ref;
     this.transaction = transaction;
     this.expiresAt = expiresAt;
+    this.turn = turn;
+  }
+
+  KeyTurns.@Nullable Turn turn() {
+    return turn;
   }
 
   TransactionRef ref() {

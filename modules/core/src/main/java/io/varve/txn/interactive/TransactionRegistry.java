@@ -4,6 +4,7 @@ import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
+import io.varve.model.Key;
 import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -26,6 +27,7 @@ import io.varve.txn.conflict.Conflict;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -75,6 +77,12 @@ public final class TransactionRegistry {
 
   private static final long RETRY_MS = 1_000;
 
+  /** How long a slow or dead client can keep a turn from the next transaction. */
+  private static final Duration TURN_HOLD = Duration.ofMillis(250);
+
+  /** The longest wait for a turn, which is well below the timeout of a forwarded request. */
+  private static final Duration MAX_TURN_WAIT = Duration.ofSeconds(2);
+
   private final MvccStore store;
   private final StoreTransactionManager transactions;
   private final RegistrySettings settings;
@@ -82,6 +90,7 @@ public final class TransactionRegistry {
   private final InstantSource clock;
   private final EndedTransactions ended;
   private final PerOwnerLimit ownerLimit;
+  private final KeyTurns turns;
   private final Map<TransactionRef, OpenTransaction> open = new ConcurrentHashMap<>();
 
   /** Heap bytes of open transactions. */
@@ -105,6 +114,7 @@ public final class TransactionRegistry {
     this.clock = clock;
     this.ended = new EndedTransactions(settings.maxEnded(), settings.keep(), clock);
     this.ownerLimit = new PerOwnerLimit(settings.maxPerOwner());
+    this.turns = new KeyTurns(transactions.limits().maxActive(), TURN_HOLD);
   }
 
   /**
@@ -117,6 +127,71 @@ public final class TransactionRegistry {
    */
   public TransactionStatus begin(
       String owner, TransactionOptions options, ReadPoint point, boolean isNumbered) {
+    return register(owner, options, point, isNumbered, null);
+  }
+
+  /**
+   * Begins a transaction like {@link #begin}, but first waits for its turn on a key. A transaction
+   * that only reads, or that gets no turn in time, begins without a turn. The caller must have
+   * checked that {@code owner} may write the key.
+   */
+  public TransactionStatus beginInTurn(
+      String owner,
+      TransactionOptions options,
+      ReadPoint point,
+      boolean isNumbered,
+      TurnRequest request) {
+    if (options.isolation() == Isolation.READ_ONLY
+        || request.key().length() > transactions.limits().maxKeyBytes()) {
+      return begin(owner, options, point, isNumbered);
+    }
+
+    Duration maxWait =
+        request.maxWait().compareTo(MAX_TURN_WAIT) < 0 ? request.maxWait() : MAX_TURN_WAIT;
+    long startNanos = System.nanoTime();
+    KeyTurns.Turn turn = null;
+    try {
+      turn = turns.await(owner, request.key(), maxWait);
+      awaitLastWrite(request.key(), maxWait.minusNanos(System.nanoTime() - startNanos));
+      TransactionStatus begun = register(owner, options, point, isNumbered, turn);
+      turn = null; // the end of the transaction releases the turn
+      return begun;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    } finally {
+      release(turn);
+    }
+  }
+
+  /**
+   * Waits until the ordered writes of {@code key} are visible, because an earlier snapshot would
+   * conflict.
+   */
+  private void awaitLastWrite(Key key, Duration limit) throws InterruptedException {
+    long pending = store.commits().memTables().newestAbove(key, store.visible().value());
+    if (pending != 0 && limit.isPositive()) {
+      var _ = store.awaitVisible(new Revision(pending), limit);
+    }
+  }
+
+  private static void release(KeyTurns.@Nullable Turn turn) {
+    if (turn != null) {
+      turn.release();
+    }
+  }
+
+  /** Returns the number of keys whose turn is held. */
+  int heldTurns() {
+    return turns.size();
+  }
+
+  private TransactionStatus register(
+      String owner,
+      TransactionOptions options,
+      ReadPoint point,
+      boolean isNumbered,
+      KeyTurns.@Nullable Turn turn) {
     if (options.timeout().compareTo(settings.maxTimeout()) > 0 || options.timeout().isZero()) {
       throw StoreErrors.malformed(
           "timeout", "The timeout must be above 0 and at most " + settings.maxTimeout() + ".");
@@ -132,7 +207,7 @@ public final class TransactionRegistry {
         ownerLimit.acquire(owner, () -> transactions.begin(identified, point));
     Instant expiresAt = clock.instant().plus(options.timeout());
     TransactionRef ref = new TransactionRef(owner, id);
-    OpenTransaction begun = new OpenTransaction(ref, transaction, expiresAt);
+    OpenTransaction begun = new OpenTransaction(ref, transaction, expiresAt, turn);
     if (needsSlot) {
       begun.requireCommitInSlot();
     }
@@ -298,6 +373,7 @@ public final class TransactionRegistry {
         ownerLimit.release(over.ref().owner());
       }
       over.uncount(openBytes);
+      release(over.turn());
     }
   }
 

@@ -335,6 +335,60 @@ final class TransactionRegistryTest {
     assertNothingOpen();
   }
 
+  // Turns.
+
+  private String beginInTurn(TransactionOptions options) {
+    return registry
+        .beginInTurn(NOBODY, options, ReadPoint.LATEST, false, new TurnRequest(Key.of("a"), HOUR))
+        .id();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"commit", "conflict", "rollback", "expiry"})
+  void turn_endsWithItsTransaction(String end) {
+    start(Durability.SYNC_ON_COMMIT);
+    String id = beginInTurn(SERIALIZABLE);
+    put(id, "a", "1");
+    assertThat(registry.heldTurns()).isOne();
+    switch (end) {
+      case "commit" -> commit(id);
+      case "conflict" -> {
+        manager.put("a", "a write without a turn");
+        StoreFailure.expect(ErrorCode.TRANSACTION_CONFLICT, () -> commit(id));
+      }
+      case "rollback" -> registry.rollback(of(id));
+      default -> {
+        pass(HOUR);
+        assertThat(registry.expireOverdue()).isOne();
+      }
+    }
+    assertThat(registry.heldTurns()).isZero();
+  }
+
+  @Test
+  void turn_isNotHeldByARefusedOrReadOnlyTransaction() {
+    start(Durability.SYNC_ON_COMMIT);
+    StoreFailure.expect(ErrorCode.MALFORMED_REQUEST, () -> beginInTurn(SERIALIZABLE.with(HOUR)));
+    String reader = beginInTurn(READ_ONLY);
+    assertThat(registry.heldTurns()).isZero();
+    registry.rollback(of(reader));
+  }
+
+  @Test
+  void turn_beginsAfterAnOrderedWriteIsVisible() throws Exception {
+    start(Durability.SYNC_ON_COMMIT);
+    ControlledLogs.Hold hold = manager.log.holdNextWrite();
+    FutureTask<Revision> write = run(() -> manager.put("a", "1"));
+    hold.awaitEntered();
+    FutureTask<String> begun = new FutureTask<>(() -> beginInTurn(SERIALIZABLE));
+    Thread thread = Thread.ofVirtual().start(begun);
+    await().until(() -> begun.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+    hold.release();
+    assertThat(write.get()).isEqualTo(rev(1));
+    assertThat(read(begun.get(), "a")).isEqualTo("1");
+    registry.rollback(of(begun.get()));
+  }
+
   // Limits.
 
   @Test
@@ -972,7 +1026,8 @@ final class TransactionRegistryTest {
   }
 
   private OpenTransaction open() {
-    return new OpenTransaction(of("id"), manager.begin(SERIALIZABLE), ControlledManager.START);
+    return new OpenTransaction(
+        of("id"), manager.begin(SERIALIZABLE), ControlledManager.START, null);
   }
 
   // Owners.
