@@ -17,6 +17,7 @@ import io.varve.jobs.ScrubJob;
 import io.varve.log.Commit;
 import io.varve.log.Write;
 import io.varve.model.Entry;
+import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -25,6 +26,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.offline.CheckCommand;
@@ -47,6 +49,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
@@ -188,6 +191,28 @@ final class RepairTest {
             return bad.member().repairs() > 0;
           });
 
+      awaitRepaired(bad);
+      assertHealthy(cluster, bad);
+    }
+  }
+
+  @Test
+  void leaderThatCannotFlushOverACorruptBlock_isRepaired() throws IOException {
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = cluster.leader();
+      write(
+          cluster,
+          view ->
+              IntStream.range(0, 5_000)
+                  .forEach(i -> view.put(Key.of("small/" + i), Value.of("value " + i))));
+      var _ = bad.sessions().store().flush();
+      flipByteOfLargestFile(database(bad));
+      var _ = StoreCommits.deleteRange(bad.sessions().store(), KeyRange.prefix(Key.of("small/")));
+
+      assertThatThrownBy(bad.sessions().store()::flush)
+          .hasFieldOrPropertyWithValue("code", ErrorCode.STORAGE_CORRUPTED);
+
+      put(cluster, "right");
       awaitRepaired(bad);
       assertHealthy(cluster, bad);
     }

@@ -462,6 +462,12 @@ public final class ClusterNode implements AutoCloseable {
               + " or enlarge the volume",
           nodeId());
       now.transfer.toAny();
+    } else if (store.sessions().latest().store().replica().isFlushBlocked()
+        && now.transfer.hasSuccessor()) {
+      log.warn(
+          "Node {} cannot flush its corrupt store; transferring leadership to another node",
+          nodeId());
+      now.transfer.toAny();
     } else {
       now.bootstrap.forgetBootstrap();
       store.raiseSafePoint(now.clusterMonitor.oldestReadOfFollowers());

@@ -9,7 +9,9 @@ import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.cluster.replica.Quarantine;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.log.LogReplication;
+import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Replica;
 import java.io.IOException;
@@ -140,7 +142,7 @@ public final class ForceStandalone {
             directory)) { // else the entries may be of another history
           forEachEntry(entry -> apply(entry, replica));
         }
-        var _ = store.flush();
+        flushUnlessDamaged(store);
         replica.deletePosition();
         log.info(
             "The store has left its cluster at revision {}, and is standalone now. Its Raft log"
@@ -153,6 +155,22 @@ public final class ForceStandalone {
       throw cannotRead(e);
     }
     DurableFiles.deleteTree(directory);
+  }
+
+  /**
+   * A flush syncs the store's own log before it reads a file, so the commits are safe either way.
+   */
+  private static void flushUnlessDamaged(MvccStore store) {
+    try {
+      var _ = store.flush();
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
+        throw e;
+      }
+      log.warn(
+          "The store leaves its cluster with a corrupt file, and will be read-only. {}",
+          StoreErrors.damage(e));
+    }
   }
 
   /**

@@ -90,7 +90,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     admission.setPolicy(now.policy(), capacityBytes(now.policy(), reading));
     MvccStore store = sessions.latest().store();
     boundHistory(store, ofStore);
-    store.compaction().limitConversion(rules.headroomBytes(reading));
+    store.compaction().setHeadroomBytes(rules.headroomBytes(reading));
     // Giving up history frees nothing on a separate disk of the log.
     long excessBytes =
         rules.excessBytes(now.alarm(), reading.onDisk(ofStore.freeBytes(), ofStore.totalBytes()));

@@ -4,6 +4,7 @@ import io.varve.commit.CommitPipeline;
 import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
+import io.varve.model.ErrorCode;
 import io.varve.model.Invariant;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -45,6 +46,7 @@ final class MaintenanceCoordinator {
   private final LogSyncer logSync;
   private final CommitPipeline commits;
   private final CompactionPostponement postponement;
+  private volatile boolean isFlushBlocked;
 
   MaintenanceCoordinator(
       Flusher flusher,
@@ -72,6 +74,10 @@ final class MaintenanceCoordinator {
     return flusher.flushed();
   }
 
+  boolean isFlushBlocked() {
+    return isFlushBlocked;
+  }
+
   FlushResult flush() {
     stepLock.lock();
     try {
@@ -80,6 +86,11 @@ final class MaintenanceCoordinator {
       commits.signalCapacity();
       postponement.afterFlush(result.bytes());
       return result;
+    } catch (StoreException e) {
+      if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
+        isFlushBlocked = true;
+      }
+      throw e;
     } finally {
       stepLock.unlock();
     }

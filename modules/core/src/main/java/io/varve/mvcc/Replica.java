@@ -86,6 +86,11 @@ public final class Replica {
     return new Revision(maintenance.flushed());
   }
 
+  /** Whether a flush has failed on a corrupt file, so that the memtables will fill up. */
+  public boolean isFlushBlocked() {
+    return maintenance.isFlushBlocked();
+  }
+
   /**
    * Writes the next records to the local log, and applies them. If the write or the application
    * fails, the store becomes read-only and asks to be reopened, as after a failed commit.

@@ -3,7 +3,6 @@ package io.varve.mvcc;
 import io.varve.commit.StoreStateMachine;
 import io.varve.model.StoreException;
 import io.varve.mvcc.gc.GarbageCompactor;
-import io.varve.mvcc.gc.TableConversion;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.storage.StorageService;
@@ -15,7 +14,7 @@ public final class StoreCompaction {
   private final IdempotencyTable idempotency;
   private final ExpiryTable expiries;
   private final GarbageCompactor garbage;
-  private final TableConversion conversion;
+
   private final MaintenanceCoordinator maintenance;
 
   StoreCompaction(StoreParts parts) {
@@ -24,7 +23,7 @@ public final class StoreCompaction {
     this.idempotency = parts.idempotency;
     this.expiries = parts.expiries;
     this.garbage = parts.garbage;
-    this.conversion = parts.conversion;
+
     this.maintenance = parts.maintenance;
   }
 
@@ -44,9 +43,9 @@ public final class StoreCompaction {
     maintenance.allowPostponedCompaction(allowed);
   }
 
-  /** Limits the bytes that the conversion of an older store may add until the next compaction. */
-  public void limitConversion(long spareBytes) {
-    conversion.setSpareBytes(spareBytes);
+  /** Sets by how many bytes the store may grow before it gives up history. */
+  public void setHeadroomBytes(long bytes) {
+    garbage.setHeadroomBytes(bytes);
   }
 
   /** Whether {@link #compactGarbage} would do anything. */

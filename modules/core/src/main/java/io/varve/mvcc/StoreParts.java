@@ -94,7 +94,7 @@ final class StoreParts {
   final RetentionManager retention;
   private final CommitTimes times;
   final GarbageCompactor garbage;
-  final TableConversion conversion;
+
   final MaintenanceCoordinator maintenance;
 
   final LoggedRetention logged;
@@ -201,12 +201,20 @@ final class StoreParts {
     garbage =
         new GarbageCompactor(storage, () -> idempotency.expiredBytes() + expiries.removedBytes());
     LogReplication cluster = settings.logs().replication();
-    conversion =
+    var conversion =
         new TableConversion(
             tables, format, garbage, cluster == null ? _ -> true : cluster::allMembersRead);
     Flusher flusher =
         new Flusher(
-            tables, memTables, safePoint, cache, expiries, idempotency, index, retention::rules);
+            tables,
+            memTables,
+            safePoint,
+            cache,
+            expiries,
+            idempotency,
+            index,
+            garbage,
+            retention::rules);
     GarbageCollector collector =
         new GarbageCollector(
             storage,

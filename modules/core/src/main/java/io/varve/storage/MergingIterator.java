@@ -52,7 +52,11 @@ public final class MergingIterator implements StorageIterator {
 
   @Override
   public void seekForPrev(byte[] key) {
-    move(false, _ -> true, rows -> rows.seekForPrev(key));
+    boolean isAhead = !isForward && at != null && Arrays.compareUnsigned(at.key, key) >= 0;
+    move(
+        false,
+        own -> !isAhead || (own.key != null && Arrays.compareUnsigned(own.key, key) > 0),
+        rows -> rows.seekForPrev(key));
   }
 
   @Override

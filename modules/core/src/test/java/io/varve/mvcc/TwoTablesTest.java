@@ -135,7 +135,7 @@ final class TwoTablesTest extends CrashFixture {
 
   private void maintain(Random random, boolean converts) {
     if (converts && random.nextBoolean()) {
-      store().compaction().limitConversion(2); // one key
+      store().compaction().setHeadroomBytes(2); // one key
       var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
     } else {
       store().flush();
@@ -232,13 +232,13 @@ final class TwoTablesTest extends CrashFixture {
     put(KEY, SMALL);
     store().flush();
 
-    store().compaction().limitConversion(0);
+    store().compaction().setHeadroomBytes(0);
     var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
     assertThat(store().formatVersion()).isEqualTo(StoreFormat.ERASURES);
     assertThat(store().keyCounter().newest(0).revision()).isNull();
     assertThat(storage().first(ColumnFamily.CURRENT, new byte[1], new byte[] {-1})).isNull();
 
-    store().compaction().limitConversion(1 << 30);
+    store().compaction().setHeadroomBytes(1 << 30);
     var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
     assertThat(store().formatVersion()).isEqualTo(StoreFormat.CURRENT_TABLE);
     assertThat(store().keyCounter().flushed().keys()).isOne();
@@ -303,6 +303,24 @@ final class TwoTablesTest extends CrashFixture {
                                 && rows.family() == ColumnFamily.CURRENT
                                 && CurrentRow.userKey(rows.first()) != null));
     assertThat(storage().files()).isNotEmpty();
+  }
+
+  @Test
+  void valuesThatShrank_giveTheirSpaceBack() {
+    lives = new RestartableRocksDb(directory.resolve("db"));
+    open();
+    var _ = fill(4_000);
+    var _ =
+        StoreCommits.commit(
+            store(),
+            IntStream.range(0, 4_000)
+                .mapToObj(i -> new Write(Key.of("k" + i), Value.EMPTY))
+                .toArray(Write[]::new));
+    store().flush();
+    long before = storage().stats().totalSstBytes();
+
+    assertThat(store().compaction().compactGarbage(Long.MAX_VALUE)).isLessThan(before);
+    assertThat(store().compaction().isWorthCompacting(Long.MAX_VALUE)).isFalse();
   }
 
   @Test

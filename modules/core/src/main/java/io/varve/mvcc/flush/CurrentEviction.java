@@ -7,6 +7,7 @@ import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.MeteredIterator;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -15,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves values from the current table to the history in steps, and leaves pointers behind. No
- * reader sees a change. A flush does this first if it deletes more than the disk could hold twice.
- * Used by one maintenance thread.
+ * reader sees a change. A flush does this first if it deletes more than the disk or the quota could
+ * hold twice. Used by one maintenance thread.
  *
  * @param isReplaced the keys whose values are moved
+ * @param freeBytes the free space at the first attempt
  */
-record CurrentEviction(VersionTables tables, Predicate<Key> isReplaced) {
+record CurrentEviction(VersionTables tables, Predicate<Key> isReplaced, long freeBytes) {
   /** No pointer and no renewal is larger. */
   private static final int POINTER_BYTES = 1 + 2 * Long.BYTES;
 
@@ -35,7 +37,7 @@ record CurrentEviction(VersionTables tables, Predicate<Key> isReplaced) {
   /** Reads the whole current table. Throws {@code STORAGE_IO} if the steps free no space. */
   void run() {
     StorageService storage = tables.storage();
-    long freeBytes = storage.stats().diskFreeBytes();
+
     for (Key from = Key.LOWEST; from != null; ) {
       if (storage.stats().diskFreeBytes() < freeBytes / 2) {
         throw StoreErrors.io(
@@ -44,7 +46,14 @@ record CurrentEviction(VersionTables tables, Predicate<Key> isReplaced) {
                 + " checkpoints, or enlarge the volume",
             null);
       }
-      from = step(storage, from, Math.max(MIN_STEP_BYTES, freeBytes / STEPS_PER_FREE_SPACE));
+      from =
+          step(
+              storage,
+              from,
+              Math.clamp(
+                  freeBytes / STEPS_PER_FREE_SPACE,
+                  MIN_STEP_BYTES,
+                  MeteredIterator.MAX_STEP_BYTES));
     }
   }
 

@@ -2,6 +2,7 @@ package io.varve.mvcc.flush;
 
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
+import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.schema.CurrentRow;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * versions that they replace to the history (ADR 47). Each writer is used by one thread.
  */
 final class FlushIngestion {
-  /** Bytes that a flush moves without a look at the free space; the disk's reserve covers them. */
+  /** Growth for which a flush does not look at the free space; the disk's reserve covers it. */
   private static final long UNCHECKED_BYTES = 1 << 20;
 
   private final VersionTables tables;
@@ -29,6 +30,7 @@ final class FlushIngestion {
   private final SstIngestion current;
   private final @Nullable ReadCache cache;
   private final TableState before;
+  private final GarbageCompactor garbage;
   private final long revision;
   private final List<Writer> writers = new ArrayList<>();
   private final long markerBytes;
@@ -45,6 +47,7 @@ final class FlushIngestion {
       SstIngestion history,
       SstIngestion current,
       long revision,
+      GarbageCompactor garbage,
       @Nullable ReadCache cache,
       @Nullable GcSafePoint safePoint) {
     this.tables = tables;
@@ -52,6 +55,7 @@ final class FlushIngestion {
     this.history = history;
     this.current = current;
     this.revision = revision;
+    this.garbage = garbage;
     this.cache = cache;
     this.before = tables.reload();
     if (safePoint != null) {
@@ -90,6 +94,7 @@ final class FlushIngestion {
       var after = new TableState(revision, keys, before.boundary());
       after.addTo(writers.getLast().currentRows);
       tables.commit(current, after);
+      writers.forEach(Writer::reportGarbage);
     }
   }
 
@@ -103,8 +108,15 @@ final class FlushIngestion {
     private @Nullable CurrentRow replaced;
 
     private long addedKeys;
-    private long movedBytes;
-    private long maxMovedBytes = UNCHECKED_BYTES;
+    private @Nullable Key firstShrunk;
+    private @Nullable Key lastShrunk;
+
+    /**
+     * By how much the replaced values exceed the new values. These bytes are stored twice for now.
+     */
+    private long shrunkBytes;
+
+    private long maxShrunkBytes = UNCHECKED_BYTES;
     private boolean hasCheckedSpace;
 
     Writer(SortedRowWriter historyRows, SortedRowWriter currentRows) {
@@ -131,6 +143,13 @@ final class FlushIngestion {
         return false;
       }
       replaced = lookup.find(key);
+      int shrinkage =
+          replaced == null ? 0 : CurrentEviction.freedBytes(replaced.version()) - version.length;
+      if (shrinkage > 0) {
+        shrunkBytes += shrinkage;
+        firstShrunk = firstShrunk == null ? key : firstShrunk;
+        lastShrunk = key;
+      }
       if (VersionValueCodec.decodeHead(version) == null) {
         if (replaced != null) {
           currentRows.delete(CurrentRow.key(key));
@@ -148,23 +167,29 @@ final class FlushIngestion {
       CurrentRow old = replaced;
       replaced = null;
       // A version that is not older comes from an earlier attempt of this flush.
-      if (old != null && !old.isPointer() && old.revision() < VersionedKeyCodec.revision(lastRow)) {
-        movedBytes += CurrentEviction.freedBytes(old.version());
-        if (hasRoom()) {
-          historyRows.put(
-              VersionedKeyCodec.encode(VersionedKeyCodec.key(lastRow), old.revision()),
-              old.version());
-        }
+      if (old != null
+          && !old.isPointer()
+          && old.revision() < VersionedKeyCodec.revision(lastRow)
+          && hasRoom()) {
+        historyRows.put(
+            VersionedKeyCodec.encode(VersionedKeyCodec.key(lastRow), old.revision()),
+            old.version());
       }
     }
 
-    /** Once false, it stays false. The two writers may take half of the free space. */
-    boolean hasRoom() {
-      if (movedBytes > maxMovedBytes && !hasCheckedSpace) {
-        hasCheckedSpace = true;
-        maxMovedBytes += storage.stats().diskFreeBytes() / 2 / writers.size();
+    void reportGarbage() {
+      if (firstShrunk != null && lastShrunk != null) {
+        garbage.addShrunk(shrunkBytes, firstShrunk, lastShrunk);
       }
-      return movedBytes <= maxMovedBytes;
+    }
+
+    /** Once false, it stays false. */
+    boolean hasRoom() {
+      if (shrunkBytes > maxShrunkBytes && !hasCheckedSpace) {
+        hasCheckedSpace = true;
+        maxShrunkBytes += garbage.headroomBytes() / writers.size();
+      }
+      return shrunkBytes <= maxShrunkBytes;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.history.RangeMap;
 import io.varve.mvcc.gc.FlushIndexer;
+import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.gc.PruneIndex;
 import io.varve.mvcc.gc.PruneRule;
@@ -64,6 +65,7 @@ public final class Flusher {
   private final ExpiryTable expiries;
   private final IdempotencyTable idempotency;
   private final PruneIndex index;
+  private final GarbageCompactor garbage;
   private final Supplier<RangeMap<PruneRule>> retention;
   private final GcSafePoint safePoint;
 
@@ -73,6 +75,9 @@ public final class Flusher {
   /** False from the start of an ingestion until the read cache has learned its versions. */
   private boolean isCacheCurrent = true;
 
+  /** Kept until a flush succeeds, so that all attempts together take half of the free space. */
+  private @Nullable CurrentEviction eviction;
+
   public Flusher(
       VersionTables tables,
       MemTables memTables,
@@ -81,6 +86,7 @@ public final class Flusher {
       ExpiryTable expiries,
       IdempotencyTable idempotency,
       PruneIndex index,
+      GarbageCompactor garbage,
       Supplier<RangeMap<PruneRule>> retention) {
     this.tables = tables;
     this.storage = tables.storage();
@@ -90,6 +96,7 @@ public final class Flusher {
     this.expiries = expiries;
     this.idempotency = idempotency;
     this.index = index;
+    this.garbage = garbage;
     this.retention = retention;
     this.safePoint = safePoint;
     this.flushed = tables.state().flushed();
@@ -144,6 +151,7 @@ public final class Flusher {
             immutable, collapse, () -> new FlushIndexer(storage, index, rules, flushed, records));
     immutable.forEachKey(this::cacheNewest, this::cacheNewest);
     isCacheCurrent = true;
+    eviction = null;
     long oldestSnapshot = registry.oldestReader();
     for (MemTable memTable : immutable.oldestFirst()) {
       memTables.drop(memTable, oldestSnapshot);
@@ -204,7 +212,12 @@ public final class Flusher {
     if (written != null) {
       return written;
     }
-    new CurrentEviction(tables, memTables.view()::mayChange).run();
+    if (eviction == null) {
+      eviction =
+          new CurrentEviction(
+              tables, key -> memTables.view().mayChange(key), storage.stats().diskFreeBytes());
+    }
+    eviction.run();
     return Objects.requireNonNull(
         ingestVersions(immutable, collapse, indexer.get()),
         "nothing is left to move after an eviction");
@@ -221,6 +234,7 @@ public final class Flusher {
               history,
               current,
               immutable.lastRevision(),
+              garbage,
               isCacheCurrent ? cache : null,
               collapse == null ? null : safePoint);
       isCacheCurrent = false;

@@ -120,7 +120,7 @@ public final class FlushIndexer {
       try {
         bytes += newestBytes(key);
       } catch (StoreException e) {
-        if (e.code() != ErrorCode.STORAGE_CORRUPTED) { // a damaged file must not stop a flush
+        if (e.code() != ErrorCode.STORAGE_CORRUPTED) { // an estimate must not stop a flush
           throw e;
         }
       }

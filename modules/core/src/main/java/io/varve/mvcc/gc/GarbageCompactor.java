@@ -1,6 +1,8 @@
 package io.varve.mvcc.gc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.Key;
+import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
@@ -8,6 +10,8 @@ import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +49,16 @@ public final class GarbageCompactor {
 
   @GuardedBy("this")
   private boolean hasChanged;
+
+  /** Whether {@link #pruned} is compacted even if that frees little. */
+  private volatile boolean isUrgent;
+
+  private volatile long headroomBytes = Long.MAX_VALUE;
+
+  /**
+   * The rows of the current table that deletes and smaller values have replaced since the start.
+   */
+  private final AtomicReference<Range> shrunk = new AtomicReference<>(Range.NONE);
 
   /** The value of {@link #removedMetaBytes} when the last compaction of {@code meta} began. */
   private volatile long compactedMetaBytes;
@@ -96,12 +110,39 @@ public final class GarbageCompactor {
     this.pruned = stored == null ? Range.NONE : Range.decode(stored);
   }
 
+  /** Sets by how many bytes the store may grow before it gives up history. */
+  public void setHeadroomBytes(long bytes) {
+    headroomBytes = bytes;
+  }
+
+  /**
+   * Returns the bytes that a move between the tables may take until a compaction frees them again.
+   */
+  public long headroomBytes() {
+    return Math.min(headroomBytes, storage.stats().diskFreeBytes() / 2);
+  }
+
   /** Counts versions that were pruned. */
   synchronized void add(Range more) {
     // A little garbage all over the store must not hide a large, dense range.
     boolean isNegligible = more.bytes > MAX_WRITE_AMPLIFICATION * pruned.bytes;
     pruned = isNegligible ? more : pruned.plus(more);
     hasChanged = true;
+  }
+
+  /**
+   * Counts converted versions. Their tombstones form long runs, which would slow every scan down.
+   */
+  synchronized void addConverted(Range more) {
+    pruned = pruned.plus(more);
+    hasChanged = true;
+    isUrgent = true;
+  }
+
+  /** Counts the bytes by which a flush has shrunk the current table between two keys. */
+  public void addShrunk(long bytes, Key first, Key last) {
+    shrunk.accumulateAndGet(
+        new Range(bytes, CurrentRow.key(first), CurrentRow.key(last)), Range::plus);
   }
 
   /** Stores the count, so that a restart does not forget it. */
@@ -119,11 +160,20 @@ public final class GarbageCompactor {
 
   /** Whether a compaction is worth its cost, and fits into {@code freeBytes} of the disk. */
   public boolean isWorthCompacting(long freeBytes) {
-    return areVersionsDue(freeBytes) || isMetaDue(0, freeBytes);
+    return isCurrentDue(freeBytes) || areVersionsDue(freeBytes) || isMetaDue(0, freeBytes);
+  }
+
+  private boolean isCurrentDue(long freeBytes) {
+    Range range = Objects.requireNonNull(shrunk.get());
+    return range.bytes >= MIN_BYTES
+        && isWorthwhile(range.bytes, sstBytes(ColumnFamily.CURRENT, range), freeBytes);
   }
 
   private boolean areVersionsDue(long freeBytes) {
     Range range = pruned();
+    if (isUrgent && range.bytes > 0) {
+      return sstBytes(ColumnFamily.VERSIONS, range) < freeBytes;
+    }
     return range.bytes >= MIN_BYTES
         && isWorthwhile(range.bytes, sstBytes(ColumnFamily.VERSIONS, range), freeBytes);
   }
@@ -157,6 +207,10 @@ public final class GarbageCompactor {
    * done.
    */
   public void compact(long freeBytes) {
+    if (isCurrentDue(freeBytes)) {
+      Range range = shrunk.getAndSet(Range.NONE);
+      storage.compact(ColumnFamily.CURRENT, range.first, range.last);
+    }
     long versionBytes = areVersionsDue(freeBytes) ? compactVersions(false) : 0;
     // The expiries of those versions may have been removed before the last start.
     if (isMetaDue(versionBytes, freeBytes)) {
@@ -166,6 +220,7 @@ public final class GarbageCompactor {
 
   /** Rewrites all SST files. Blocks. */
   public void compactAll() {
+    shrunk.set(Range.NONE);
     storage.compact(ColumnFamily.CURRENT);
     var _ = compactVersions(true);
     compactMeta();
@@ -186,6 +241,7 @@ public final class GarbageCompactor {
   }
 
   private synchronized Range begin() {
+    isUrgent = false;
     compacting = pruned;
     pruned = Range.NONE;
     return compacting;

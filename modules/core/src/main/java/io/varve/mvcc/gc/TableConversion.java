@@ -32,7 +32,7 @@ public final class TableConversion {
   private final StoreFormat format;
   private final GarbageCompactor garbage;
   private final IntPredicate allMembersRead;
-  private volatile long spareBytes = Long.MAX_VALUE;
+
   private String lastObstacle = "";
 
   /** Creates the conversion. {@code allMembersRead} tests a version of the format. */
@@ -48,18 +48,13 @@ public final class TableConversion {
     this.allMembersRead = allMembersRead;
   }
 
-  /** Sets by how many bytes the store may grow before it gives up history. Thread-safe. */
-  public void setSpareBytes(long bytes) {
-    spareBytes = bytes;
-  }
-
   /** Takes steps, if any are left, until the time of {@code run} is over. */
   void resume(PruneRun run) {
     if (tables.state().boundary() == null) {
       return;
     }
     // A compaction needs the space of the copied rows once more before it frees their old place.
-    long budgetBytes = Math.min(spareBytes, storage.stats().diskFreeBytes()) / 2;
+    long budgetBytes = garbage.headroomBytes() / 2;
     while (tables.reload().boundary() != null && mayStep(budgetBytes)) {
       format.raiseTo(StoreFormat.CURRENT_TABLE);
       budgetBytes -= step(tables.state(), budgetBytes);
@@ -128,7 +123,7 @@ public final class TableConversion {
       after.addTo(current);
       tables.commit(current, after);
       removals.commit();
-      garbage.add(removed);
+      garbage.addConverted(removed);
       return current.bytes() + removals.bytes();
     }
   }

@@ -53,9 +53,13 @@ final class CurrentIterator implements StorageIterator {
 
   @Override
   public void seekForPrev(byte[] key) {
-    moving().seek(CurrentRow.bound(key));
-    if (!valid() || Arrays.compareUnsigned(key(), key) > 0) {
-      moving().seekForPrev(CurrentRow.bound(key));
+    moving()
+        .seekForPrev(
+            VersionedKeyCodec.hasRevision(key)
+                ? CurrentRow.key(VersionedKeyCodec.key(key))
+                : CurrentRow.bound(key));
+    if (valid() && Arrays.compareUnsigned(key(), key) > 0) {
+      prev();
     }
   }
 

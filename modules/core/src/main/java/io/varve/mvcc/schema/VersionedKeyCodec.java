@@ -115,6 +115,12 @@ public final class VersionedKeyCodec {
     return Arrays.copyOf(row, prefixLength(row));
   }
 
+  /** Whether a position is that of a version, and not a bound. */
+  static boolean hasRevision(byte[] position) {
+    int terminator = position.length - Long.BYTES - TERMINATOR_BYTES;
+    return terminator > 0 && position[terminator] == 0 && position[terminator + 1] == 0;
+  }
+
   /** Whether two rows are versions of one user key. */
   public static boolean areOfOneKey(byte[] row, byte[] other) {
     int length = row.length - Long.BYTES;
