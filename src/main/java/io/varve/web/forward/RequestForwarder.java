@@ -80,6 +80,12 @@ final class RequestForwarder {
   private static final Pattern LONG_CALLS =
       Pattern.compile("GET /v1/(?:count|watch)|POST /v1/(?:bulk|admin/cluster/members)");
 
+  /**
+   * Includes the TLS handshake. An overloaded leader would never catch up if slow handshakes were
+   * given up and repeated. The wait also ends when another node leads.
+   */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
   /**
@@ -110,7 +116,7 @@ final class RequestForwarder {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(2));
+            .connectTimeout(CONNECT_TIMEOUT);
     this.clients = http.tls() == null ? builder : builder.sslContext(http.tls());
     this.client = clients.build();
   }

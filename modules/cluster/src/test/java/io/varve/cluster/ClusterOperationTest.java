@@ -163,7 +163,7 @@ final class ClusterOperationTest {
       leader.kill();
 
       await().atMost(TIMEOUT).until(last::isCutOff);
-      assertThat(last.isAboutToLead()).isFalse();
+      assertThat(last.isReady()).isFalse();
     }
   }
 
