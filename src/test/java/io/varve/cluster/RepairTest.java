@@ -208,11 +208,11 @@ final class RepairTest {
       var _ = bad.sessions().store().flush();
       flipByteOfLargestFile(database(bad));
       var _ = StoreCommits.deleteRange(bad.sessions().store(), KeyRange.prefix(Key.of("small/")));
+      put(cluster, "right");
 
       assertThatThrownBy(bad.sessions().store()::flush)
           .hasFieldOrPropertyWithValue("code", ErrorCode.STORAGE_CORRUPTED);
 
-      put(cluster, "right");
       awaitRepaired(bad);
       assertHealthy(cluster, bad);
     }
