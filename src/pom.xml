@@ -117,6 +117,8 @@
       <exclusions>
         <!-- It would start Hibernate Validator, which is slow. The records of the settings check their own values. -->
         <exclusion><groupId>org.springframework.boot</groupId><artifactId>spring-boot-validation</artifactId></exclusion>
+        <!-- Swagger reads only the annotations of JAXB, which need no MIME types. -->
+        <exclusion><groupId>jakarta.activation</groupId><artifactId>jakarta.activation-api</artifactId></exclusion>
       </exclusions>
     </dependency>
     <!-- Never started. springdoc cannot write the OpenAPI document without the class of its annotation @Range. -->

@@ -133,12 +133,14 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   @Override
   public boolean membersAgreeOnRetention() {
-    return reports instanceof MemberReports members && members.membersAgreeOnRetention();
+    MemberReports members = reports;
+    return members != null && members.membersAgreeOnRetention();
   }
 
   @Override
   public boolean allMembersRead(int format) {
-    return reports instanceof MemberReports members && members.allMembersRead(format);
+    MemberReports members = reports;
+    return members != null && members.allMembersRead(format);
   }
 
   private static ExecutorService thread(String name) {
@@ -148,7 +150,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Copies the store with everything applied so far; returns the position of the copy. */
   public AppliedIndex copyTo(Path target) {
     quarantine.requireTrusted();
-    if (reports instanceof MemberReports members) {
+    MemberReports members = reports;
+    if (members != null) {
       members.requireReadable(sessions().store().formatVersion());
     }
     AppliedIndex copied = position.flushAndPersist();
