@@ -54,7 +54,7 @@ final class FailureDetectorTest {
     Headers headers =
         Headers.NONE.with("Varve-Node", Objects.requireNonNullElse(probe.nodeId(), "n2"));
     return arrival.thenApply(
-        unused -> new Response(LeaderReport.REQUEST, 200, headers, Utf8.encode(report)));
+        _ -> new Response(LeaderReport.REQUEST, 200, headers, Utf8.encode(report)));
   }
 
   private Exchange send(Call call, Endpoint to) {
