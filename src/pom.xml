@@ -192,6 +192,8 @@
       <exclusions>
         <!-- Tests use real objects and hand-written fakes. -->
         <exclusion><groupId>org.mockito</groupId><artifactId>*</artifactId></exclusion>
+        <!-- Maven takes JAXB from here, the nearest path, so the exclusion for Swagger is needed here too. -->
+        <exclusion><groupId>jakarta.activation</groupId><artifactId>jakarta.activation-api</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency>
