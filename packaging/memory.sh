@@ -43,8 +43,8 @@ fit_memory() {
     export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-131072}
   fi
   [[ ! $1 =~ Use[A-Za-z0-9]+GC ]] || return 0
-  if ((memory_mib < 1024)); then
-    # G1 needs memory itself, and a full collection of a small heap is short.
+  if ((memory_mib < 768)); then
+    # G1 needs memory itself, and a full collection of a small heap is short. With 768 MiB, it took up to 320 ms.
     memory_options+=(-XX:+UseSerialGC -XX:NewRatio=4)
   else
     # G1 scales its goal for the time of collections by the heap's share of its maximum. So a large maximum needs a

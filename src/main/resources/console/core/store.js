@@ -119,6 +119,11 @@ export function readCommit(revision, key) {
   return call('GET', `/v1/revisions/${encodeURIComponent(revision)}`, {query}).catch(() => ({}));
 }
 
+/** Returns a page of the `commits` of a range, newest first. `before` is the `next` of the page before. */
+export function readLog(range, limit, before) {
+  return call('GET', '/v1/log', {query: {...rangeQuery(range), limit, ...before && {before}}});
+}
+
 /** Counts the commits of a range in buckets of time. `options` are `from`, `to` and `buckets`. */
 export function readTimeline(range, options) {
   return call('GET', '/v1/timeline', {query: {...rangeQuery(range), ...options}});

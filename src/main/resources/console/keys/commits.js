@@ -69,12 +69,11 @@ function stopsOf(buckets, start) {
 }
 
 /** Returns the message of a commit, or else what it wrote. */
-export function summaryOf({message, operations, revision}) {
-  if (message || !operations?.length) {
+export function summaryOf({message, put = [], deleted = [], more, revision}) {
+  const [first, ...others] = [...put, ...deleted];
+  if (message || first === undefined) {
     return message ?? `Revision ${revision}`;
   }
-  const [{put, delete: deletion, deleteRange}] = operations;
-  const key = toLine(ofJson((put ?? deletion)?.key ?? deleteRange?.start ?? ''));
-  const rest = operations.length > 1 ? ` and ${operations.length - 1} more` : '';
-  return `${put ? 'Put' : 'Delete'} ${key || 'a range '}${deleteRange ? '…' : ''}${rest}`;
+  const rest = others.length ? ` and ${others.length}${more ? '+' : ''} more` : '';
+  return `${put.length ? 'Put' : 'Delete'} ${toLine(ofJson(first))}${rest}`;
 }

@@ -5,7 +5,7 @@ import {call} from '../core/api.js';
 import {counted, localTime, timeOfDay} from '../core/format.js';
 import {Resource, update} from '../core/render.js';
 import {may} from '../core/session.js';
-import {prefixRange, rangeQuery, readCommit, readTime, readTimeline} from '../core/store.js';
+import {prefixRange, rangeQuery, readLog, readTime, readTimeline} from '../core/store.js';
 import {BARS, histogram} from '../ui/histogram.js';
 import {attempt, submitting} from '../ui/notice.js';
 import {authorBadge, button, card, choice, emptyState, iconButton, loaded} from '../ui/parts.js';
@@ -63,10 +63,16 @@ export class Timeline {
 
   async #readNearby() {
     const stops = await this.#stopsNearby();
-    const describe = async ({revision}) => {
-      const commit = await readCommit(revision);
-      return {...commit, revision, time: commit.time ?? await readTime(revision, this.#range.start)};
-    };
+    const known = new Map();
+    for (const {revision} of stops.toReversed()) {
+      if (!known.has(revision)) {
+        const {commits} = await readLog(this.#range, stops.length, revision + 1);
+        commits.forEach(commit => known.set(commit.revision, commit));
+      }
+    }
+    // The oldest readable revision is a stop too, even if it changed nothing in the range.
+    const describe = async ({revision}) =>
+      known.get(revision) ?? {revision, time: await readTime(revision, this.#range.start)};
     return Promise.all(stops.map(describe));
   }
 

@@ -52,7 +52,7 @@ export class CommitLog {
   }
 
   #list() {
-    const {commits, problem, isReading, isComplete, isPartial} = this.#recent;
+    const {commits, problem, isReading, isComplete} = this.#recent;
     const loadMore = () => this.#recent.loadMore();
     if (!commits.length && !problem) {
       return isReading ? loading() : emptyState('history', 'No commits', 'The store retains no commit of these keys.');
@@ -60,7 +60,6 @@ export class CommitLog {
     const older = button(isReading ? 'Loading …' : 'Older commits', loadMore, {isDisabled: isReading});
     return html`
       <ol class="commit-list versions" aria-label="Commits">${commits.map(commit => this.#item(commit))}</ol>
-      ${isPartial ? html`<p class="card-footer">Some commits may be missing. Enter a longer prefix.</p>` : nothing}
       ${problem ? failure(problem, loadMore) : nothing}
       ${isComplete || problem ? nothing : html`<div class="card-footer">${older}</div>`}`;
   }

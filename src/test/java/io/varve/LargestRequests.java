@@ -121,6 +121,7 @@ final class LargestRequests {
             get("/v1/diff?prefix=large/&from={first}&values=true&limit=10000"),
             get("/v1/diff?prefix=large/&from=0&values=true", "Accept", NDJSON),
             get("/v1/timeline?buckets=1000"),
+            get("/v1/log?limit=1000"),
             post(200, "/v1/revert", "{\"whole\":true,\"revision\":0,\"dryRun\":true}"),
             get("/v1/revisions/{longKeys}"),
             get("/v1/watch?prefix=large/&snapshot=true&progress=PT1S"),

@@ -63,7 +63,6 @@ final class AgingLabIT {
           Allowance.bounded(".* file db/LOG.* bytes", 20 * MIB),
           Allowance.bounded(".* file log/#/.* bytes", 128 * MIB),
           Allowance.bounded(".* heap SegmentIndex.positions", 2048),
-          Allowance.bounded(".* heap FlushedPrefixes.blocks", 1 << 14),
           Allowance.bounded(".* heap TombstoneRunCache.runs", 1024),
           Allowance.bounded(".* heap AuditLog.recent", 200),
           Allowance.bounded(".* heap AuditLine.parameters", 200 * 16), // of those lines

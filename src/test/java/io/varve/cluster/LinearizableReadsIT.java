@@ -42,6 +42,7 @@ final class LinearizableReadsIT {
           Map.entry("scan", api -> api.get("/v1/entries?prefix=x")),
           Map.entry("count", api -> api.get("/v1/count?prefix=x")),
           Map.entry("diff", api -> api.get("/v1/diff?prefix=x&from=0")),
+          Map.entry("log", api -> api.get("/v1/log?prefix=x")),
           Map.entry("timeline", api -> api.get("/v1/timeline?prefix=x")),
           Map.entry(
               "empty revert", api -> api.post("/v1/revert", "{\"prefix\":\"y\",\"revision\":0}")),

@@ -111,7 +111,8 @@ final class FuzzWords {
           "Limit");
 
   static final List<String> HISTORY_CALLS =
-      List.of("/v1/diff?", "/v1/diff?from=0&limit=2", "/v1/diff?from=2", "/v1/timeline?");
+      List.of(
+          "/v1/diff?", "/v1/diff?from=0&limit=2", "/v1/diff?from=2", "/v1/timeline?", "/v1/log?");
 
   static final List<String> HISTORY_PARAMETERS =
       List.of(

@@ -287,6 +287,7 @@ final class LauncherIT {
     "'',    '',          -Xms128m -XX:G1ExpandByPercentOfAvailable=0,         RegionSize",
     "64G,   '',          -Xmx3276m,                                           Tiered",
     "1G,    '',          -Xmx409m -XX:+UseG1GC,                               Tiered",
+    "768M,  '',          -Xmx307m -XX:+UseG1GC,                               Serial",
     "512Mi, '',          -Xmx204m -XX:+UseSerialGC,                           Tiered",
     "256M,  '',          -Xmx85m -XX:+UseSerialGC -XX:TieredStopAtLevel=1,    UseG1GC",
     "1G,    -Xms500m,    -XX:+UseG1GC,                                        -Xm",

@@ -38,7 +38,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
 
   /** Reads that need only the versions of keys, which are the same on all nodes. */
   private static final Pattern FOLLOWER_READ_PATHS =
-      Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count|diff|timeline)");
+      Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count|diff|log|timeline)");
 
   /** The header with the maximum age of the state that was read. */
   static final String LAG = "Varve-Lag";

@@ -195,6 +195,7 @@ final class AccessMatrixIT {
         new Endpoint("DELETE", "/v1/entries", "/v1/entries?prefix=none/", "", WRITE),
         Endpoint.of("GET", "/v1/count", "", DATA),
         new Endpoint("GET", "/v1/diff", "/v1/diff?from=0", "", DATA),
+        Endpoint.of("GET", "/v1/log", "", DATA),
         Endpoint.of("GET", "/v1/timeline", "", DATA),
         Endpoint.of("POST", "/v1/revert", "{\"prefix\":\"none/\",\"revision\":0}", WRITE),
         Endpoint.of("POST", "/v1/revert", "{\"whole\":true,\"revision\":0,\"dryRun\":true}", DATA),

@@ -166,8 +166,12 @@ final class AccessRequests {
   }
 
   private Draft revision() {
-    String path = "/v1/revisions/" + (1 + random.nextInt(5));
+    int revision = random.nextInt(6);
+    String path = "/v1/revisions/" + revision;
     Need some = new Need(Action.READ, null);
+    if (revision == 0) {
+      return get("/v1/log", JSON, List.of(some));
+    }
     String key = key();
     return random.nextBoolean()
         ? get(path, JSON, List.of(some))

@@ -72,6 +72,7 @@ final class DataApiBeansIT {
       historyBefore GET /v1/history?key=k
       diff GET /v1/diff?from={revision}
       timeline GET /v1/timeline
+      log GET /v1/log
       commitReader GET /v1/revisions/{revision}
       diffOfCommit GET /v1/revisions/{revision}/changes
       feed GET /v1/watch

@@ -128,6 +128,29 @@ final class HttpEntryReader implements EntryReader {
         "/diff", "differences", scan, query -> {}, (node, response) -> ResponseJson.key(node));
   }
 
+  /** Returns the commits that changed a range, newest first, page by page. */
+  Stream<LogEntry> log(Scan range) {
+    record Page(List<LogEntry> items, @Nullable Long next) {}
+    Function<Long, Page> fetch =
+        before -> {
+          RequestPaths.Query query =
+              RequestPaths.scan(range, null)
+                  .add("limit", range.pageSize())
+                  .add("before", before == Long.MAX_VALUE ? null : before);
+          return send.apply(Call.read(base + "/log" + query))
+              .read(
+                  page ->
+                      new Page(
+                          ResponseJson.list(page.required("commits"), ResponseJson::logEntry),
+                          ResponseJson.numberOrNull(page, "next")));
+        };
+    return Stream.iterate(
+            Optional.of(new Page(List.of(), Long.MAX_VALUE)),
+            Optional::isPresent,
+            page -> page.map(Page::next).map(fetch))
+        .flatMap(page -> page.orElseThrow().items().stream());
+  }
+
   /** Returns the keys of a range that one commit changed, with their values, page by page. */
   Stream<KeyDifference> changes(long revision, Scan range) {
     record Page(List<KeyDifference> items, @Nullable Scan rest) {}

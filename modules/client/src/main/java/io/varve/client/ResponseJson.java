@@ -269,6 +269,18 @@ final class ResponseJson {
         commit.has("operations"));
   }
 
+  static LogEntry logEntry(JsonNode commit) {
+    return new LogEntry(
+        number(commit, REVISION),
+        Instant.parse(text(commit, "time")),
+        textOrNull(commit, "author"),
+        textOrNull(commit, "message"),
+        list(commit.required("put"), key -> VarveKey.of(bytes(key))),
+        list(commit.required("deleted"), key -> VarveKey.of(bytes(key))),
+        isTrue(commit, "more"),
+        numberOrNull(commit, "keyCount"));
+  }
+
   static Timeline timeline(JsonNode response) {
     return new Timeline(
         number(response, "commits"),

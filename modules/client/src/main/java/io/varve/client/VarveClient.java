@@ -231,6 +231,17 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
+   * Returns the commits that changed a range, newest first. A commit is listed for as long as one
+   * of its versions in the range is retained. Keys that the caller may not read are omitted.
+   *
+   * @param range the keys of interest. The stream fetches as many commits at a time as its page
+   *     size says: 20 by default, and at most 1,000
+   */
+  public Stream<LogEntry> log(Scan range) {
+    return newest.log(range);
+  }
+
+  /**
    * Divides a span of history into periods of equal length, and counts the commits in each period
    * that wrote to a range of keys.
    *

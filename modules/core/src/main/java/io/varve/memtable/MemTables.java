@@ -52,8 +52,6 @@ public final class MemTables {
   /** Flushed memtables are dropped, oldest first, above this many estimated heap bytes. */
   private final long maxFlushedBytes;
 
-  private final FlushedPrefixes flushedPrefixes = new FlushedPrefixes();
-
   public MemTables(ReentrantLock commitLock, long maxRetiredBytes) {
     this.commitLock = commitLock;
     this.maxFlushedBytes = maxRetiredBytes;
@@ -61,11 +59,6 @@ public final class MemTables {
 
   public MemTableView view() {
     return view;
-  }
-
-  /** The key prefixes of the memtables that were flushed since startup. */
-  public FlushedPrefixes flushedPrefixes() {
-    return flushedPrefixes;
   }
 
   public long conflictHorizon() {
@@ -150,7 +143,7 @@ public final class MemTables {
    * snapshot that is still open.
    */
   public void drop(MemTable flushed, long oldestSnapshot) {
-    flushedPrefixes.add(flushed);
+
     commitLock.lock();
     try {
       Invariant.check(view.oldestImmutable() == flushed, "memtables must be flushed oldest first");

@@ -7,10 +7,11 @@ import java.time.Duration;
  *
  * @param id the id under which it is found
  * @param keepMs how long it is retained, in milliseconds; 1 or more
+ * @param account the number of the account that it is charged to; 0 if it names none
  * @param content the content as the caller encoded it; opaque here, and must not be changed
  */
 @SuppressWarnings("ArrayRecordComponent") // equal only with the same array, which is enough
-public record IdempotencyRecord(IdempotencyId id, long keepMs, byte[] content) {
+public record IdempotencyRecord(IdempotencyId id, long keepMs, long account, byte[] content) {
   /** Heap bytes of a record besides its content: objects, map entry, its part in a commit. */
   private static final int OVERHEAD_BYTES = 160;
 
@@ -20,6 +21,11 @@ public record IdempotencyRecord(IdempotencyId id, long keepMs, byte[] content) {
           "An idempotency record must be retained for at least 1 ms. Raise"
               + " varve.idempotency.keep-requests or keep-transactions.");
     }
+  }
+
+  /** Creates a record that names no account. */
+  public IdempotencyRecord(IdempotencyId id, long keepMs, byte[] content) {
+    this(id, keepMs, 0, content);
   }
 
   /**

@@ -17,7 +17,7 @@ import io.varve.model.history.RetentionStatus;
 import io.varve.mvcc.gc.GarbageCollector;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.gc.HistorySizeLimit;
-import io.varve.mvcc.gc.PruneIndex;
+import io.varve.mvcc.gc.PruneProgress;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneRule;
 import io.varve.mvcc.read.CommitTimes;
@@ -53,7 +53,7 @@ final class RetentionManager {
   private final RevisionHolds holds;
   private final CommitTimes times;
   private final GcSafePoint safePoint;
-  private final PruneIndex index;
+  private final PruneProgress pruneProgress;
   private final InstantSource clock;
 
   private final AtomicLong giveUpBytes = new AtomicLong();
@@ -73,7 +73,7 @@ final class RetentionManager {
       RevisionHolds holds,
       CommitTimes times,
       GcSafePoint safePoint,
-      PruneIndex index,
+      PruneProgress pruneProgress,
       InstantSource clock) {
     this.settings = settings;
     this.logged = logged;
@@ -81,7 +81,7 @@ final class RetentionManager {
     this.holds = holds;
     this.times = times;
     this.safePoint = safePoint;
-    this.index = index;
+    this.pruneProgress = pruneProgress;
     this.clock = clock;
   }
 
@@ -92,7 +92,7 @@ final class RetentionManager {
   void start() {
     ownCutoffs =
         values(
-            index.sizes(policy().byKey().withValues(_ -> 0L)),
+            pruneProgress.sizes(policy().byKey().withValues(_ -> 0L)),
             size -> new Cutoff(0, size.removedTo()));
   }
 
@@ -188,7 +188,8 @@ final class RetentionManager {
 
   private List<Cutoff> limited(RetentionPolicy policy, List<Cutoff> cutoffs, long flushed) {
     long upTo = Math.min(flushed, olderThan(RetentionPolicy.MIN_AGE_BY_SIZE));
-    return new HistorySizeLimit(index, maxBytes(policy), policy.maxHistoryBytes() != null, upTo)
+    return new HistorySizeLimit(
+            pruneProgress, maxBytes(policy), policy.maxHistoryBytes() != null, upTo)
         .apply(policy.byKey(), cutoffs, giveUpBytes.getAndSet(0));
   }
 
@@ -312,10 +313,10 @@ final class RetentionManager {
     RangeMap<RetentionPolicy.Applied> byKey = policy.byKey();
     List<RetentionStatus.Range> ranges = new ArrayList<>();
     RangeMap<PruneRule> rules = rules();
-    RangeMap<PruneIndex.Size> sizes =
-        index.sizes(rules.withValues(i -> rules.parts().get(i).value().cutoff().bySize()));
+    RangeMap<PruneProgress.Size> sizes =
+        pruneProgress.sizes(rules.withValues(i -> rules.parts().get(i).value().cutoff().bySize()));
     for (RangeMap.Part<RetentionPolicy.Applied> part : byKey.parts()) {
-      PruneIndex.Size size = sizes.get(part.range().first());
+      PruneProgress.Size size = sizes.get(part.range().first());
       long oldest = safePoint.current().highest(part.range());
       boolean isShortened =
           Math.min(oldest, size.removedTo()) > olderThan(part.value().retention().keepAge());

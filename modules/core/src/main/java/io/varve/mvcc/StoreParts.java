@@ -23,8 +23,9 @@ import io.varve.mvcc.gc.GarbageCollector;
 import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.gc.LogTrimmer;
-import io.varve.mvcc.gc.PruneIndex;
+import io.varve.mvcc.gc.PruneProgress;
 import io.varve.mvcc.gc.TableConversion;
+import io.varve.mvcc.index.ChangeIndex;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.LogPins;
@@ -51,6 +52,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -121,12 +123,18 @@ final class StoreParts {
     CommitClock commitClock = new CommitClock();
     meta = new StoreMeta(storage);
     format = new StoreFormat(meta);
+    LogReplication cluster = settings.logs().replication();
+    IntPredicate allMembersRead = cluster == null ? _ -> true : cluster::allMembersRead;
     idempotency =
         new IdempotencyTable(
             storage,
             clock,
             settings.isReplica() ? commitClock : clock,
-            settings.idempotencyLimits());
+            settings.idempotencyLimits(),
+            // Until its conversion begins, a store stays readable for version 0.4.0.
+            () ->
+                format.version() >= StoreFormat.CURRENT_TABLE
+                    && allMembersRead.test(StoreFormat.ACCOUNTS));
     mirroredRanges = new MirroredRangeTable(meta, idempotency);
     expiries = new ExpiryTable(storage, clock);
     lost = new LostRevisionTable(storage, clock);
@@ -144,7 +152,6 @@ final class StoreParts {
     snapshots =
         new SnapshotManager(
             tables,
-            commitLog,
             memTables,
             cache,
             registry,
@@ -195,15 +202,17 @@ final class StoreParts {
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
     GcSafePoint safePoint = new GcSafePoint(meta, format, registry);
-    PruneIndex index = new PruneIndex(storage);
+    PruneProgress pruneProgress = new PruneProgress(storage);
     retention =
-        new RetentionManager(settings, logged, metadataLog, holds, times, safePoint, index, clock);
+        new RetentionManager(
+            settings, logged, metadataLog, holds, times, safePoint, pruneProgress, clock);
+    var changes = new ChangeIndex(tables);
     garbage =
-        new GarbageCompactor(storage, () -> idempotency.expiredBytes() + expiries.removedBytes());
-    LogReplication cluster = settings.logs().replication();
-    var conversion =
-        new TableConversion(
-            tables, format, garbage, cluster == null ? _ -> true : cluster::allMembersRead);
+        new GarbageCompactor(
+            storage,
+            () -> idempotency.expiredBytes() + expiries.removedBytes() + changes.deletedBytes());
+
+    var conversion = new TableConversion(tables, format, garbage, allMembersRead);
     Flusher flusher =
         new Flusher(
             tables,
@@ -212,7 +221,8 @@ final class StoreParts {
             cache,
             expiries,
             idempotency,
-            index,
+            pruneProgress,
+            changes,
             garbage,
             retention::rules);
     GarbageCollector collector =
@@ -220,7 +230,8 @@ final class StoreParts {
             storage,
             memTables,
             safePoint,
-            index,
+            pruneProgress,
+            changes,
             expiries,
             lost,
             garbage,

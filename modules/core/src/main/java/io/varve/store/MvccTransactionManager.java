@@ -4,12 +4,14 @@ import io.varve.feed.ChangeFeed;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.LogPage;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.mvcc.read.Timeline;
@@ -163,6 +165,12 @@ public interface MvccTransactionManager {
    * revision. The timeline examines at most {@code maxVersions} versions.
    */
   <T> T timeline(KeyRange range, long maxVersions, BiFunction<Revision, Timeline, T> work);
+
+  /**
+   * Passes {@code work} the newest visible revision, and a page of at most {@code limit} commits
+   * below the revision {@code before} that changed one of these keys.
+   */
+  <T> T log(KeyRanges keys, long before, int limit, BiFunction<Revision, LogPage, T> work);
 
   /** Returns the reader of the durable commits, with their keys, authors and messages. */
   CommitReader commitReader();

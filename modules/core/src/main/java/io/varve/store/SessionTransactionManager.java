@@ -4,12 +4,14 @@ import io.varve.feed.ChangeFeed;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.LogPage;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
@@ -145,6 +147,13 @@ public final class SessionTransactionManager implements MvccTransactionManager {
   public <T> T timeline(KeyRange range, long maxVersions, BiFunction<Revision, Timeline, T> work) {
     try (Snapshot snapshot = store().snapshot()) {
       return work.apply(snapshot.revision(), snapshot.timeline(range, maxVersions));
+    }
+  }
+
+  @Override
+  public <T> T log(KeyRanges keys, long before, int limit, BiFunction<Revision, LogPage, T> work) {
+    try (Snapshot snapshot = store().snapshot()) {
+      return work.apply(snapshot.revision(), snapshot.log(keys, before, limit));
     }
   }
 

@@ -43,6 +43,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -416,7 +418,8 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
     InstantSource setBack = InstantSource.fixed(Instant.ofEpochMilli(START));
     var restarted =
-        new IdempotencyTable(store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS);
+        new IdempotencyTable(
+            store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS, () -> true);
 
     assertThat(restarted.timeMs()).isEqualTo(START + SECOND.toMillis());
   }
@@ -590,6 +593,42 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   @Test
+  void callers_thatSharedAnOlderAccount_haveAShareEach() {
+    open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(100, 1 << 20)));
+    IdempotencyAccount greedy = outcomes().requestsOf("greedy");
+    IdempotencyAccount stranger =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> outcomes().requestsOf("token:" + i))
+            .filter(other -> other.toOlder().equals(greedy.toOlder()))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(fill(greedy, HOUR)).isEqualTo(90);
+    assertThat(fill(stranger, HOUR)).isEqualTo(9);
+    assertThat(greedy.charge(outcome("id", HOUR, "x")).keepMs()).isEqualTo(HOUR.toMillis());
+  }
+
+  @Test
+  void accountField_waitsForAllReaders_andStaysOnceItIsUsed() {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    Supplier<IdempotencyAccount> besideOlderReader =
+        () ->
+            new IdempotencyTable(
+                    store().storage(), clock, clock, IdempotencyLimits.DEFAULTS, () -> false)
+                .slotsOf("a");
+    IdempotencyRecord older = besideOlderReader.get().charge(outcome("id", HOUR, "x"));
+    assertThat(older.account()).isZero();
+    assertThat(older.keepMs() - HOUR.toMillis())
+        .as("as in version 0.4.0")
+        .isEqualTo(501 + Math.floorMod(IdempotencyId.of("account", "a").low(), 499));
+
+    commit(List.of(outcomes().slotsOf("b").charge(older)));
+    store().flush();
+
+    assertThat(besideOlderReader.get()).isEqualTo(IdempotencyAccount.ofSlots("a"));
+  }
+
+  @Test
   void slot_usedAgain_countsOnce() {
     open(settings(Durability.SYNC_ON_COMMIT));
     for (int call = 0; call < 6; call++) {
@@ -599,13 +638,15 @@ abstract class IdempotencyTableContract extends CrashFixture {
       }
     }
 
-    assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(0L, 0L, 1L, ROW_HEAD + 1L);
+    assertThat(outcomes().usage())
+        .map(TableUsage::used)
+        .containsExactly(0L, 0L, 1L, ROW_HEAD + Long.BYTES + 1L);
   }
 
   /** Version 0.3.0 changes the total, and leaves the accounts as they were. */
   @Test
   void accounts_thatAnEarlierVersionLeftBehind_startAgain() {
-    IdempotencyAccount slots = IdempotencyAccount.ofSlots("a");
+    IdempotencyAccount slots = IdempotencyAccount.ofSlots("a").toOlder();
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(List.of(slots.charge(outcome("old", SECOND, "x"))));
     store().flush();

@@ -208,27 +208,27 @@ final class RevertTest {
   }
 
   @Test
-  void diff_ofALargeRange_comesFromTheLogBesideMegabytesOfOtherWrites() {
+  void diff_ofALargeRange_comesFromTheIndexBesideManyOtherFlushes() {
     long from = fill(KEYS);
-    writeBetweenOtherWrites("config9/", "config/10007", "config/39000");
+    writeBetweenOtherWrites(120, "config9/", "config/10007", "config/39000");
 
     assertThat(diff(from, "config5")).containsExactly("config/10007", "config/39000");
     assertThat(storage.moves).isBetween(1_000L, KEYS / 3L);
   }
 
   @Test
-  void diff_skipsTheLogOfOtherPrefixes_andNeedsNoScan() {
+  void diff_besideFewOtherFlushes_needsNoScan() {
     long from = fill(KEYS);
-    writeBetweenOtherWrites("sessions/", "config/10007", "config/39000");
+    writeBetweenOtherWrites(1, "sessions/", "config/10007", "config/39000");
 
     assertThat(diff(from, "config0")).containsExactly("config/10007", "config/39000");
     assertThat(storage.moves).isLessThan(20);
   }
 
   @Test
-  void diff_ofASmallRange_comesFromAScanBesideMegabytesOfOtherWrites() {
+  void diff_ofASmallRange_comesFromAScanBesideManyOtherFlushes() {
     long from = fill(1_500);
-    writeBetweenOtherWrites("config/2", "config/10007", "config/11400");
+    writeBetweenOtherWrites(120, "config/2", "config/10007", "config/11400");
 
     assertThat(diff(from, "config/2")).containsExactly("config/10007", "config/11400");
     assertThat(storage.moves).isGreaterThan(1_500);
@@ -282,12 +282,13 @@ final class RevertTest {
             });
   }
 
-  private void writeBetweenOtherWrites(String others, String first, String last) {
+  private void writeBetweenOtherWrites(int flushes, String others, String first, String last) {
     fixture.put(first, "changed");
     var _ = fixture.store.flush();
-    Value megabyte = Value.wrap(new byte[1 << 20], null);
-    IntStream.range(0, 12).forEach(i -> write(List.of(others + i), megabyte));
-    var _ = fixture.store.flush();
+    for (int i = 0; i < flushes; i++) {
+      fixture.put(others + i, "other");
+      var _ = fixture.store.flush();
+    }
     fixture.put(last, "changed");
     storage.moves = 0;
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import tools.jackson.databind.JsonNode;
 
-/** {@code GET /v1/diff} and {@code GET /v1/timeline}. */
+/** {@code GET /v1/diff}, {@code GET /v1/log} and {@code GET /v1/timeline}. */
 @VarveServer
 final class DiffIT {
   private static final String TOKEN = "nextPageToken";
@@ -245,5 +245,32 @@ final class DiffIT {
     assertThat(diff("from=0").get("differences")).isEmpty();
     assertThat(timeline("").get("commits").asInt()).isZero();
     assertThat(timeline("from=0").get("buckets")).hasSize(60);
+  }
+
+  @ParameterizedTest(name = "flushed={0}")
+  @ValueSource(booleans = {false, true})
+  void log_listsTheCommitsOfARange_pageByPage(boolean isFlushed) {
+    long first = put("a", "v", "Varve-Message", "first");
+    long second = put("b", "v");
+    passTimeOf(second);
+    long deleted = api.delete("/v1/entries?prefix=" + prefix).revision();
+    if (isFlushed) {
+      assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+    }
+
+    JsonNode page = read("/v1/log?limit=2&prefix=" + prefix);
+    JsonNode last = read("/v1/log?prefix=" + prefix + "&before=" + page.get("next"));
+
+    assertThat(page.findValues("revision")).map(JsonNode::asLong).containsExactly(deleted, second);
+    assertThat(page.at("/commits/0/deleted").valueStream())
+        .map(JsonNode::asString)
+        .containsExactly(prefix + "a", prefix + "b");
+    assertThat(last)
+        .hasToString(
+            """
+            {"commits":[{"revision":%s,"time":"%s","message":"first","put":["%sa"],"deleted":[],"keyCount":1}]}\
+            """
+                .formatted(first, timeOf(first), prefix));
+    assertThat(read("/v1/log?before=0")).hasToString("{\"commits\":[]}");
   }
 }

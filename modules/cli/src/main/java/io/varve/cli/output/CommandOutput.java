@@ -2,6 +2,7 @@ package io.varve.cli.output;
 
 import io.varve.client.CommitInfo;
 import io.varve.client.KeyDifference;
+import io.varve.client.LogEntry;
 import io.varve.client.RevertResult;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
@@ -152,33 +153,36 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
   }
 
   private static String row(VarveVersion version, String subject) {
-    return version.revision()
-        + "\t"
-        + version.time()
-        + '\t'
-        + subject
-        + '\t'
-        + column(version.author())
-        + '\t'
-        + column(version.message());
+    return row(version.revision(), version.time(), subject, version.author(), version.message());
   }
 
-  /**
-   * Creates the output for a commit, which is described by {@code version} and wrote all the given
-   * keys.
-   */
-  public static CommandOutput logged(VarveVersion version, List<VarveKey> keys) {
+  private static String row(
+      long revision,
+      Instant time,
+      String subject,
+      @Nullable String author,
+      @Nullable String message) {
+    return revision + "\t" + time + '\t' + subject + '\t' + column(author) + '\t' + column(message);
+  }
+
+  /** Creates the output for a commit in the log of a range. */
+  public static CommandOutput logged(LogEntry commit) {
     ObjectNode json =
-        object().put(REVISION, version.revision()).put("time", version.time().toString());
-    ArrayNode written = attributed(json, version.author(), version.message()).putArray("keys");
-    keys.stream()
-        .map(VarveKey::bytes)
-        .sorted(Arrays::compareUnsigned)
-        .map(KeyEscaping::toJson)
-        .forEach(written::add);
-    String what =
-        keys.size() == 1 ? KeyEscaping.writeLine(keys.getFirst().bytes()) : keys.size() + " keys";
-    return new CommandOutput(json, row(version, what));
+        object().put(REVISION, commit.revision()).put("time", commit.time().toString());
+    ArrayNode written = attributed(json, commit.author(), commit.message()).putArray("keys");
+    List<byte[]> keys =
+        Stream.concat(commit.put().stream(), commit.deleted().stream())
+            .map(VarveKey::bytes)
+            .sorted(Arrays::compareUnsigned)
+            .toList();
+    keys.forEach(key -> written.add(KeyEscaping.toJson(key)));
+    String what = keys.size() == 1 ? KeyEscaping.writeLine(keys.getFirst()) : keys.size() + " keys";
+    if (commit.more()) {
+      json.put("more", true);
+      what = keys.size() + "+ keys";
+    }
+    return new CommandOutput(
+        json, row(commit.revision(), commit.time(), what, commit.author(), commit.message()));
   }
 
   /**

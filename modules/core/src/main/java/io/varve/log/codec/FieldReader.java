@@ -39,6 +39,10 @@ public final class FieldReader {
     return Varints.get(source);
   }
 
+  public boolean hasMore() {
+    return source.hasRemaining();
+  }
+
   public int smallNumber() {
     return Math.toIntExact(number());
   }

@@ -54,6 +54,11 @@ public final class FieldWriter {
     return this;
   }
 
+  /** Returns the number of bytes that were written. */
+  public int size() {
+    return buffer.position();
+  }
+
   public byte[] toBytes() {
     return Arrays.copyOf(buffer.array(), buffer.position());
   }

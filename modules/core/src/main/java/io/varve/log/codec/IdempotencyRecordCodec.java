@@ -5,6 +5,7 @@ import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.capacity.IdempotencyAccount;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,10 +16,12 @@ import java.util.List;
  *
  * <pre>
  * in a log record, one after the other:
- *   | id, 16 bytes | ms to keep it, varint | content length, varint | content |
+ *   | id, 16 bytes | [0 | account, varint] | ms to keep it, varint | content length, varint | content |
  * in a row of its own:
- *   | revision, 8 bytes | time in ms since 1970, 8 bytes | ms to keep it, 8 bytes | content |
+ *   | revision, 8 bytes | time in ms since 1970, 8 | [minus account, 8] | ms to keep it, 8 | content |
  * </pre>
+ *
+ * <p>The fields in brackets are left out if the record names no account.
  */
 public final class IdempotencyRecordCodec {
   private static final int ROW_HEAD_BYTES = 3 * Long.BYTES;
@@ -31,6 +34,7 @@ public final class IdempotencyRecordCodec {
     for (IdempotencyRecord stored : records) {
       int length = stored.content().length;
       size += IdempotencyId.BYTES + Varints.size(stored.keepMs()) + Varints.size(length) + length;
+      size += stored.account() == 0 ? 0 : 1 + Varints.size(stored.account());
     }
     return size;
   }
@@ -38,6 +42,10 @@ public final class IdempotencyRecordCodec {
   static void write(ByteBuffer record, List<IdempotencyRecord> records) {
     for (IdempotencyRecord stored : records) {
       stored.id().write(record);
+      if (stored.account() != 0) {
+        Varints.put(record, 0);
+        Varints.put(record, stored.account());
+      }
       Varints.put(record, stored.keepMs());
       Varints.put(record, stored.content().length);
       record.put(stored.content());
@@ -56,24 +64,26 @@ public final class IdempotencyRecordCodec {
     List<IdempotencyRecord> records = new ArrayList<>(1);
     while (source.hasRemaining()) {
       IdempotencyId id = IdempotencyId.read(source);
-      long keepMs = checkedKeep(Varints.get(source));
-      records.add(new IdempotencyRecord(id, keepMs, Varints.getBytes(source)));
+      long first = Varints.get(source);
+      long account = first == 0 ? checkedAccount(Varints.get(source)) : 0;
+      long keepMs = checkedKeep(first == 0 ? Varints.get(source) : first);
+      records.add(new IdempotencyRecord(id, keepMs, account, Varints.getBytes(source)));
     }
     return List.copyOf(records);
   }
 
   public static int rowBytes(IdempotencyRecord stored) {
-    return ROW_HEAD_BYTES + stored.content().length;
+    return ROW_HEAD_BYTES + (stored.account() == 0 ? 0 : Long.BYTES) + stored.content().length;
   }
 
   public static byte[] encodeRow(CommittedIdempotencyRecord stored) {
-    byte[] content = stored.record().content();
-    return ByteBuffer.allocate(rowBytes(stored.record()))
-        .putLong(stored.revision())
-        .putLong(stored.timeMs())
-        .putLong(stored.record().keepMs())
-        .put(content)
-        .array();
+    IdempotencyRecord record = stored.record();
+    ByteBuffer row =
+        ByteBuffer.allocate(rowBytes(record)).putLong(stored.revision()).putLong(stored.timeMs());
+    if (record.account() != 0) {
+      row.putLong(-record.account());
+    }
+    return row.putLong(record.keepMs()).put(record.content()).array();
   }
 
   /**
@@ -88,7 +98,9 @@ public final class IdempotencyRecordCodec {
     ByteBuffer fields = ByteBuffer.wrap(row);
     long revision = fields.getLong();
     long timeMs = fields.getLong();
-    long keepMs = checkedKeep(fields.getLong());
+    long third = fields.getLong();
+    long account = third < 0 && fields.remaining() >= Long.BYTES ? checkedAccount(-third) : 0;
+    long keepMs = checkedKeep(account == 0 ? third : fields.getLong());
     if (revision < 1 || revision > Revision.MAX_VALUE) {
       throw StoreErrors.corrupted(
           "the row of an idempotency record has the invalid revision " + revision + ".", null);
@@ -96,7 +108,7 @@ public final class IdempotencyRecordCodec {
     byte[] content = new byte[fields.remaining()];
     fields.get(content);
     return new CommittedIdempotencyRecord(
-        new IdempotencyRecord(id, keepMs, content), revision, timeMs);
+        new IdempotencyRecord(id, keepMs, account, content), revision, timeMs);
   }
 
   private static long checkedKeep(long keepMs) {
@@ -105,5 +117,13 @@ public final class IdempotencyRecordCodec {
           "an idempotency record has the invalid retention " + keepMs + " ms.", null);
     }
     return keepMs;
+  }
+
+  private static long checkedAccount(long account) {
+    if (new IdempotencyAccount(account).isOlder()) {
+      throw StoreErrors.corrupted(
+          "an idempotency record has the invalid account " + account + ".", null);
+    }
+    return account;
   }
 }

@@ -197,4 +197,9 @@ public final class VersionValueCodec {
   private static int sizeOf(String contentType) {
     return Varints.size(contentType.length()) + contentType.length();
   }
+
+  /** Whether a version, of which {@link #HEAD_BYTES} suffice, is a delete. */
+  public static boolean isTombstone(byte[] version) {
+    return decodeHead(version) == null;
+  }
 }

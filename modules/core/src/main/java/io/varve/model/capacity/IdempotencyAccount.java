@@ -7,17 +7,14 @@ import io.varve.model.IdempotencyRecord;
  * The account to which an idempotency record is charged. Each caller has one account for its
  * requests and transactions, and one for the slots of its clients.
  *
- * <p>A record names its account in the last three digits of its retention in milliseconds, which
- * extends the retention by less than a second. The account therefore reaches every node and
- * survives every restart, in a log and in rows that version 0.3.0 can read. Callers are hashed to
- * accounts, so two given callers share their accounts with a probability of 1 in 499.
+ * <p>A record of version 0.4.0 has no field for its account. The last three digits of its retention
+ * in milliseconds name one of a thousand <em>older accounts</em>, which callers may have to share.
+ * A cluster writes such records until all its members know the field.
  *
- * @param number below 500 for requests and transactions, from 500 for slots; 0 and 500 belong to
- *     the anonymous caller
+ * @param number 1,000 plus twice the hash of the caller, plus 1 for slots. For an older account, a
+ *     short hash, plus 500 for slots. The hash of the anonymous caller is 0
  */
-public record IdempotencyAccount(int number) {
-  /** The number of accounts. */
-  public static final int COUNT = 1_000;
+public record IdempotencyAccount(long number) {
 
   /**
    * The account of anonymous requests, of the server's own records, and of records that version
@@ -25,42 +22,69 @@ public record IdempotencyAccount(int number) {
    */
   public static final IdempotencyAccount DEFAULT = new IdempotencyAccount(0);
 
-  private static final int FIRST_OF_SLOTS = COUNT / 2;
+  private static final int OLDER_ACCOUNTS = 1_000;
+  private static final int FIRST_OLDER_SLOTS = OLDER_ACCOUNTS / 2;
+
+  /**
+   * The number of hashes. It is a multiple of the number of short hashes, so a hash implies its
+   * short hash.
+   */
+  private static final long HASHES = (FIRST_OLDER_SLOTS - 1L) << 39;
 
   /** Returns the account for the idempotency keys and the transaction outcomes of a caller. */
   public static IdempotencyAccount ofRequests(String callerId) {
-    return new IdempotencyAccount(numberOf(callerId));
+    return callerId.isEmpty()
+        ? DEFAULT
+        : new IdempotencyAccount(OLDER_ACCOUNTS + 2 * hashOf(callerId));
   }
 
   /** Returns the account for the slots of a caller's clients. */
   public static IdempotencyAccount ofSlots(String callerId) {
-    return new IdempotencyAccount(FIRST_OF_SLOTS + numberOf(callerId));
+    return new IdempotencyAccount(OLDER_ACCOUNTS + 2 * hashOf(callerId) + 1);
   }
 
-  private static int numberOf(String callerId) {
+  private static long hashOf(String callerId) {
     return callerId.isEmpty()
         ? 0
-        : 1 + Math.floorMod(IdempotencyId.of("account", callerId).low(), FIRST_OF_SLOTS - 1);
+        : 1 + Math.floorMod(IdempotencyId.of("account", callerId).low(), HASHES);
   }
 
   /** Returns the account to which {@code record} is charged. */
   public static IdempotencyAccount of(IdempotencyRecord record) {
-    long keepMs = record.keepMs();
-    return keepMs == Long.MAX_VALUE ? DEFAULT : new IdempotencyAccount((int) (keepMs % COUNT));
+    boolean isInRetention = record.account() == 0 && record.keepMs() != Long.MAX_VALUE;
+    return new IdempotencyAccount(
+        isInRetention ? record.keepMs() % OLDER_ACCOUNTS : record.account());
   }
 
   /** Returns a copy of {@code record} that is charged to this account. */
   public IdempotencyRecord charge(IdempotencyRecord record) {
-    long keepMs = Math.min(record.keepMs(), Long.MAX_VALUE - COUNT);
+    if (!isOlder()) {
+      return new IdempotencyRecord(record.id(), record.keepMs(), number, record.content());
+    }
+    long keepMs = Math.min(record.keepMs(), Long.MAX_VALUE - OLDER_ACCOUNTS);
     return new IdempotencyRecord(
-        record.id(), keepMs + Math.floorMod(number - keepMs, COUNT), record.content());
+        record.id(), keepMs + Math.floorMod(number - keepMs, OLDER_ACCOUNTS), record.content());
+  }
+
+  /** Returns the account that version 0.4.0 uses in place of this account. */
+  public IdempotencyAccount toOlder() {
+    long shortHash = isAnonymous() ? 0 : 1 + (hash() - 1) % (FIRST_OLDER_SLOTS - 1);
+    return new IdempotencyAccount(shortHash + (isOfSlots() ? FIRST_OLDER_SLOTS : 0));
+  }
+
+  public boolean isOlder() {
+    return number < OLDER_ACCOUNTS;
   }
 
   public boolean isOfSlots() {
-    return number >= FIRST_OF_SLOTS;
+    return isOlder() ? number >= FIRST_OLDER_SLOTS : number % 2 == 1;
   }
 
   public boolean isAnonymous() {
-    return number % FIRST_OF_SLOTS == 0;
+    return hash() == 0;
+  }
+
+  private long hash() {
+    return isOlder() ? number % FIRST_OLDER_SLOTS : (number - OLDER_ACCOUNTS) / 2;
   }
 }

@@ -144,7 +144,7 @@ final class FlushIngestion {
       }
       replaced = lookup.find(key);
       int shrinkage =
-          replaced == null ? 0 : CurrentEviction.freedBytes(replaced.version()) - version.length;
+          replaced == null ? 0 : ValueRelocation.freedBytes(replaced.version()) - version.length;
       if (shrinkage > 0) {
         shrunkBytes += shrinkage;
         firstShrunk = firstShrunk == null ? key : firstShrunk;

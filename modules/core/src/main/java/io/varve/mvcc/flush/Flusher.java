@@ -14,8 +14,10 @@ import io.varve.model.history.RangeMap;
 import io.varve.mvcc.gc.FlushIndexer;
 import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.GcSafePoint;
-import io.varve.mvcc.gc.PruneIndex;
+import io.varve.mvcc.gc.PruneProgress;
 import io.varve.mvcc.gc.PruneRule;
+import io.varve.mvcc.index.ChangeIndex;
+import io.varve.mvcc.index.KeyCountTable;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.read.SnapshotRegistry;
@@ -46,7 +48,7 @@ public final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
    * and must not outrun it. Then one synced batch writes the time index, the idempotency records, the
-   * expiries, and the changes of state. Then come the keys for prune. Last come the history
+   * expiries, and the changes of state. Then comes the change index. Last come the history
    * and then the current table, whose ingestion has the flushed revision.
    * A crash in between leaves the flushed revision where it
    * was, and the next start replays the log from there: every step can be done twice.
@@ -64,7 +66,8 @@ public final class Flusher {
   private final ReadCache cache;
   private final ExpiryTable expiries;
   private final IdempotencyTable idempotency;
-  private final PruneIndex index;
+  private final PruneProgress pruneProgress;
+  private final ChangeIndex changeIndex;
   private final GarbageCompactor garbage;
   private final Supplier<RangeMap<PruneRule>> retention;
   private final GcSafePoint safePoint;
@@ -76,7 +79,7 @@ public final class Flusher {
   private boolean isCacheCurrent = true;
 
   /** Kept until a flush succeeds, so that all attempts together take half of the free space. */
-  private @Nullable CurrentEviction eviction;
+  private @Nullable ValueRelocation relocation;
 
   public Flusher(
       VersionTables tables,
@@ -85,7 +88,8 @@ public final class Flusher {
       ReadCache cache,
       ExpiryTable expiries,
       IdempotencyTable idempotency,
-      PruneIndex index,
+      PruneProgress pruneProgress,
+      ChangeIndex changeIndex,
       GarbageCompactor garbage,
       Supplier<RangeMap<PruneRule>> retention) {
     this.tables = tables;
@@ -95,7 +99,8 @@ public final class Flusher {
     this.cache = cache;
     this.expiries = expiries;
     this.idempotency = idempotency;
-    this.index = index;
+    this.pruneProgress = pruneProgress;
+    this.changeIndex = changeIndex;
     this.garbage = garbage;
     this.retention = retention;
     this.safePoint = safePoint;
@@ -145,13 +150,20 @@ public final class Flusher {
     expiries.noteFlushed(expiring);
 
     RangeMap<PruneRule> rules = retention.get();
-    FlushCollapse collapse = FlushCollapse.plan(immutable, rules, safePoint, held);
+    // The change index must get every version that an earlier attempt has stored.
+    boolean isRepeated =
+        Math.max(PreparedVersions.upTo(storage), tables.reload().flushed())
+            >= immutable.firstRevision();
+    FlushCollapse collapse =
+        isRepeated ? null : FlushCollapse.plan(immutable, rules, safePoint, held);
     Written written =
         ingestWithRoom(
-            immutable, collapse, () -> new FlushIndexer(storage, index, rules, flushed, records));
+            immutable,
+            collapse,
+            () -> new FlushIndexer(storage, changeIndex, pruneProgress, rules, flushed, records));
     immutable.forEachKey(this::cacheNewest, this::cacheNewest);
     isCacheCurrent = true;
-    eviction = null;
+    relocation = null;
     long oldestSnapshot = registry.oldestReader();
     for (MemTable memTable : immutable.oldestFirst()) {
       memTables.drop(memTable, oldestSnapshot);
@@ -212,15 +224,15 @@ public final class Flusher {
     if (written != null) {
       return written;
     }
-    if (eviction == null) {
-      eviction =
-          new CurrentEviction(
+    if (relocation == null) {
+      relocation =
+          new ValueRelocation(
               tables, key -> memTables.view().mayChange(key), storage.stats().diskFreeBytes());
     }
-    eviction.run();
+    relocation.run();
     return Objects.requireNonNull(
         ingestVersions(immutable, collapse, indexer.get()),
-        "nothing is left to move after an eviction");
+        "nothing is left to move after a relocation");
   }
 
   /** Returns null, and ingests nothing, if the replaced versions do not fit on the disk. */
@@ -242,40 +254,23 @@ public final class Flusher {
       SortedRowWriter rest = immutable.isLarge() ? indexer.indexing(files.newWriter()) : first;
       VersionWriter lower = new VersionWriter(first, collapse);
       VersionWriter upper = new VersionWriter(rest, collapse);
-      long ofRanges = 0;
+      var deletes = new RangeDeleteExpander(tables, immutable, cache, first);
       if (immutable.deletedRanges().isEmpty()) {
         immutable.forEachKey(lower, upper);
       } else {
-        ofRanges = writeWithRangeDeletes(immutable, first, lower);
+        deletes.writeAmong(lower);
       }
       if (!files.finish()) {
         return null;
       }
-      indexer.finish();
+      indexer.finish(
+          rows -> new KeyCountTable(storage).addFlushed(rows, immutable, deletes::keysChangedBy));
       files.commit();
       return new Written(
-          lower.written + upper.written + ofRanges,
+          lower.written + upper.written + deletes.written(),
           lower.collapsed + upper.collapsed,
           history.bytes() + current.bytes());
     }
-  }
-
-  /**
-   * Writes the versions, and among them the tombstones of deleted ranges. Returns the number of
-   * these tombstones.
-   */
-  private long writeWithRangeDeletes(
-      ImmutableMemTables immutable, SortedRowWriter target, VersionWriter versions) {
-    RangeDeleteExpander deletes = new RangeDeleteExpander(tables, immutable, cache, target);
-    KeyVisitor both =
-        (key, newestFirst) -> {
-          deletes.writeBelow(key);
-          versions.visit(key, newestFirst);
-          deletes.writeAt(key, newestFirst.getLast().revision());
-        };
-    immutable.forEachKey(both, both);
-    deletes.writeRest();
-    return deletes.written();
   }
 
   /** Writes and counts the retained versions of the keys that it visits. */

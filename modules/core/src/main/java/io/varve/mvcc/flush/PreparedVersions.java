@@ -40,7 +40,7 @@ public final class PreparedVersions {
     }
   }
 
-  private static long upTo(StorageService storage) {
+  static long upTo(StorageService storage) {
     return VersionedKeyCodec.revisionOf(
         storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.PREPARED));
   }

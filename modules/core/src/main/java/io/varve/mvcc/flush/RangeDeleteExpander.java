@@ -1,7 +1,9 @@
 package io.varve.mvcc.flush;
 
+import io.varve.log.LogRecord;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
+import io.varve.memtable.ImmutableMemTables.KeyVisitor;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
@@ -13,6 +15,9 @@ import io.varve.storage.MeteredIterator;
 import io.varve.storage.SortedRowWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +49,9 @@ final class RangeDeleteExpander {
   /** The next live keys, read ahead. */
   private final Queue<Live> live = new ArrayDeque<>();
 
+  /** The number of versions of each commit that deletes a range, by revision. */
+  private final Map<Long, Long> versionCounts = new HashMap<>();
+
   private long written;
 
   /** A flushed key that is not deleted, and the revision that wrote it. */
@@ -58,8 +66,40 @@ final class RangeDeleteExpander {
     this.ranges = new ArrayDeque<>(immutable.deletedRanges().ranges());
   }
 
+  /**
+   * Passes the versions of the memtables to {@code versions}, and writes the tombstones among them.
+   */
+  void writeAmong(KeyVisitor versions) {
+    immutable.forEachRecord(
+        logged -> {
+          if (!logged.deletedRanges().isEmpty()) {
+            versionCounts.put(logged.revision(), 0L);
+          }
+        });
+    KeyVisitor both =
+        (key, newestFirst) -> {
+          writeBelow(key);
+          newestFirst.forEach(version -> count(version.revision()));
+          versions.visit(key, newestFirst);
+          writeAt(key, newestFirst.getLast().revision());
+        };
+    immutable.forEachKey(both, both);
+    writeRest();
+  }
+
+  private void count(long revision) {
+    versionCounts.computeIfPresent(revision, (_, count) -> count + 1);
+  }
+
+  /** Returns how many keys a record has changed, once all tombstones are written. */
+  long keysChangedBy(LogRecord logged) {
+    return logged.deletedRanges().isEmpty()
+        ? logged.writes().size()
+        : Objects.requireNonNull(versionCounts.get(logged.revision()));
+  }
+
   /** Writes the tombstones of the keys below {@code key}. */
-  void writeBelow(Key key) {
+  private void writeBelow(Key key) {
     for (Live next = next(); next != null && next.key.compareTo(key) < 0; next = next()) {
       write(live.remove(), Long.MAX_VALUE);
     }
@@ -69,7 +109,7 @@ final class RangeDeleteExpander {
    * Writes the tombstone of {@code key} if it was deleted before {@code oldest}, which is the key's
    * first new version.
    */
-  void writeAt(Key key, long oldest) {
+  private void writeAt(Key key, long oldest) {
     Live next = next();
     if (next != null && next.key.equals(key)) {
       write(live.remove(), oldest);
@@ -77,7 +117,7 @@ final class RangeDeleteExpander {
   }
 
   /** Writes the tombstones of all keys that are left. */
-  void writeRest() {
+  private void writeRest() {
     while (next() != null) {
       write(live.remove(), Long.MAX_VALUE);
     }
@@ -92,6 +132,7 @@ final class RangeDeleteExpander {
     if (deleted != 0) {
       target.put(VersionedKeyCodec.encode(flushed.key, deleted), VersionValueCodec.encode(null));
       cache.delete(flushed.key, deleted);
+      count(deleted);
       written++;
     }
   }

@@ -2,6 +2,7 @@ package io.varve.mvcc.gc;
 
 import io.varve.model.KeyRange;
 import io.varve.model.capacity.HeapShare;
+import io.varve.mvcc.index.KeyCountTable;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
@@ -19,8 +20,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the times and authors of commits that have no version left, by mark and sweep. Used by
- * one maintenance thread. It has one row in {@code meta}:
+ * Removes the times, authors and key counts of commits that have no version left, by mark and
+ * sweep. Used by one maintenance thread. It has one row in {@code meta}:
  *
  * <pre>
  * commits-swept | revision below which the last pass swept, 8 bytes | where the next begins, 8 |
@@ -86,18 +87,20 @@ final class CommitSweep {
     return isDue ? new Pass(last.getLong(), below) : null;
   }
 
-  /** Marks the revisions that have a version, then sweeps authors, then times. */
+  /** Marks the revisions that have a version, and then sweeps each table. */
   private final class Pass {
     private final long below;
     private final RevisionSet marked;
     private byte @Nullable [] nextVersion = VersionedKeyCodec.FIRST_VERSION;
     private long nextAuthor;
+    private long nextKeyCount;
     private long nextSecond;
 
     Pass(long from, long below) {
       this.below = below;
       this.marked = new RevisionSet(from, below, MAX_PAGES);
       this.nextAuthor = from;
+      this.nextKeyCount = from;
     }
 
     /** Does the next part of the work. Returns whether there is more. */
@@ -110,6 +113,11 @@ final class CommitSweep {
         LongPredicate isKept = revision -> marked.hasAny(revision - 1, revision);
         nextAuthor =
             new AuthorTable(storage).sweep(nextAuthor, marked.below(), isKept, ROWS_PER_STEP);
+        return true;
+      }
+      if (nextKeyCount < marked.below()) {
+        nextKeyCount =
+            new KeyCountTable(storage).sweep(nextKeyCount, marked.below(), marked, ROWS_PER_STEP);
         return true;
       }
       snapshots.safePoints().byKey().valuesIn(KeyRange.ALL).forEach(marked::add);

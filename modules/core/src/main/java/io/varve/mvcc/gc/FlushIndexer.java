@@ -1,10 +1,13 @@
 package io.varve.mvcc.gc;
 
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.model.capacity.HeapShare;
 import io.varve.model.history.RangeMap;
+import io.varve.mvcc.index.ChangeIndex;
+import io.varve.mvcc.index.RunWriter;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -17,27 +20,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
- * Adds the keys of one flush to the {@link PruneIndex}, and estimates how many bytes of history the
- * flush creates. Each of its writers is used by one thread.
+ * Adds the versions of one flush to the {@link ChangeIndex}, and tells the {@link PruneProgress}
+ * about how many bytes of history the flush creates. Each of its writers is used by one thread.
  */
 public final class FlushIndexer {
-  private static final int KEYS_PER_CHUNK = 4096;
 
   /**
-   * The bytes of keys at which a chunk ends. Chunks are kept small because RocksDB reads a row as a
-   * whole, even to look up a missing row that would sort just before it. RocksDB also reads the row
-   * from the file each time, unless the row fits into one shard of the block cache, which may have
-   * only 512 KiB.
+   * The keys of a group, of which only some are looked up to estimate what all of them supersede.
    */
-  static final int KEY_BYTES_PER_CHUNK = 64 << 10;
+  private static final int KEYS_PER_GROUP = 4096;
 
-  /**
-   * The number of keys per chunk whose flushed version is looked up, to estimate the bytes that all
-   * keys of the chunk supersede.
-   */
-  private static final int SAMPLES_PER_CHUNK = 32;
+  private static final int KEY_BYTES_PER_GROUP = 64 << 10;
+  private static final int SAMPLES_PER_GROUP = 32;
 
   /**
    * The bytes of chunks at which the chunks are written out. The limit is needed because a deleted
@@ -54,25 +51,30 @@ public final class FlushIndexer {
   public record Flush(long first, long lastCommit, long last, double bytesPerVersion) {}
 
   private final StorageService storage;
-  private final PruneIndex index;
+  private final PruneProgress pruneProgress;
+  private final ChangeIndex changes;
   private final Flush flush;
   private final TableState state;
   private final List<RangeProgress> ranges;
   private final List<Writer> writers = new ArrayList<>();
 
-  private final List<IndexChunk> unwritten = new ArrayList<>();
   private StorageBatch rows = new StorageBatch();
-  private long unwrittenBytes;
-  private long sequence;
 
   /** Begins a flush that follows {@code flushed}, under a policy with these ranges. */
   public FlushIndexer(
-      StorageService storage, PruneIndex index, RangeMap<?> ranges, long flushed, Flush flush) {
+      StorageService storage,
+      ChangeIndex changes,
+      PruneProgress pruneProgress,
+      RangeMap<?> ranges,
+      long flushed,
+      Flush flush) {
     this.storage = storage;
-    this.index = index;
+    this.pruneProgress = pruneProgress;
+    this.changes = changes;
     this.flush = flush;
     this.state = TableState.read(storage);
-    this.ranges = index.align(ranges, flushed);
+    this.ranges = pruneProgress.align(ranges, flushed);
+    changes.align(flushed);
   }
 
   /** Returns a writer that passes versions on to {@code target}, and notes their keys. */
@@ -81,29 +83,35 @@ public final class FlushIndexer {
     return writers.getLast();
   }
 
-  /** Stores the rest of the index. Must be called after the writers, and before the ingestion. */
-  public void finish() {
-    writers.forEach(Writer::endChunk);
-    write();
-  }
-
-  private synchronized void add(long rangeId, byte[] keys, long versionBytes) {
-    var chunk =
-        new IndexChunk(
-            rangeId, flush.first, flush.lastCommit, sequence++, versionBytes + keys.length);
-    unwritten.add(chunk);
-    rows.put(ColumnFamily.META, chunk.key(), chunk.value(keys));
-    unwrittenBytes += keys.length;
-    if (unwrittenBytes >= MAX_UNWRITTEN_BYTES) {
-      write();
+  /**
+   * Stores the rest of the index. Must be called after the writers, and before the ingestion.
+   *
+   * @param others adds rows to the same write
+   */
+  public void finish(Consumer<StorageBatch> others) {
+    writers.forEach(Writer::finish);
+    List<PendingFlush> pending = new ArrayList<>();
+    for (int i = 0; i < ranges.size(); i++) {
+      long bytes = historyBytes(i);
+      if (bytes > 0) {
+        pending.add(new PendingFlush(ranges.get(i).id, flush.first, flush.lastCommit, 0, bytes));
+      }
     }
+    others.accept(rows);
+    changes.completeRun(
+        rows, flush.last, writers.stream().mapToLong(writer -> writer.run.entries()).sum());
+    pruneProgress.add(rows, pending, flush.last);
   }
 
-  private synchronized void write() {
-    index.add(rows, unwritten, flush.last);
-    unwritten.clear();
-    rows = new StorageBatch();
-    unwrittenBytes = 0;
+  private long historyBytes(int range) {
+    return (long) writers.stream().mapToDouble(writer -> writer.historyBytes[range]).sum();
+  }
+
+  private synchronized void addChunk(byte[] key, byte[] value) {
+    if (rows.put(ColumnFamily.META, key, value).bytes() >= MAX_UNWRITTEN_BYTES) {
+      storage.write(rows);
+      rows = new StorageBatch();
+    }
   }
 
   /**
@@ -153,8 +161,10 @@ public final class FlushIndexer {
     private int range;
     private byte[] lastRow = {};
 
-    /** Bytes of the versions that this flush both writes and supersedes. */
-    private double bytes;
+    private final RunWriter run = changes.newWriter(flush.last, FlushIndexer.this::addChunk);
+
+    /** For each range, the bytes of entries, tombstones and superseded versions. */
+    private final double[] historyBytes = new double[ranges.size()];
 
     Writer(SortedRowWriter target) {
       this.target = target;
@@ -163,43 +173,51 @@ public final class FlushIndexer {
     @Override
     public void put(byte[] row, byte[] value) {
       target.put(row, value);
-      if (VersionedKeyCodec.areOfOneKey(row, lastRow)) {
-        bytes += row.length + value.length + flush.bytesPerVersion;
-        return;
+      boolean isNewest = !VersionedKeyCodec.areOfOneKey(row, lastRow);
+      boolean isDelete = VersionValueCodec.isTombstone(value);
+      if (isNewest) {
+        lastRow = row;
+        addKey(VersionedKeyCodec.key(row));
       }
-      lastRow = row;
-      Key key = VersionedKeyCodec.key(row);
+      historyBytes[range] += run.add(keys.getLast(), VersionedKeyCodec.revision(row), isDelete);
+      if (isDelete || !isNewest) {
+        historyBytes[range] += row.length + value.length + flush.bytesPerVersion;
+      }
+    }
+
+    private void addKey(Key key) {
       while (!ranges.get(range).range.contains(key)) {
-        endChunk();
+        endGroup();
         range++;
       }
-      if (keys.size() == KEYS_PER_CHUNK || keyBytes >= KEY_BYTES_PER_CHUNK) {
-        endChunk();
+      if (keys.size() == KEYS_PER_GROUP || keyBytes >= KEY_BYTES_PER_GROUP) {
+        endGroup();
       }
       keys.add(key);
       keyBytes += key.length();
     }
 
     /**
-     * Returns how many keys of the chunk to sample. Long keys fill more chunks, but must not make a
+     * Returns how many keys of the group to sample. Long keys fill more groups, but must not make a
      * flush look up a larger share of its keys.
      */
     private int samples() {
-      return keyBytes >= KEY_BYTES_PER_CHUNK
-          ? Math.ceilDiv(keys.size() * SAMPLES_PER_CHUNK, KEYS_PER_CHUNK)
-          : Math.min(keys.size(), SAMPLES_PER_CHUNK);
+      return keyBytes >= KEY_BYTES_PER_GROUP
+          ? Math.ceilDiv(keys.size() * SAMPLES_PER_GROUP, KEYS_PER_GROUP)
+          : Math.min(keys.size(), SAMPLES_PER_GROUP);
     }
 
-    void endChunk() {
+    private void endGroup() {
       if (!keys.isEmpty()) {
-        add(
-            ranges.get(range).id,
-            IndexChunk.encodeKeys(keys),
-            (long) bytes + supersededBytes(keys, samples()));
+        historyBytes[range] += (double) supersededBytes(keys, samples());
         keys.clear();
         keyBytes = 0;
-        bytes = 0;
       }
+    }
+
+    void finish() {
+      endGroup();
+      run.finish();
     }
 
     @Override

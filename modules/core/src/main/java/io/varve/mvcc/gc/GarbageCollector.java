@@ -7,6 +7,8 @@ import io.varve.model.history.PruneOrder;
 import io.varve.model.history.RangeMap;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.TemporaryKeys;
+import io.varve.mvcc.index.ChangeIndex;
+import io.varve.mvcc.index.IndexRebuild;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.LostRevisionTable;
@@ -17,12 +19,15 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs a prune: trims the commit log, removes obsolete versions, sweeps the tables of {@code meta},
- * and continues the conversion of an older store, in this order. Used by one thread at a time.
+ * continues the conversion of an older store, and rebuilds the change index, in this order. Used by
+ * one thread at a time.
  */
 public final class GarbageCollector {
   private final MemTables memTables;
   private final LogTrimmer logTrimmer;
-  private final PruneIndex index;
+  private final PruneProgress pruneProgress;
+  private final ChangeIndex changes;
+  private final IndexRebuild rebuild;
   private final PruneStep step;
   private final VersionPruner pruner;
   private final OneTimePrune oneTime;
@@ -49,7 +54,8 @@ public final class GarbageCollector {
       StorageService storage,
       MemTables memTables,
       GcSafePoint safePoint,
-      PruneIndex index,
+      PruneProgress pruneProgress,
+      ChangeIndex changes,
       ExpiryTable expiries,
       LostRevisionTable lost,
       GarbageCompactor garbage,
@@ -58,7 +64,9 @@ public final class GarbageCollector {
       LongSupplier flushed,
       long maxHeapBytes,
       TemporaryKeys temporary) {
-    this.index = index;
+    this.pruneProgress = pruneProgress;
+    this.changes = changes;
+    this.rebuild = new IndexRebuild(storage, changes, garbage::headroomBytes);
     this.conversion = conversion;
     this.memTables = memTables;
     this.logTrimmer = logTrimmer;
@@ -72,8 +80,8 @@ public final class GarbageCollector {
             maxHeapBytes / 2,
             key -> memTables.view().hasVersion(key),
             temporary);
-    this.pruner = new VersionPruner(storage, index, step);
-    this.oneTime = new OneTimePrune(safePoint.meta(), index, step);
+    this.pruner = new VersionPruner(storage, pruneProgress, step);
+    this.oneTime = new OneTimePrune(safePoint.meta(), pruneProgress, step);
     this.commitSweep = new CommitSweep(storage, safePoint.snapshots(), lost);
   }
 
@@ -105,6 +113,7 @@ public final class GarbageCollector {
   public boolean erase(Erasure erasure, Runnable yieldPoint) {
     boolean isRemoved =
         oneTime.erase(erasure, new PruneRun(Duration.ZERO, yieldPoint, System::nanoTime));
+    changes.erase(erasure.range(), yieldPoint);
     memTables.trim(step.safePoint().snapshots().oldestReader());
     return isRemoved;
   }
@@ -121,9 +130,10 @@ public final class GarbageCollector {
   private boolean remove(PruneRequest request, Work work, PruneRun run) {
     logTrimmer.trim(request.log(), step.flushed().getAsLong(), work.logUpTo());
     oneTime.accept(work.orders());
-    index.useTemporaryKeys(step.temporary());
+    pruneProgress.useTemporaryKeys(step.temporary());
     boolean complete = pruner.prune(work.rules(), run);
     complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
+    changes.countRemoved(run.versions());
     complete &= request.retention() == null || !oneTime.hasUnfinished();
     complete &= !request.clearsLog() || logTrimmer.isTrimmedUpTo(work.orders().getFirst().cutoff());
     complete &=
@@ -131,6 +141,7 @@ public final class GarbageCollector {
     complete &= commitSweep.resume(step.flushed().getAsLong(), run);
     conversion.resume(run.restart(request.budget()));
     step.garbage().store();
+    rebuild.resume(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
     return complete;
   }
 }

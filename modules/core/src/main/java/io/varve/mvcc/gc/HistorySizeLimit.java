@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     explicit keep-age
  * @param upTo the last revision whose superseded versions may be removed because of the size limit
  */
-public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, long upTo) {
+public record HistorySizeLimit(
+    PruneProgress pruneProgress, long maxBytes, boolean isSet, long upTo) {
   /*
    * The bound is meant for the disk, which also holds what is written until the next prune, what
    * waits for a compaction, and the output of that compaction. So history is cut well before it
@@ -41,7 +42,7 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
 
   /**
    * The history of one range that may be cut: the retained versions, and the versions that the
-   * pending chunks represent.
+   * pending flushes represent.
    */
   private record History(Span retained, List<Span> pending, Cutoff cutoff, long limit) {
     /**
@@ -69,7 +70,7 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
    */
   public List<Cutoff> apply(
       RangeMap<RetentionPolicy.Applied> rules, List<Cutoff> cutoffs, long giveUpBytes) {
-    List<RangeProgress> ranges = index.ranges();
+    List<RangeProgress> ranges = pruneProgress.ranges();
     long stored =
         ranges.stream()
             .mapToLong(
@@ -85,7 +86,7 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
     List<History> underPrefixes = new ArrayList<>();
     for (RangeMap.Part<RetentionPolicy.Applied> part : rules.parts()) {
       all.add(
-          history(PruneIndex.find(ranges, part.range()), part.value(), cutoffs.get(all.size())));
+          history(PruneProgress.find(ranges, part.range()), part.value(), cutoffs.get(all.size())));
       (part.value().prefix() == null ? underDefault : underPrefixes).add(all.getLast());
     }
     long first =
@@ -118,11 +119,11 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
     }
     List<Span> pending = new ArrayList<>();
     if (!isExempt) {
-      index.visit(
-          IndexChunk.key(progress.id, progress.position, 0),
-          (chunk, _) ->
-              chunk.rangeId() == progress.id
-                  && pending.add(new Span(chunk.first() - 1, chunk.last(), chunk.bytes())));
+      pruneProgress.visit(
+          PendingFlush.key(progress.id, progress.position, 0),
+          flush ->
+              flush.rangeId() == progress.id
+                  && pending.add(new Span(flush.first() - 1, flush.last(), flush.bytes())));
     }
     Span retained = new Span(progress.removedTo, progress.position, progress.retainedBytes);
     return new History(retained, pending, cutoff, limit);

@@ -34,7 +34,7 @@ final class OneTimePrune {
    */
 
   private final StoreMeta meta;
-  private final PruneIndex index;
+  private final PruneProgress pruneProgress;
   private final PruneStep step;
 
   /**
@@ -43,7 +43,7 @@ final class OneTimePrune {
    */
   private final Map<PruneOrder, long[]> waitsFor = new HashMap<>();
 
-  /** Whether an order has removed versions that the estimates of the index still count. */
+  /** Whether an order has removed versions that the estimates still count. */
   private boolean hasRemoved;
 
   private record Progress(PruneOrder order, KeyRanges rest, boolean isHeldBack) {
@@ -54,9 +54,9 @@ final class OneTimePrune {
 
   private record Orders(long lastNumber, List<Progress> unfinished) {}
 
-  OneTimePrune(StoreMeta meta, PruneIndex index, PruneStep step) {
+  OneTimePrune(StoreMeta meta, PruneProgress pruneProgress, PruneStep step) {
     this.meta = meta;
-    this.index = index;
+    this.pruneProgress = pruneProgress;
     this.step = step;
   }
 
@@ -155,8 +155,8 @@ final class OneTimePrune {
   private void resetEstimates(KeyRanges keys, PruneRun run) {
     if (hasRemoved) {
       hasRemoved = false;
-      index.reset(keys);
-      while (index.deleteOrphans()) {
+      pruneProgress.reset(keys);
+      while (pruneProgress.deleteOrphans()) {
         run.yieldToFlush();
       }
     }

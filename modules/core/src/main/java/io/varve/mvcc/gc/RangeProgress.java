@@ -7,29 +7,29 @@ import io.varve.model.history.Cutoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of prune in one range of the policy. A mutable copy of what {@link PruneIndex}
+ * The progress of prune in one range of the policy. A mutable copy of what {@link PruneProgress}
  * stores; not thread-safe.
  */
 final class RangeProgress {
   /*
-   * The index names the keys that were written above `position`. A version that was superseded up
-   * to that position and is still stored is "retained": by keep-versions, by snapshots, or because
-   * the index did not cover the version. No chunk leads to a retained version, so a scan of the
-   * range must find the version once the rule allows its removal.
+   * The writes above `position` are pending. A version that was superseded up to that position and
+   * is still stored is "retained": by keep-versions, by snapshots, or because no pending flush
+   * covered the version. Prune does not return to those writes, so a scan of the range must find
+   * the version once the rule allows its removal.
    */
 
   /** A scan that is not needed yet may read this many versions for each revision that has aged. */
   private static final int VERSIONS_PER_REVISION = 8;
 
-  /** The id under which the chunks of the range are stored. An id is never reused. */
+  /** The id under which the flushes of the range are stored. An id is never reused. */
   final long id;
 
   final KeyRange range;
 
-  /** The revision up to which chunks were evaluated and deleted. */
+  /** The revision up to which flushes were evaluated. */
   long position;
 
-  /** Estimated bytes of history that the chunks stand for. */
+  /** Estimated bytes of history that the pending flushes stand for. */
   long pendingBytes;
 
   /** Bytes of the stored versions that were superseded up to {@link #position}. */
@@ -41,7 +41,7 @@ final class RangeProgress {
    */
   boolean isMeasured;
 
-  /** The keep-versions with which the last chunks were evaluated; 0 before the first chunk. */
+  /** The keep-versions with which the last flushes were evaluated; 0 before the first flush. */
   int keepVersions;
 
   /**
@@ -71,7 +71,10 @@ final class RangeProgress {
    */
   record Scan(KeyRange rest, Cutoff cutoff, long countTo, long bytes) {}
 
-  /** Creates the progress of a range that has no chunks for the revisions up to {@code flushed}. */
+  /**
+   * Creates the progress of a range that has no pending flushes for the revisions up to {@code
+   * flushed}.
+   */
   RangeProgress(long id, KeyRange range, long flushed) {
     this.id = id;
     this.range = range;
@@ -82,7 +85,7 @@ final class RangeProgress {
 
   /**
    * Records the keep-versions in force. If the value is lower than before, the keys of earlier
-   * chunks are evaluated again, because more of their versions may now be removed.
+   * flushes are evaluated again, because more of their versions may now be removed.
    */
   void useKeepVersions(int now) {
     if (now < keepVersions) {
@@ -91,20 +94,20 @@ final class RangeProgress {
     keepVersions = now;
   }
 
-  /** Schedules a scan to evaluate the keys whose chunks have already been deleted. */
+  /** Schedules a scan to evaluate the keys of flushes that are no longer pending. */
   void evaluateAgain() {
     unindexedTo = Math.max(unindexedTo, position);
     scannedTo = 0;
     scan = null;
   }
 
-  /** Notes that the chunks up to a revision were evaluated, and are deleted. */
-  void consume(long upTo, long chunkBytes, Cutoff cutoff) {
+  /** Notes that the flushes up to a revision were evaluated. */
+  void consume(long upTo, long flushBytes, Cutoff cutoff) {
     if (removedTo >= position) {
       removedTo = Math.max(removedTo, Math.min(cutoff.bySize(), upTo));
     }
     position = Math.max(position, upTo);
-    pendingBytes = Math.max(0, pendingBytes - chunkBytes);
+    pendingBytes = Math.max(0, pendingBytes - flushBytes);
   }
 
   void addRetained(long bytes) {
@@ -138,7 +141,7 @@ final class RangeProgress {
       isMeasured = true;
       scannedTo = lowest.byAge();
       unindexedTo = lowest.highest() >= unindexedTo ? 0 : unindexedTo;
-      // The chunks since it began were then all evaluated by size.
+      // The flushes since it began were then all evaluated by size.
       boolean isAllBySize = lowest.bySize() >= Math.max(before.countTo, cutoff.byAge());
       removedTo = Math.max(removedTo, Math.max(lowest.bySize(), isAllBySize ? position : 0));
     }

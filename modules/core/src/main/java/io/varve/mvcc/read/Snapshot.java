@@ -14,6 +14,7 @@ import io.varve.model.Value;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.LogPage;
 import io.varve.mvcc.schema.Expiry;
 import java.time.Instant;
 import java.util.List;
@@ -232,9 +233,8 @@ public final class Snapshot implements AutoCloseable {
     ChangePage changes =
         read(
             () ->
-                snapshots
-                    .recent()
-                    .page(snapshots.scan(), range, since.value(), options, lease.revision()));
+                new ChangedKeysSearch(snapshots, range, since.value(), options, lease.revision())
+                    .page());
     snapshots.registry().requireReadable(since, range);
     return new ChangePage(changes.changes().stream().map(this::shown).toList(), changes.rest());
   }
@@ -267,6 +267,18 @@ public final class Snapshot implements AutoCloseable {
    */
   public Timeline timeline(KeyRange range, long maxVersions) {
     return new Timeline(snapshots, range, lease.revision(), maxVersions);
+  }
+
+  /**
+   * Returns the newest commits below the revision {@code before} that have a stored version of one
+   * of these keys, at most {@code limit}. A page ends early at its bounds on bytes and on work, and
+   * may then even be empty.
+   */
+  public LogPage log(KeyRanges keys, long before, int limit) {
+    return read(
+        () ->
+            new CommitSearch(snapshots, keys, Math.min(lease.revision(), before - 1), limit)
+                .page());
   }
 
   /** Up to {@code limit} versions of {@code key} at or below this revision, newest first. */

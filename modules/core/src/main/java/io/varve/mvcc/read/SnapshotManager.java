@@ -4,7 +4,6 @@ import io.varve.commit.RevisionAllocator;
 import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
-import io.varve.log.CommitLog;
 import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
 import io.varve.model.HistoryErrors;
@@ -40,14 +39,12 @@ public final class SnapshotManager {
   private final InstantSource clock;
   private final VersionReader reader;
   private final VersionScan scan;
-  private final LogChangeScan recent;
   private final RecentDeletes recentDeletes;
   private final ClockErrorTable clockErrorTable;
   private volatile List<ClockError> clockErrors;
 
   public SnapshotManager(
       VersionTables tables,
-      CommitLog log,
       MemTables memTables,
       ReadCache cache,
       SnapshotRegistry registry,
@@ -73,7 +70,6 @@ public final class SnapshotManager {
     this.recentDeletes =
         new RecentDeletes(runs, scan, registry, watermarks, RecentDeletes.DELETES_PER_SCAN);
     this.reader = new VersionReader(memTables, cache, tables, times);
-    this.recent = new LogChangeScan(log, reader);
   }
 
   SnapshotRegistry registry() {
@@ -90,10 +86,6 @@ public final class SnapshotManager {
 
   VersionScan scan() {
     return scan;
-  }
-
-  LogChangeScan recent() {
-    return recent;
   }
 
   FirstCorruption damage() {

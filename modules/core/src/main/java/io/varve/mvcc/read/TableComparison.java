@@ -1,5 +1,6 @@
 package io.varve.mvcc.read;
 
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -7,12 +8,20 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.mvcc.index.IndexReader;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
+import java.util.zip.CRC32C;
 
-/** Checks that the current table of a store agrees with its history. */
+/**
+ * Checks that the current table of a store agrees with its history, and the change index with both.
+ */
 public final class TableComparison {
   private static final ScanOptions KEYS = new ScanOptions(1, Long.MAX_VALUE, false, true);
 
@@ -25,6 +34,7 @@ public final class TableComparison {
   public static void run(StorageService storage) {
     var tables = new VersionTables(storage);
     TableState state = tables.state();
+    compareIndex(tables);
     if (state.hasOneTable()) {
       return;
     }
@@ -55,6 +65,48 @@ public final class TableComparison {
       throw StoreErrors.corrupted(
           "the current table has %s keys, but should have %s.".formatted(keys, state.keys()), null);
     }
+  }
+
+  /**
+   * Compares sums of hashes. Only puts above the safe points count, since no prune removes them.
+   */
+  private static void compareIndex(VersionTables tables) {
+    var difference = new LongAdder();
+    try (IndexReader index = IndexReader.open(tables.storage());
+        StorageIterator rows = tables.iterateAll(KeyRange.ALL)) {
+      long after =
+          Math.max(
+              index.coveredAfter(),
+              new StoreMeta(tables.storage()).safePoints().highest(KeyRange.ALL));
+      LongPredicate counts = revision -> revision > after && revision <= index.flushed();
+      for (rows.seekToFirst(); rows.valid(); rows.next()) {
+        byte[] row = rows.key();
+        if (counts.test(VersionedKeyCodec.revision(row))
+            && !VersionValueCodec.isTombstone(rows.value(VersionValueCodec.HEAD_BYTES))) {
+          difference.add(hash(row));
+        }
+      }
+      for (long run = index.runAfter(after); run != 0; run = index.runAfter(run)) {
+        index.visit(
+            run,
+            KeyRange.ALL,
+            entry -> {
+              if (counts.test(entry.revision()) && !entry.isDelete()) {
+                difference.add(-hash(VersionedKeyCodec.encode(entry.key(), entry.revision())));
+              }
+              return true;
+            });
+      }
+    }
+    if (difference.sum() != 0) {
+      throw StoreErrors.corrupted("the change index differs from the stored versions.", null);
+    }
+  }
+
+  private static long hash(byte[] row) {
+    var crc = new CRC32C();
+    crc.update(row);
+    return crc.getValue();
   }
 
   private static StoreException differsAt(Key key) {

@@ -6,8 +6,10 @@ import io.varve.model.StoreErrors;
 import io.varve.model.capacity.IdempotencyAccount;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * | the row outcome-total, 16 | first counted revision, 8 | for each account: number, 2 | records, 8 | bytes, 8 |
  * </pre>
+ *
+ * <p>Only an older account fits into 2 bytes. For any other, they are -1, and 8 bytes follow.
  */
 final class AccountTotals {
   /*
@@ -27,12 +31,25 @@ final class AccountTotals {
   private static final int HEAD_BYTES = 3 * Long.BYTES;
   private static final int ACCOUNT_BYTES = Short.BYTES + 2 * Long.BYTES;
 
-  /** The index of the sum over all accounts of slots. */
-  private static final int SLOTS = IdempotencyAccount.COUNT;
+  private static final short LONG_NUMBER = -1;
 
-  private final AtomicLongArray counts = new AtomicLongArray(SLOTS + 1);
-  private final AtomicLongArray bytes = new AtomicLongArray(SLOTS + 1);
+  /** Has only the accounts that have a record. */
+  private final Map<IdempotencyAccount, Total> byAccount = new ConcurrentHashMap<>();
+
+  private final AtomicLong slotCount = new AtomicLong();
+  private final AtomicLong slotBytes = new AtomicLong();
   private final AtomicLong firstRevision = new AtomicLong(Long.MAX_VALUE);
+
+  private record Total(long count, long bytes) {
+    static final Total NONE = new Total(0, 0);
+
+    /** Returns null if no record is left. */
+    @Nullable Total plus(Total more) {
+      return count + more.count == 0 && bytes + more.bytes == 0
+          ? null
+          : new Total(count + more.count, bytes + more.bytes);
+    }
+  }
 
   void add(CommittedIdempotencyRecord entry) {
     firstRevision.accumulateAndGet(entry.revision(), Math::min);
@@ -54,28 +71,31 @@ final class AccountTotals {
     if (account.equals(IdempotencyAccount.DEFAULT)) {
       return;
     }
-    counts.addAndGet(account.number(), moreRecords);
-    bytes.addAndGet(account.number(), moreBytes);
+    byAccount.merge(account, new Total(moreRecords, moreBytes), Total::plus);
     if (account.isOfSlots()) {
-      counts.addAndGet(SLOTS, moreRecords);
-      bytes.addAndGet(SLOTS, moreBytes);
+      slotCount.addAndGet(moreRecords);
+      slotBytes.addAndGet(moreBytes);
     }
   }
 
   long count(IdempotencyAccount account) {
-    return counts.get(account.number());
+    return byAccount.getOrDefault(account, Total.NONE).count;
   }
 
   long bytes(IdempotencyAccount account) {
-    return bytes.get(account.number());
+    return byAccount.getOrDefault(account, Total.NONE).bytes;
   }
 
   long slotCount() {
-    return counts.get(SLOTS);
+    return slotCount.get();
   }
 
   long slotBytes() {
-    return bytes.get(SLOTS);
+    return slotBytes.get();
+  }
+
+  boolean hasOnlyOlderAccounts() {
+    return byAccount.keySet().stream().allMatch(IdempotencyAccount::isOlder);
   }
 
   /**
@@ -83,12 +103,20 @@ final class AccountTotals {
    * record.
    */
   byte @Nullable [] encode(byte[] total) {
-    ByteBuffer row = ByteBuffer.allocate(HEAD_BYTES + SLOTS * ACCOUNT_BYTES);
+    ByteBuffer row =
+        ByteBuffer.allocate(HEAD_BYTES + byAccount.size() * (ACCOUNT_BYTES + Long.BYTES));
     row.put(total).putLong(firstRevision.get());
-    for (int number = 0; number < SLOTS; number++) {
-      if (counts.get(number) > 0) {
-        row.putShort((short) number).putLong(counts.get(number)).putLong(bytes.get(number));
+    for (IdempotencyAccount account :
+        byAccount.keySet().stream()
+            .filter(one -> count(one) > 0)
+            .sorted(Comparator.comparingLong(IdempotencyAccount::number))
+            .toList()) {
+      if (account.isOlder()) {
+        row.putShort((short) account.number());
+      } else {
+        row.putShort(LONG_NUMBER).putLong(account.number());
       }
+      row.putLong(count(account)).putLong(bytes(account));
     }
     return row.position() == HEAD_BYTES ? null : Arrays.copyOf(row.array(), row.position());
   }
@@ -99,13 +127,15 @@ final class AccountTotals {
     if (row == null) {
       return totals;
     }
-    requireReadable(row.length >= HEAD_BYTES && (row.length - HEAD_BYTES) % ACCOUNT_BYTES == 0);
+    requireReadable(row.length >= HEAD_BYTES);
     if (Arrays.equals(row, 0, total.length, total, 0, total.length)) {
       ByteBuffer fields = ByteBuffer.wrap(row).position(total.length);
       totals.firstRevision.set(fields.getLong());
       while (fields.hasRemaining()) {
-        int number = fields.getShort();
-        requireReadable(number >= 0 && number < SLOTS);
+        requireReadable(fields.remaining() >= ACCOUNT_BYTES);
+        short first = fields.getShort();
+        long number = first == LONG_NUMBER ? fields.getLong() : first;
+        requireReadable(number >= 0 && fields.remaining() >= 2 * Long.BYTES);
         totals.change(new IdempotencyAccount(number), fields.getLong(), fields.getLong());
       }
     }

@@ -31,8 +31,11 @@ public final class StoreFormat {
   /** The version that adds the current table. */
   public static final int CURRENT_TABLE = 8;
 
+  /** The version that adds the field for the account of an idempotency record. */
+  public static final int ACCOUNTS = 9;
+
   /** The version of a new store, and the newest version that this program reads. */
-  public static final int NEWEST = CURRENT_TABLE;
+  public static final int NEWEST = ACCOUNTS;
 
   private final StoreMeta meta;
   private volatile int version;
@@ -60,6 +63,7 @@ public final class StoreFormat {
    * lock.
    */
   public void raiseFor(Commit commit) {
+    raiseForAccounts(commit);
     if (commit.attribution() != null) {
       raiseForHistory();
     }
@@ -76,12 +80,20 @@ public final class StoreFormat {
    * lock.
    */
   public void raiseForMetadata(LogRecord change) {
+    raiseForAccounts(change);
     if (change instanceof LogRecord.MirrorsChange && version < MIRROR_RECORDS) {
       raiseTo(MIRROR_RECORDS);
     } else if (change instanceof LogRecord.RetentionStateChange) {
       raiseForHistory();
     } else if (change instanceof LogRecord.ErasureOrder) {
       raiseTo(ERASURES);
+    }
+  }
+
+  private void raiseForAccounts(LogRecord logged) {
+    if (version < ACCOUNTS
+        && logged.idempotencyRecords().stream().anyMatch(record -> record.account() != 0)) {
+      raiseTo(ACCOUNTS);
     }
   }
 

@@ -422,7 +422,7 @@ public record StoreMeta(StorageService storage) {
     return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(number).array();
   }
 
-  static long numberAfter(byte[] prefix, byte[] key) {
+  public static long numberAfter(byte[] prefix, byte[] key) {
     String name = new String(prefix, StandardCharsets.US_ASCII);
     return fields(name, key, prefix.length + Long.BYTES).getLong(prefix.length);
   }

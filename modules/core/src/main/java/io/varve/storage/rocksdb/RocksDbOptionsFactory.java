@@ -214,6 +214,8 @@ final class RocksDbOptionsFactory {
         .setMaxBackgroundJobs(settings.maxBackgroundJobs())
         .setMaxSubcompactions(1)
         .setMaxOpenFiles(maxOpenFiles())
+        // Otherwise the last reader of the files that a compaction has replaced deletes them.
+        .setAvoidUnnecessaryBlockingIO(true)
         // Spreads the writing of a large file, so that a sync of the commit log need not wait for
         // it.
         .setBytesPerSync(MIB)

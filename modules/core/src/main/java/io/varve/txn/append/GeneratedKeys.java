@@ -171,7 +171,7 @@ public final class GeneratedKeys {
     if (isStored) {
       byte[] content = encode(generated);
       for (IdempotencyRecord named : prepared.idempotencyRecords()) {
-        records.add(new IdempotencyRecord(idOf(named), named.keepMs(), content));
+        records.add(new IdempotencyRecord(idOf(named), named.keepMs(), named.account(), content));
       }
     }
     WriteSet changes = new WriteSet(prepared.deletedRanges(), writes, Set.of());

@@ -221,12 +221,12 @@ public final class TransactionRegistry {
    */
   private boolean admitOutcome(String owner, boolean isNumbered) {
     IdempotencyTable table = store.idempotency();
-    IdempotencyAccount requests = IdempotencyAccount.ofRequests(owner);
+    IdempotencyAccount requests = table.requestsOf(owner);
     if (!isNumbered) {
       table.requireCapacity(requests);
       return false;
     }
-    IdempotencyAccount slots = IdempotencyAccount.ofSlots(owner);
+    IdempotencyAccount slots = table.slotsOf(owner);
     if (!table.hasSlotForCommit(slots)) {
       table.requireCapacity(slots);
     }
@@ -428,7 +428,7 @@ public final class TransactionRegistry {
     }
     if (!last.isInSlot() && transaction.options().isolation() != Isolation.READ_ONLY) {
       IdempotencyRecord outcome = commitRecord(called.ref(), ahead, durableWithCommit);
-      records.add(IdempotencyAccount.ofRequests(called.ref().owner()).charge(outcome));
+      records.add(store.idempotency().requestsOf(called.ref().owner()).charge(outcome));
     }
     return switch (transaction.commit(records)) {
       case CommitResult.Committed committed -> {

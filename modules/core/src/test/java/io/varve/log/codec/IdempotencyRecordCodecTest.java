@@ -169,4 +169,23 @@ final class IdempotencyRecordCodecTest {
   private static ByteBuffer bytes(String hex) {
     return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
   }
+
+  @Test
+  void account_precedesTheRetention_inTheLogAndInARow() {
+    var charged = new IdempotencyRecord(new IdempotencyId(0, 0), 2, 1_001, new byte[] {7});
+    ByteBuffer logged = ByteBuffer.allocate(IdempotencyRecordCodec.size(List.of(charged)));
+    IdempotencyRecordCodec.write(logged, List.of(charged));
+    byte[] row = IdempotencyRecordCodec.encodeRow(new CommittedIdempotencyRecord(charged, 1, 1));
+
+    assertThat(logged.array()).asHexString().isEqualTo("00".repeat(16) + "00E907" + "02" + "0107");
+    assertThat(row)
+        .asHexString()
+        .isEqualTo("0000000000000001".repeat(2) + "FFFFFFFFFFFFFC17" + "0000000000000002" + "07");
+    assertThat(
+            List.of(
+                IdempotencyRecordCodec.read(logged.flip()).getFirst(),
+                IdempotencyRecordCodec.decodeRow(charged.id(), row).record()))
+        .usingRecursiveFieldByFieldElementComparator()
+        .containsOnly(charged);
+  }
 }

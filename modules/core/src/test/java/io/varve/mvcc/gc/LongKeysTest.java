@@ -12,11 +12,15 @@ import io.varve.model.history.Cutoff;
 import io.varve.model.history.RangeMap;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.ManualClock;
+import io.varve.mvcc.index.ChangeIndex;
+import io.varve.mvcc.index.FirstKeys;
+import io.varve.mvcc.index.IndexReader;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
@@ -37,7 +41,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The rows of the prune index and the steps of prune must be bounded by the bytes of keys. */
+/** The rows of the change index and the steps of prune must be bounded by the bytes of keys. */
 final class LongKeysTest {
   private static final int KEY_BYTES = 64 << 10;
   private static final int KEYS_PER_STEP = (int) (MeteredIterator.MAX_STEP_BYTES / KEY_BYTES);
@@ -62,7 +66,7 @@ final class LongKeysTest {
         }
       };
   private final SnapshotRegistry snapshots = new SnapshotRegistry((_, _) -> false);
-  private final PruneIndex index = new PruneIndex(storage);
+  private final PruneProgress index = new PruneProgress(storage);
 
   @Test
   void flush_endsARowOfTheIndexByItsBytes() {
@@ -70,9 +74,12 @@ final class LongKeysTest {
 
     flush(keys, 1);
 
-    assertThat(chunks()).allMatch(row -> row.length < FlushIndexer.KEY_BYTES_PER_CHUNK + 2_000);
-    assertThat(chunks().stream().flatMap(row -> IndexChunk.decodeKeys(row).stream()))
-        .containsExactlyElementsOf(keys);
+    assertThat(rows(StoreMeta.ascii("change/"))).allMatch(row -> row.length < 12_000);
+    var found = new FirstKeys(KeyRange.ALL, false, (_, _) -> false);
+    try (IndexReader changes = IndexReader.open(storage)) {
+      assertThat(changes.collectNextRun(1, NEWEST, found)).isEqualTo(NEWEST);
+    }
+    assertThat(found.sorted()).isEqualTo(keys);
   }
 
   @Test
@@ -130,15 +137,18 @@ final class LongKeysTest {
   }
 
   @Test
-  void batch_endsByTheBytesOfItsCandidates() {
-    flush(keys(KEYS, KEY_BYTES), 1);
-    List<Integer> chunksLeft = new ArrayList<>();
-    var run = new PruneRun(Duration.ofHours(1), () -> chunksLeft.add(chunkCount()), () -> 0);
+  void batch_endsAPageByTheBytesOfItsCandidates() {
+    flush(keys(KEYS, KEY_BYTES), 2);
+    var batch = new PruneBatch(index, index.ranges().getFirst(), RULE);
+    var run = new PruneRun(Duration.ofHours(1), () -> {}, () -> 0);
 
-    assertThat(new VersionPruner(storage, index, step()).prune(RangeMap.of(RULE), run)).isTrue();
+    assertThat(batch.evaluateNextPage(step(), run)).isTrue();
+    assertThat(run.versions()).isEqualTo(KEYS_PER_STEP / 2);
+    assertThat(pendingRows()).isOne();
 
-    assertThat(chunksLeft).contains(KEYS - KEYS_PER_STEP);
-    assertThat(chunkCount()).isZero();
+    assertThat(batch.evaluateNextPage(step(), run)).isFalse();
+    assertThat(run.versions()).isEqualTo(KEYS);
+    assertThat(pendingRows()).isZero();
   }
 
   @Test
@@ -190,15 +200,18 @@ final class LongKeysTest {
   }
 
   @Test
-  void deleteOrphans_endsByTheBytesOfTheChunks() {
-    flush(keys(KEYS, KEY_BYTES), 1);
-    index.reset(KeyRanges.ALL);
+  void deleteOrphans_endsByTheBytesOfRowsThatListKeys() {
+    for (int i = 0; i < KEYS; i++) { // as version 0.4.0 wrote them
+      storage.write(
+          new StorageBatch()
+              .put(ColumnFamily.META, PendingFlush.key(0, NEWEST, i), new byte[KEY_BYTES]));
+    }
 
     assertThat(index.deleteOrphans()).isTrue();
-    assertThat(chunkCount()).isPositive();
+    assertThat(pendingRows()).isPositive();
 
     assertThat(index.deleteOrphans()).isFalse();
-    assertThat(chunkCount()).isZero();
+    assertThat(pendingRows()).isZero();
   }
 
   private static List<Key> keys(int count, int bytes) {
@@ -209,7 +222,14 @@ final class LongKeysTest {
   /** Writes and indexes versions from revision 2 on, as a flush does that is not the first. */
   private void flush(List<Key> keys, int versions) {
     var flush = new FlushIndexer.Flush(2, NEWEST, NEWEST, 0);
-    var indexer = new FlushIndexer(storage, index, RangeMap.of(RULE), 1, flush);
+    var indexer =
+        new FlushIndexer(
+            storage,
+            new ChangeIndex(new VersionTables(storage)),
+            index,
+            RangeMap.of(RULE),
+            1,
+            flush);
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       SortedRowWriter rows = indexer.indexing(files);
       for (Key key : keys) {
@@ -218,7 +238,7 @@ final class LongKeysTest {
               VersionedKeyCodec.encode(key, revision), VersionValueCodec.encode(Value.of("v")));
         }
       }
-      indexer.finish();
+      indexer.finish(_ -> {});
       files.commit();
     }
   }
@@ -240,14 +260,14 @@ final class LongKeysTest {
     return new HeldKeyTable(storage).released(new long[0], _ -> true).keys();
   }
 
-  private int chunkCount() {
-    return chunks().size();
+  private int pendingRows() {
+    return rows(PendingFlush.PREFIX).size();
   }
 
-  private List<byte[]> chunks() {
+  private List<byte[]> rows(byte[] prefix) {
     List<byte[]> values = new ArrayList<>();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
-      for (rows.seek(IndexChunk.PREFIX); IndexChunk.at(rows) != null; rows.next()) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, prefix)) {
+      for (rows.seekToFirst(); rows.valid(); rows.next()) {
         values.add(rows.value());
       }
     }

@@ -37,7 +37,8 @@ final class IdempotencyExpiryTest {
           }
         };
     var clock = new ManualClock(END_MS);
-    var table = new IdempotencyTable(counting, clock, clock, IdempotencyLimits.DEFAULTS);
+    var table =
+        new IdempotencyTable(counting, clock, clock, IdempotencyLimits.DEFAULTS, () -> true);
 
     assertThat(table.expireOverdue()).isEqualTo(RECORDS);
 

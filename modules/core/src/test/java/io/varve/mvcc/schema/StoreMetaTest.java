@@ -47,7 +47,7 @@ final class StoreMetaTest {
     assertThat(meta.openOrCreate(ID)).isEqualTo(ID);
 
     assertThat(rows())
-        .containsExactly("format=00000008", "store-id=" + hexOfText("0000000000abcdef"));
+        .containsExactly("format=00000009", "store-id=" + hexOfText("0000000000abcdef"));
   }
 
   @Test
@@ -60,11 +60,11 @@ final class StoreMetaTest {
   @Test
   void openOrCreate_unknownFormat() {
     meta.openOrCreate(ID);
-    write(text("format"), hex("00000009"));
+    write(text("format"), hex("0000000a"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", 9)
-        .containsEntry("known", 8);
+        .containsEntry("found", 10)
+        .containsEntry("known", 9);
   }
 
   @ParameterizedTest

@@ -25,14 +25,6 @@ final class NodeSampler {
   /** What glibc adds to a block on average: its header, and the rounding. */
   private static final int BLOCK_OVERHEAD_BYTES = 16;
 
-  /**
-   * The heap of FlushedPrefixes, by block. It gains one with each flush until it has 16,384, which
-   * takes longer than a part.
-   */
-  private static final int PREFIX_BLOCK_BYTES = 244;
-
-  private static final int MOST_PREFIX_BLOCKS = 1 << 14;
-
   private static final Pattern ROCKSDB_CACHES =
       Pattern.compile("varve_rocksdb_(block_cache_usage|memtable|table_readers)_bytes ");
 
@@ -86,10 +78,9 @@ final class NodeSampler {
 
   /** A full collection may leave gaps, which the histogram shows as fillers. */
   private static long heap(String jvm) {
-    long blocks = sum(numbers(jvm, "(?m): +(\\d+) +\\d+ +\\S+\\.FlushedPrefixes\\$Block$"));
+
     return numbers(jvm, "Total +\\d+ +(\\d+)").getFirst()
-        - sum(numbers(jvm, " (\\d+) +(?:\\[L)?jdk.internal.vm.Filler"))
-        - Math.min(blocks, MOST_PREFIX_BLOCKS) * PREFIX_BLOCK_BYTES;
+        - sum(numbers(jvm, " (\\d+) +(?:\\[L)?jdk.internal.vm.Filler"));
   }
 
   /**

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param isReplaced the keys whose values are moved
  * @param freeBytes the free space at the first attempt
  */
-record CurrentEviction(VersionTables tables, Predicate<Key> isReplaced, long freeBytes) {
+record ValueRelocation(VersionTables tables, Predicate<Key> isReplaced, long freeBytes) {
   /** No pointer and no renewal is larger. */
   private static final int POINTER_BYTES = 1 + 2 * Long.BYTES;
 

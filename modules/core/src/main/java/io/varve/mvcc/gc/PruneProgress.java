@@ -2,7 +2,6 @@ package io.varve.mvcc.gc;
 
 import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
-import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.RangeMap;
@@ -19,30 +18,30 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which keys were written at which revisions, for each range of the policy. Every flush
- * adds its keys as {@link IndexChunk}s, and prune deletes a chunk once it has evaluated the keys of
- * the chunk. The work of a prune is therefore proportional to the writes that have become old
- * enough, and a prune needs neither the log nor a scan.
+ * Records how far prune has come in each range of the policy, and how large the history of the
+ * range is. Every flush adds a {@link PendingFlush} for each range that it writes to, and prune
+ * deletes that row once it has evaluated those writes.
  *
- * <p>Thread-safe. In addition to the chunks, the index has two rows in {@code meta}, with fields of
- * {@link FieldWriter}:
+ * <p>Thread-safe. There are two more rows in {@code meta}, with fields of {@link FieldWriter}:
  *
  * <pre>
- * prune-index | last revision that is indexed | next id | list of {@link RangeProgress} |
+ * prune-index | 0 | next id | list of {@link RangeProgress} | last revision of the last flush |
  * prune-temporary | list of the ranges of {@link TemporaryKeys} with which it was evaluated |
  * </pre>
  */
-public final class PruneIndex {
+public final class PruneProgress {
   /*
-   * Chunks are written before the versions that they name. If a flush ends in between, the index is
-   * ahead of the flushed revision, and is cut back. If the index is behind, another program has
-   * flushed or rows were lost. Then every range begins anew, as does a range whose bounds have
-   * changed.
+   * A flush writes its rows before its versions. If the flush ends in between, the rows are ahead
+   * of the flushed revision, and are cut back. If they are behind, another program has flushed or
+   * rows were lost. Then every range begins anew, as does a range whose bounds have changed.
+   *
+   * Version 0.4.0 has the last revision in place of the 0, and looks for keys in the rows of the
+   * flushes. The 0 makes that version begin anew, instead of leaving these keys unpruned.
    */
 
   private static final byte[] KEY = StoreMeta.ascii("prune-index");
@@ -53,16 +52,11 @@ public final class PruneIndex {
 
   private record State(long indexedTo, long nextId, List<RangeProgress> ranges) {}
 
-  /** Receives chunks, and returns whether it wants more. */
-  interface ChunkVisitor {
-    boolean visit(IndexChunk chunk, Supplier<List<Key>> keys);
-  }
-
-  public PruneIndex(StorageService storage) {
+  public PruneProgress(StorageService storage) {
     this.storage = storage;
   }
 
-  /** Makes the index match these ranges and the flushed revision. No flush may be under way. */
+  /** Makes the rows match these ranges and the flushed revision. No flush may be under way. */
   synchronized List<RangeProgress> align(RangeMap<?> ranges, long flushed) {
     State before = read();
     StorageBatch rows = new StorageBatch();
@@ -84,18 +78,18 @@ public final class PruneIndex {
 
   private void removeAbove(StorageBatch rows, RangeProgress progress, long flushed) {
     visit(
-        IndexChunk.key(progress.id, flushed + 1, 0),
-        (chunk, _) -> {
-          if (chunk.rangeId() == progress.id) {
-            rows.delete(ColumnFamily.META, chunk.key());
-            progress.pendingBytes = Math.max(0, progress.pendingBytes - chunk.bytes());
+        PendingFlush.key(progress.id, flushed + 1, 0),
+        flush -> {
+          if (flush.rangeId() == progress.id) {
+            rows.delete(ColumnFamily.META, flush.key());
+            progress.pendingBytes = Math.max(0, progress.pendingBytes - flush.bytes());
           }
-          return chunk.rangeId() == progress.id;
+          return flush.rangeId() == progress.id;
         });
   }
 
   /**
-   * Drops the chunks of the ranges that contain any of these keys, so that those ranges are
+   * Drops the flushes of the ranges that contain any of these keys, so that those ranges are
    * measured again.
    */
   synchronized void reset(KeyRanges keys) {
@@ -125,16 +119,17 @@ public final class PruneIndex {
     }
   }
 
-  /** Writes {@code rows}, which hold these chunks of a flush up to {@code revision}. */
-  synchronized void add(StorageBatch rows, List<IndexChunk> chunks, long revision) {
+  /** Writes {@code rows} together with the rows of a flush up to {@code revision}. */
+  synchronized void add(StorageBatch rows, List<PendingFlush> flushes, long revision) {
     State state = read();
     for (RangeProgress progress : state.ranges) {
       progress.pendingBytes +=
-          chunks.stream()
-              .filter(chunk -> chunk.rangeId() == progress.id)
-              .mapToLong(IndexChunk::bytes)
+          flushes.stream()
+              .filter(flush -> flush.rangeId() == progress.id)
+              .mapToLong(PendingFlush::bytes)
               .sum();
     }
+    flushes.forEach(flush -> rows.put(ColumnFamily.META, flush.key(), flush.value()));
     write(rows, new State(revision, state.nextId, state.ranges));
   }
 
@@ -177,15 +172,15 @@ public final class PruneIndex {
   }
 
   private Size size(RangeProgress progress, long bySize) {
-    // The chunks within which the cutoff lies stay, although a part of their history is gone.
+    // The flushes within which the cutoff lies stay, although a part of their history is gone.
     DoubleAdder gone = new DoubleAdder();
     if (bySize > progress.position) {
       visit(
-          IndexChunk.key(progress.id, bySize + 1, 0),
-          (chunk, _) -> {
-            boolean isCut = chunk.rangeId() == progress.id && chunk.first() <= bySize;
-            double share = (bySize - chunk.first() + 1.0) / (chunk.last() - chunk.first() + 1);
-            gone.add(isCut ? share * chunk.bytes() : 0);
+          PendingFlush.key(progress.id, bySize + 1, 0),
+          flush -> {
+            boolean isCut = flush.rangeId() == progress.id && flush.first() <= bySize;
+            double share = (bySize - flush.first() + 1.0) / (flush.last() - flush.first() + 1);
+            gone.add(isCut ? share * flush.bytes() : 0);
             return isCut;
           });
     }
@@ -193,19 +188,22 @@ public final class PruneIndex {
     return new Size(Math.max(0, bytes), Math.max(progress.removedTo, bySize));
   }
 
-  /** Visits the chunks from a key on, in order: by range, and then oldest first. */
-  void visit(byte[] from, ChunkVisitor visitor) {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META, IndexChunk.PREFIX)) {
+  /**
+   * Visits the flushes from a key on, in order: by range, and then oldest first. Stops when {@code
+   * visitor} returns false.
+   */
+  void visit(byte[] from, Predicate<PendingFlush> visitor) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PendingFlush.PREFIX)) {
       rows.seek(from);
-      IndexChunk chunk = IndexChunk.at(rows);
-      while (chunk != null && visitor.visit(chunk, () -> IndexChunk.decodeKeys(rows.value()))) {
+      PendingFlush flush = PendingFlush.at(rows);
+      while (flush != null && visitor.test(flush)) {
         rows.next();
-        chunk = IndexChunk.at(rows);
+        flush = PendingFlush.at(rows);
       }
     }
   }
 
-  /** Deletes some chunks of ranges that no longer exist. Returns whether there may be more. */
+  /** Deletes some flushes of ranges that no longer exist. Returns whether there may be more. */
   boolean deleteOrphans() {
     StorageBatch orphans = new StorageBatch();
     boolean isFull = false;
@@ -221,18 +219,18 @@ public final class PruneIndex {
     return isFull;
   }
 
-  /** Adds deletes for the chunks of ids in [from, to). Returns whether that has filled a step. */
+  /** Adds deletes for the flushes of ids in [from, to). Returns whether that has filled a step. */
   private boolean addDeletes(StorageBatch orphans, long from, long to) {
-    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, IndexChunk.PREFIX))) {
-      rows.seek(IndexChunk.key(from, 0, 0));
-      IndexChunk chunk = IndexChunk.at(rows);
-      while (chunk != null && chunk.rangeId() < to) {
-        orphans.delete(ColumnFamily.META, chunk.key());
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, PendingFlush.PREFIX))) {
+      rows.seek(PendingFlush.key(from, 0, 0));
+      PendingFlush flush = PendingFlush.at(rows);
+      while (flush != null && flush.rangeId() < to) {
+        orphans.delete(ColumnFamily.META, flush.key());
         if (orphans.mutations().size() >= DELETES_PER_WRITE || rows.isStepFull()) {
           return true;
         }
         rows.next();
-        chunk = IndexChunk.at(rows);
+        flush = PendingFlush.at(rows);
       }
       return false;
     }
@@ -243,14 +241,17 @@ public final class PruneIndex {
     return row == null
         ? new State(0, 0, List.of())
         : FieldReader.read(
-            "the metadata row prune-index",
-            ByteBuffer.wrap(row),
-            in -> new State(in.number(), in.number(), in.list(() -> RangeProgress.read(in))));
+            "the metadata row prune-index", ByteBuffer.wrap(row), PruneProgress::readState);
+  }
+
+  private static State readState(FieldReader in) {
+    var older = new State(in.number(), in.number(), in.list(() -> RangeProgress.read(in)));
+    return in.hasMore() ? new State(in.number(), older.nextId, older.ranges) : older;
   }
 
   private void write(StorageBatch rows, State state) {
-    FieldWriter out = new FieldWriter().number(state.indexedTo).number(state.nextId);
-    out.list(state.ranges, progress -> progress.write(out));
+    FieldWriter out = new FieldWriter().number(0).number(state.nextId);
+    out.list(state.ranges, progress -> progress.write(out)).number(state.indexedTo);
     storage.write(rows.put(ColumnFamily.META, KEY, out.toBytes()));
   }
 }

@@ -1,0 +1,139 @@
+package io.varve.mvcc.index;
+
+import io.varve.log.LogRecord;
+import io.varve.log.codec.FieldReader;
+import io.varve.log.codec.FieldWriter;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.TimeIndex;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageRow;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many keys each flushed commit changed, including the keys of the ranges that it deleted. The
+ * number stays when some of these versions are removed, and so tells whether a commit is complete.
+ * Thread-safe; one thread at a time may flush or sweep.
+ *
+ * <pre>
+ * key-count/ last revision, 8 bytes | revision before the first | list: revisions since that one, keys |
+ * </pre>
+ *
+ * <p>The value has fields of {@link FieldWriter}. A commit of one key is left out of the list.
+ */
+public record KeyCountTable(StorageService storage) {
+
+  private static final byte[] PREFIX = StoreMeta.ascii("key-count/");
+
+  private static final int COMMITS_PER_ROW = 1_000;
+
+  private record Count(long revision, long keys) {}
+
+  /** The commits above {@code after} and up to {@code upTo}. */
+  private record Row(long after, long upTo, List<Count> counts) {
+
+    static Row decode(byte[] key, byte[] value) {
+      long upTo = StoreMeta.numberAfter(PREFIX, key);
+      return FieldReader.read(
+          "a metadata row key-count",
+          ByteBuffer.wrap(value),
+          in -> {
+            long after = in.number();
+            return new Row(after, upTo, in.list(() -> new Count(after + in.number(), in.number())));
+          });
+    }
+
+    /** A flush may have repeated commits of an earlier attempt that failed, but took effect. */
+    void addUpTo(long flushed, StorageBatch rows) {
+      if (after < flushed) {
+        new Row(after, flushed, counts.stream().filter(count -> count.revision <= flushed).toList())
+            .addTo(rows);
+      }
+    }
+
+    void addTo(StorageBatch rows) {
+      FieldWriter out = new FieldWriter().number(after);
+      out.list(counts, count -> out.number(count.revision - after).number(count.keys));
+      rows.put(ColumnFamily.META, key(upTo), out.toBytes());
+    }
+  }
+
+  /**
+   * Adds the numbers of a flush to {@code rows}, in place of those that a failed flush has left.
+   */
+  public void addFlushed(
+      StorageBatch rows, ImmutableMemTables immutable, ToLongFunction<LogRecord> keysOf) {
+    long after = immutable.oldestFirst().getFirst().records().get(0).previous();
+    try (StorageIterator left = storage.iterate(ColumnFamily.META, PREFIX)) {
+      for (left.seek(key(after + 1)); left.valid(); left.next()) {
+        rows.delete(ColumnFamily.META, left.key());
+        Row.decode(left.key(), left.value()).addUpTo(after, rows);
+      }
+    }
+    List<Count> counts = new ArrayList<>();
+    immutable.forEachRecord(
+        logged -> {
+          long keys = keysOf.applyAsLong(logged);
+          if (keys > 1) {
+            counts.add(new Count(logged.revision(), keys));
+          }
+        });
+    int from = 0;
+    for (; counts.size() - from > COMMITS_PER_ROW; from += COMMITS_PER_ROW) {
+      List<Count> full = counts.subList(from, from + COMMITS_PER_ROW);
+      new Row(after, full.getLast().revision, full).addTo(rows);
+      after = full.getLast().revision;
+    }
+    new Row(after, immutable.lastRevision(), counts.subList(from, counts.size())).addTo(rows);
+  }
+
+  /**
+   * Returns the number for a flushed commit that has a stored version, or null if a version of
+   * Varve before 0.5.0 flushed the commit.
+   */
+  public @Nullable Long find(long revision) {
+    StorageRow found = storage.first(ColumnFamily.META, key(revision), key(Long.MAX_VALUE));
+    Row row = found == null ? null : Row.decode(found.key(), found.value());
+    return row == null || revision <= row.after
+        ? null
+        : row.counts.stream()
+            .filter(count -> count.revision == revision)
+            .map(Count::keys)
+            .findAny()
+            .orElse(1L);
+  }
+
+  /**
+   * Removes the commits that {@code kept} refuses, from at most {@code maxRows} rows. Returns the
+   * revision to continue from, which is at least {@code below} at the end.
+   */
+  public long sweep(long from, long below, TimeIndex.RevisionFilter kept, int maxRows) {
+    try (StorageIterator found = storage.iterate(ColumnFamily.META, PREFIX)) {
+      var changes = new StorageBatch();
+      long next = from;
+      found.seek(key(from));
+      for (int read = 0; read < maxRows && next < below && found.valid(); read++, found.next()) {
+        Row row = Row.decode(found.key(), found.value());
+        if (!kept.hasAny(row.after, row.upTo)) {
+          changes.delete(ColumnFamily.META, found.key());
+        } else if (row.counts.removeIf(count -> !kept.hasAny(count.revision - 1, count.revision))) {
+          row.addTo(changes);
+        }
+        next = row.upTo + 1;
+      }
+      new StoreMeta(storage).write(changes);
+      return found.valid() ? next : below;
+    }
+  }
+
+  private static byte[] key(long revision) {
+    return StoreMeta.numbered(PREFIX, revision);
+  }
+}

@@ -1,0 +1,5 @@
+/** The change index, which tells which keys the flushed commits have changed (ADR 48). */
+@NullMarked
+package io.varve.mvcc.index;
+
+import org.jspecify.annotations.NullMarked;

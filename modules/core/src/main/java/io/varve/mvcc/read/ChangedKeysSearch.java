@@ -1,0 +1,120 @@
+package io.varve.mvcc.read;
+
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.ScanOptions;
+import io.varve.model.history.ChangePage;
+import io.varve.mvcc.index.FirstKeys;
+import io.varve.mvcc.index.IndexReader;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Finds the first keys of a range that were put or deleted above a revision, as they are at a
+ * snapshot. Used once, by one thread.
+ *
+ * <p>The cost of reading the change index depends on the runs and the changes since the revision.
+ * The cost of a scan depends on the number of keys in the range. Because neither cost is known in
+ * advance, the two methods take turns, and the method that finishes first gives the result.
+ */
+final class ChangedKeysSearch {
+
+  /** The {@link IndexReader#cost} that takes about as long as one step of the scan. */
+  private static final long TURN_COST = 50_000;
+
+  private final VersionReader reader;
+  private final VersionScan scan;
+  private final KeyRange range;
+  private final long since;
+  private final ScanOptions options;
+  private final long snapshot;
+
+  /** At least the keys of one page and one more key, if there are so many. */
+  private final FirstKeys written;
+
+  /** The records above this revision were read from the memtables. */
+  private long flushedUpTo;
+
+  /** Whether only a scan can find the keys, as those of a deleted range that is not flushed. */
+  private boolean needsScan;
+
+  private long indexPosition;
+  private long allowedCost;
+
+  ChangedKeysSearch(
+      SnapshotManager snapshots, KeyRange range, long since, ScanOptions options, long snapshot) {
+    this.reader = snapshots.reader();
+    this.scan = snapshots.scan();
+    this.range = range;
+    this.since = since;
+    this.options = options;
+    this.snapshot = snapshot;
+    this.written = new FirstKeys(range, options.reverse(), (keys, _) -> keys / 2 > options.limit());
+    this.flushedUpTo = snapshot;
+    this.indexPosition = since;
+    this.needsScan = since == 0; // every key has changed, so a scan passes over none
+  }
+
+  ChangePage page() {
+    reader.memTables().forEachAfter(since, this::addRecent);
+    if (needsScan || flushedUpTo <= since) {
+      return scanUnless(() -> !needsScan);
+    }
+    try (IndexReader index = IndexReader.open(reader.tables().storage())) {
+      long upTo = Math.min(flushedUpTo, index.flushed());
+      return scanUnless(() -> index.coveredAfter() <= since && readIndex(index, upTo));
+    }
+  }
+
+  private boolean addRecent(LogRecord logged) {
+    if (needsScan || logged.revision() > snapshot) {
+      return false;
+    }
+    flushedUpTo = Math.min(flushedUpTo, logged.previous());
+    for (KeyRange deleted : logged.deletedRanges()) {
+      needsScan |= range.overlaps(deleted);
+    }
+    for (Write write : logged.writes()) {
+      written.add(write.key(), logged.revision());
+    }
+    return true;
+  }
+
+  /** Reads the index for one turn. Returns whether all written keys are known now. */
+  private boolean readIndex(IndexReader index, long upTo) {
+    allowedCost += TURN_COST;
+    while (indexPosition < upTo && index.cost() < allowedCost) {
+      indexPosition = index.collectNextRun(indexPosition, upTo, written);
+    }
+    return indexPosition >= upTo;
+  }
+
+  /**
+   * Scans in steps. Before each step, {@code otherTurn} may report that all written keys are known.
+   */
+  private ChangePage scanUnless(BooleanSupplier otherTurn) {
+    var scanned = new VersionScan.Changes(options, reader.renewals(), since);
+    KeyRange rest = range;
+    while (rest != null && !rest.isEmpty() && !scanned.isFull()) {
+      if (otherTurn.getAsBoolean()) {
+        return readWritten();
+      }
+      rest = scan.step(rest, options, snapshot, scanned);
+    }
+    return scanned.page(range);
+  }
+
+  private ChangePage readWritten() {
+    var changes = new VersionScan.Changes(options, reader.renewals(), since);
+    for (Key key : written.sorted()) {
+      if (changes.isFull()) {
+        break;
+      }
+      Entry entry = options.keysOnly() ? reader.head(key, snapshot) : reader.stored(key, snapshot);
+      changes.add(key, written.lastChange(key), entry == null ? null : entry.value());
+    }
+    return changes.page(range);
+  }
+}

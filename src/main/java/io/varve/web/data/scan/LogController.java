@@ -1,0 +1,169 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
+import io.varve.model.history.Attribution;
+import io.varve.model.history.LogPage;
+import io.varve.security.access.Action;
+import io.varve.store.MvccTransactionManager;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.Bytes;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Lists the commits that changed a range. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class LogController {
+
+  private static final int DEFAULT_COMMITS = 20;
+  private static final int MAX_COMMITS = 1_000;
+
+  private final MvccTransactionManager transactions;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+  private final RevisionHeaders headers;
+
+  LogController(
+      MvccTransactionManager transactions,
+      Bulkheads bulkheads,
+      WorkPools pools,
+      RevisionHeaders headers) {
+    this.transactions = transactions;
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+    this.headers = headers;
+  }
+
+  @Operation(
+      summary = "List the commits of a range",
+      description =
+          "Returns the commits that changed a key of the range that the caller may read,"
+              + " newest first. A commit is listed for as long as one of these versions is"
+              + " retained. A page may be short or empty; the list ends when `next` is omitted.")
+  @ApiParams.Range
+  @Parameter(
+      name = "before",
+      description =
+          "Returns only commits below this revision. To continue a list, pass its `next`.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "905")
+  @Parameter(
+      name = "limit",
+      description = "The maximum number of commits.",
+      schema =
+          @Schema(
+              type = "integer",
+              format = "int32",
+              minimum = "1",
+              maximum = "" + MAX_COMMITS,
+              defaultValue = "" + DEFAULT_COMMITS),
+      example = "50")
+  @ApiResponse(responseCode = "200", description = "A page of commits.")
+  @GetMapping(path = "/v1/log", produces = MediaType.APPLICATION_JSON_VALUE)
+  LogResponse getLog(ApiRequest request, HttpServletResponse response) {
+    QueryParameters query = request.query();
+    KeyRange range = query.range();
+    long before = query.number("before", Long.MAX_VALUE);
+    int limit = query.count("limit", DEFAULT_COMMITS, MAX_COMMITS);
+    request.caller().requireSome(Action.READ, range);
+    KeyRanges readable = request.caller().principal().of(Action.READ);
+    KeyRanges keys = KeyRanges.of(readable.within(range));
+    Found found =
+        bulkheads.scan(() -> pools.work(() -> transactions.log(keys, before, limit, Found::new)));
+    request.budget().add(found.page.heapBytes());
+    headers.set(response, found.newest);
+    Revision next = found.page.next();
+    boolean readsAll = readable.cover(KeyRange.ALL);
+    return new LogResponse(
+        found.page.commits().stream().map(commit -> CommitJson.of(commit, readsAll)).toList(),
+        next == null ? null : next.value());
+  }
+
+  private record Found(Revision newest, LogPage page) {}
+
+  @Schema(name = "LogPage", description = "A page of the commits of a range.")
+  record LogResponse(
+      @Schema(description = "The commits, newest first.") List<CommitJson> commits,
+      @Schema(
+              description = "The `before` of the next page; omitted on the last page.",
+              example = "905")
+          @Nullable Long next)
+      implements OffloadableResponse {
+
+    @Override
+    public int itemCount() {
+      return commits.stream().mapToInt(commit -> commit.put.size() + commit.deleted.size()).sum();
+    }
+  }
+
+  @Schema(
+      name = "LogEntry",
+      description = "A commit, with those keys of the range whose versions are retained.")
+  record CommitJson(
+      @Schema(description = "The revision of the commit.", example = "913") long revision,
+      @Schema(description = "The time of the commit.", example = "2026-11-24T12:00:00.123Z")
+          Instant time,
+      @Schema(
+              description = "The principal that made the commit; omitted if it had none.",
+              example = "token:deploy")
+          @Nullable String author,
+      @Schema(
+              description = "The `Varve-Message` of the commit; omitted if it had none.",
+              example = "Raise the limit for the sale")
+          @Nullable String message,
+      @Schema(description = "The keys that were put, in order.") List<Bytes> put,
+      @Schema(description = "The keys that were deleted, in order.") List<Bytes> deleted,
+      @Schema(
+              description =
+                  "True if further keys follow; otherwise omitted. The two lists end after"
+                      + " 1,000 keys together, or earlier if the keys are long.",
+              example = "true")
+          @Nullable Boolean more,
+      @Schema(
+              description =
+                  "How many keys the commit changed in the whole store, including pruned and erased"
+                      + " keys. Omitted unless the caller may read all keys. Also omitted for a"
+                      + " commit of version 0.4.0, and for a deleted range until it is flushed.",
+              example = "3")
+          @Nullable Long keyCount) {
+
+    static CommitJson of(LogPage.Item commit, boolean readsAll) {
+      return new CommitJson(
+          commit.revision().value(),
+          commit.time(),
+          Attribution.authorOf(commit.attribution()),
+          Attribution.messageOf(commit.attribution()),
+          keys(commit, false),
+          keys(commit, true),
+          commit.more() ? true : null,
+          readsAll ? commit.keyCount() : null);
+    }
+
+    private static List<Bytes> keys(LogPage.Item commit, boolean deleted) {
+      return commit.writes().stream()
+          .filter(write -> write.deleted() == deleted)
+          .map(write -> Bytes.of(write.key()))
+          .toList();
+    }
+  }
+}
