@@ -57,6 +57,11 @@ final class AgingLabIT {
           Allowance.perJob(".* meta time/ rows", 3),
           Allowance.perJob(".* meta time/ bytes", 80),
           new Allowance(".* meta author/ rows", 0, 2, "with the jobs of the queue"),
+          Allowance.perJob(".* meta key-count/ rows", 3),
+          Allowance.perJob(".* meta key-count/ bytes", 80),
+          // Each version has an entry in the change index, and as many entries may be dead.
+          Allowance.perJob(".* meta change/ bytes", 200),
+          new Allowance(".* meta change/ rows", 0, 2, "with the jobs of the queue"),
           // These fill up to their bounds, and some then begin again.
           Allowance.bounded(".* file db/MANIFEST# bytes", MIB + MIB / 16),
           Allowance.bounded(".* file db/#.log bytes", 8 * MIB),

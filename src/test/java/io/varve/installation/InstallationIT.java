@@ -10,6 +10,7 @@ import io.varve.aging.Account;
 import io.varve.aging.AgedStore;
 import io.varve.client.BackupInfo;
 import io.varve.client.ForbiddenException;
+import io.varve.client.LogEntry;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -88,6 +90,26 @@ final class InstallationIT {
       assertThat(varve.count(Scan.prefix("web/sessions/"))).isZero();
       assertThat(varve.history(AgedStore.ERASED_KEY).versions()).hasSize(1);
       assertThat(varve.admin().erasures()).hasSize(1);
+    }
+  }
+
+  @Test
+  void log_showsATeamItsOldCommits_andOnlyItsKeys() {
+    try (VarveClient varve = installation.client(Account.PAY)) {
+      List<LogEntry> log = varve.log(Scan.all().pageSize(100)).toList();
+
+      assertThat(log).flatMap(LogEntry::put).allMatch(key -> key.text().startsWith("pay/"));
+      assertThat(log)
+          .map(LogEntry::revision)
+          .doesNotHaveDuplicates()
+          .isSortedAccordingTo(Comparator.reverseOrder());
+      assertThat(log)
+          .filteredOn(commit -> "Release 41".equals(commit.message()))
+          .singleElement()
+          .returns("token:pay", LogEntry::author)
+          .returns(null, LogEntry::keyCount);
+      assertThatThrownBy(() -> varve.log(Scan.prefix("web/")).toList())
+          .isInstanceOf(ForbiddenException.class);
     }
   }
 

@@ -206,7 +206,7 @@ final class StoreParts {
     retention =
         new RetentionManager(
             settings, logged, metadataLog, holds, times, safePoint, pruneProgress, clock);
-    var changes = new ChangeIndex(tables);
+    var changes = new ChangeIndex(storage);
     garbage =
         new GarbageCompactor(
             storage,

@@ -233,6 +233,10 @@ final class ChangeIndexTest extends CrashFixture {
 
     assertThat(revisions(QUIET)).containsExactly(quiet);
     assertThat(read).contains(ColumnFamily.VERSIONS);
+    store().compaction().setHeadroomBytes(0);
+    prune();
+    assertThat(rows("change/")).as("a merge must not cost history").hasSize(301);
+    store().compaction().setHeadroomBytes(1 << 30);
     prune();
     read.clear();
 

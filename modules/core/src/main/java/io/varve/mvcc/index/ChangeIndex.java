@@ -29,13 +29,14 @@ public final class ChangeIndex {
 
   private static final int ROWS_PER_STEP = 200;
 
-  private final VersionTables tables;
+  /** An erasure may look up each entry of a chunk. */
+  private static final int ERASED_CHUNKS_PER_STEP = 20;
+
   private final StorageService storage;
   private final AtomicLong deletedBytes = new AtomicLong();
 
-  public ChangeIndex(VersionTables tables) {
-    this.tables = tables;
-    this.storage = tables.storage();
+  public ChangeIndex(StorageService storage) {
+    this.storage = storage;
   }
 
   /** Removes what a failed flush has left above the flushed revision. No flush may be under way. */
@@ -136,7 +137,7 @@ public final class ChangeIndex {
     try (StorageIterator rows = storage.iterate(ColumnFamily.META, Run.PREFIX)) {
       var changes = new StorageBatch();
       rows.seek(from);
-      for (int i = 0; i < ROWS_PER_STEP && rows.valid(); i++) {
+      for (int i = 0; i < ERASED_CHUNKS_PER_STEP && rows.valid(); i++) {
         Run run = Run.of(rows.key());
         byte[] first = run.rowKey(VersionedKeyCodec.lowerBound(range));
         if (Arrays.compareUnsigned(rows.key(), first) < 0) {
@@ -161,12 +162,11 @@ public final class ChangeIndex {
     var writer = new RunWriter(run, (key, value) -> kept.add(new StorageRow(key, value)));
     var entry = new IndexEntry(run, chunk.value());
     int entries = 0;
-    try (var stored = new StoredVersions(tables, range)) {
-      for (; entry.next(); entries++) {
-        Key key = entry.key();
-        if (!range.contains(key) || stored.contains(key, entry.revision())) {
-          writer.add(key, entry.revision(), entry.isDelete());
-        }
+    // An iterator would walk over the removed rows of the whole range again for each chunk.
+    for (; entry.next(); entries++) {
+      Key key = entry.key();
+      if (!range.contains(key) || VersionTables.contains(storage, key, entry.revision())) {
+        writer.add(key, entry.revision(), entry.isDelete());
       }
     }
     writer.finish();

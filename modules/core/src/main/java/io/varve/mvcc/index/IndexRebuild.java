@@ -67,8 +67,8 @@ public final class IndexRebuild {
   private boolean mayHaveUnusedRuns = true;
 
   /**
-   * Creates a rebuild. The first index of an older store waits until it fits into {@code
-   * headroomBytes}.
+   * Creates a rebuild. {@code headroomBytes} tells by how much the store may grow before it gives
+   * up history.
    */
   public IndexRebuild(StorageService storage, ChangeIndex index, LongSupplier headroomBytes) {
     this.storage = storage;
@@ -109,7 +109,7 @@ public final class IndexRebuild {
 
   private static boolean isDue(IndexState state) {
     return state.coveredAfter() > 0
-        || (state.removed() > 0 && 2 * state.removed() >= state.entries())
+        || state.isHalfDead()
         || state.flushes() > FEW_FLUSHES + state.entries() / ENTRIES_PER_FLUSH;
   }
 
@@ -124,7 +124,10 @@ public final class IndexRebuild {
 
     private byte[] next = VersionedKeyCodec.FIRST_VERSION;
     private long versions;
-    private long estimatedBytes;
+
+    /** An upper estimate of the space that the rest of the pass takes. */
+    private long unwrittenBytes;
+
     private long written;
 
     Pass(IndexState start) {
@@ -137,14 +140,14 @@ public final class IndexRebuild {
       return !hasRoom() && IndexState.read(storage).removed() - start.removed() > versions / 2;
     }
 
-    /** A rebuild that replaces an index frees more than it takes, so it may exceed the quota. */
+    /** Only a rebuild that frees more than it takes may exceed the headroom. */
     boolean hasRoom() {
-      return runs.isEmpty()
-          || written > 0
-          || estimatedBytes
-              <= (start.coveredAfter() > 0
-                  ? headroomBytes.getAsLong()
-                  : storage.stats().diskFreeBytes() / 2);
+      if (runs.isEmpty() || unwrittenBytes <= headroomBytes.getAsLong()) {
+        return true;
+      }
+      return start.coveredAfter() == 0
+          && IndexState.read(storage).isHalfDead()
+          && unwrittenBytes <= storage.stats().diskFreeBytes() / 2;
     }
 
     /** Does the next part of the work. Returns whether there is more. */
@@ -183,7 +186,7 @@ public final class IndexRebuild {
         samples[(int) slot] = VersionedKeyCodec.revision(row);
       }
       versions++;
-      estimatedBytes += row.length;
+      unwrittenBytes += row.length;
     }
 
     private void chooseRuns() {
@@ -199,7 +202,7 @@ public final class IndexRebuild {
             "The rebuild of the change index waits for {} bytes of space, and the log of old"
                 + " commits is slower meanwhile. Delete old checkpoints, enlarge the volume, or"
                 + " raise varve.disk.max-store-bytes.",
-            estimatedBytes);
+            unwrittenBytes);
       }
     }
 
@@ -224,6 +227,7 @@ public final class IndexRebuild {
                     .getValue()
                     .add(VersionedKeyCodec.key(row), revision, isDelete);
                 written++;
+                unwrittenBytes -= row.length;
               });
       writers.values().forEach(RunWriter::finish);
       if (!hasMore) {

@@ -93,6 +93,10 @@ record IndexState(
         flushes + Long.signum(added));
   }
 
+  boolean isHalfDead() {
+    return removed > 0 && 2 * removed >= entries;
+  }
+
   IndexState afterRemoval(long versions) {
     return new IndexState(
         coveredAfter, previous, upTo, rebuilt, entries, removed + versions, flushes);

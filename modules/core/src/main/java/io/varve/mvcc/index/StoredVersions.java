@@ -23,7 +23,7 @@ public final class StoredVersions implements AutoCloseable {
   /** The row that the last seek has found, or null at the end. */
   private byte @Nullable [] found = {};
 
-  private long seeks;
+  private long seekNanos;
 
   public StoredVersions(VersionTables tables, KeyRange range) {
     this.tables = tables;
@@ -36,15 +36,20 @@ public final class StoredVersions implements AutoCloseable {
       if (rows == null) {
         rows = tables.iterateAll(range);
       }
+      long began = System.nanoTime();
       rows.seek(wanted);
-      seeks++;
+      seekNanos += System.nanoTime() - began;
       found = rows.valid() ? rows.key() : null;
     }
     return Arrays.equals(found, wanted);
   }
 
-  public long seeks() {
-    return seeks;
+  /**
+   * Returns the time of all seeks. Their number says little, since one seek may pass any number of
+   * removed rows.
+   */
+  public long seekNanos() {
+    return seekNanos;
   }
 
   @Override

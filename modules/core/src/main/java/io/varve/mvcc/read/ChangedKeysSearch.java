@@ -54,6 +54,8 @@ final class ChangedKeysSearch {
     this.written = new FirstKeys(range, options.reverse(), (keys, _) -> keys / 2 > options.limit());
     this.flushedUpTo = snapshot;
     this.indexPosition = since;
+    // A run is read forwards, so a reverse page cannot end it early. The scan then goes first.
+    this.allowedCost = options.reverse() ? -TURN_COST : 0;
     this.needsScan = since == 0; // every key has changed, so a scan passes over none
   }
 

@@ -38,6 +38,7 @@ final class CommitSearch {
 
   private static final int VERSION_SEEK_COST = 20 * VERSION_COST;
   private static final int BYTES_PER_COST = 32;
+  private static final int NANOS_PER_COST = 20;
   private static final int TURN_COST = 100_000;
 
   /** The work of the index after which a page ends, which is about half a second. */
@@ -199,7 +200,7 @@ final class CommitSearch {
             }
             return true;
           });
-      verificationCost += stored.seeks() * VERSION_SEEK_COST;
+      verificationCost += stored.seekNanos() / NANOS_PER_COST;
     }
   }
 

@@ -146,6 +146,13 @@ public final class VersionTables {
     return version == null ? null : VersionValueCodec.decode(version);
   }
 
+  /** Whether a version is stored. For maintenance, since no version may move meanwhile. */
+  public static boolean contains(StorageService storage, Key key, long revision) {
+    CurrentRow current = CurrentRow.find(storage, key);
+    return (current != null && current.revision() == revision)
+        || storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.encode(key, revision)) != null;
+  }
+
   /**
    * Opens an iterator that gives the right live keys at a snapshot. It may lack tombstones and all
    * other versions.

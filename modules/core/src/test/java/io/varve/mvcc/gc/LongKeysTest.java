@@ -20,7 +20,6 @@ import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
-import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
@@ -223,13 +222,7 @@ final class LongKeysTest {
   private void flush(List<Key> keys, int versions) {
     var flush = new FlushIndexer.Flush(2, NEWEST, NEWEST, 0);
     var indexer =
-        new FlushIndexer(
-            storage,
-            new ChangeIndex(new VersionTables(storage)),
-            index,
-            RangeMap.of(RULE),
-            1,
-            flush);
+        new FlushIndexer(storage, new ChangeIndex(storage), index, RangeMap.of(RULE), 1, flush);
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       SortedRowWriter rows = indexer.indexing(files);
       for (Key key : keys) {
