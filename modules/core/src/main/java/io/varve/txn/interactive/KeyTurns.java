@@ -32,7 +32,10 @@ final class KeyTurns {
   @GuardedBy("this")
   private final Map<Key, SequencedSet<Turn>> queues = new HashMap<>();
 
-  /** A holder loses its turn to the next waiter after {@code hold}. */
+  /**
+   * A holder loses its turn to the next waiter after a {@link TurnTimeout}, which begins at {@code
+   * hold}.
+   */
   KeyTurns(int maxWaiting, Duration hold) {
     this.waiting = new CallerQuota(maxWaiting);
     this.holdNanos = hold.toNanos();
@@ -65,11 +68,21 @@ final class KeyTurns {
   }
 
   private synchronized Turn enqueue(Key key) {
-    Turn turn = new Turn(key);
+
     SequencedSet<Turn> queue = queues.computeIfAbsent(key, _ -> new LinkedHashSet<>());
+    Turn turn =
+        new Turn(key, queue.isEmpty() ? new TurnTimeout(holdNanos) : queue.getFirst().timeout);
     queue.add(turn);
     queue.getFirst().grant();
     return turn;
+  }
+
+  private synchronized void end(Turn turn) {
+    if (turn.isGranted() && !turn.isReleased) {
+      turn.timeout.noteReleased(System.nanoTime() - turn.grantedNanos);
+    }
+    turn.isReleased = true;
+    remove(turn);
   }
 
   private synchronized void remove(Turn turn) {
@@ -93,8 +106,9 @@ final class KeyTurns {
       return 0;
     }
     Turn holder = Objects.requireNonNull(queues.get(waiter.key)).getFirst();
-    long leftNanos = holder.lapseNanos - System.nanoTime();
+    long leftNanos = holder.grantedNanos + holder.timeout.nanos() - System.nanoTime();
     if (leftNanos <= 0) {
+      holder.timeout.noteEvicted();
       remove(holder);
     }
     return leftNanos;
@@ -105,11 +119,18 @@ final class KeyTurns {
     private final Key key;
     private final CountDownLatch granted = new CountDownLatch(1);
 
-    /** When this turn may be evicted. Guarded by the enclosing instance. */
-    private long lapseNanos;
+    /**
+     * Shared by the turns of a queue. This and the following fields are guarded by the enclosing
+     * instance.
+     */
+    private final TurnTimeout timeout;
 
-    private Turn(Key key) {
+    private long grantedNanos;
+    private boolean isReleased;
+
+    private Turn(Key key, TurnTimeout timeout) {
       this.key = key;
+      this.timeout = timeout;
     }
 
     private boolean isGranted() {
@@ -118,7 +139,7 @@ final class KeyTurns {
 
     private void grant() {
       if (!isGranted()) {
-        lapseNanos = System.nanoTime() + holdNanos;
+        grantedNanos = System.nanoTime();
         granted.countDown();
       }
     }
@@ -135,7 +156,7 @@ final class KeyTurns {
 
     /** Leaves the queue, and wakes the next waiter if this turn was the holder. Idempotent. */
     void release() {
-      remove(this);
+      end(this);
     }
   }
 }

@@ -88,4 +88,23 @@ final class KeyTurnsTest {
     }
     take("a").release();
   }
+
+  @Test
+  void timeout_shrinksWhileHoldersAreDead_andGrowsWithSlowWork() {
+    var timeout = new TurnTimeout(256);
+    long waited = 0;
+    for (int dead = 0; dead < 32; dead++) {
+      waited += timeout.nanos();
+      timeout.noteEvicted();
+    }
+    assertThat(waited).isEqualTo(256 + 128 + 64 + 32 + 16 + 27 * 8);
+
+    assertThat(List.of(1L, 400L, 2_000L, 30_000L))
+        .map(
+            held -> {
+              timeout.noteReleased(held);
+              return timeout.nanos();
+            })
+        .containsExactly(256L, 800L, 2_048L, 256L);
+  }
 }
