@@ -179,6 +179,9 @@ final class SegmentWriter {
     segment = new Segment(files, header, spare.bytes(), LogPosition.startOf(header));
     file = spare.file();
     chain.add(segment);
+    // Commits that arrived since the spare file was taken must not wait until the next one is
+    // filled.
+    settings.listener().capacityAvailable();
     preallocator.prepareLater(0);
   }
 

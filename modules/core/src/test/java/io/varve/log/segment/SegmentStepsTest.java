@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -339,5 +340,38 @@ final class SegmentStepsTest {
     public void syncDirectory() throws IOException {
       files.syncDirectory();
     }
+  }
+
+  @Test
+  void roll_wakesWaitingCommits_beforeTheNextSpareIsFilled() {
+    List<Runnable> preparations = new ArrayList<>();
+    var wakeUps = new AtomicInteger();
+    var listener =
+        new LogListener() {
+          @Override
+          public void capacityAvailable() {
+            wakeUps.incrementAndGet();
+          }
+        };
+    LogSettings usual = TestLog.settings(true, 1);
+    var slowSpares =
+        new LogSettings(
+            usual.identity(),
+            usual.segmentBytes(),
+            true,
+            usual.clock(),
+            usual.nonces(),
+            usual.writer(),
+            preparations::add,
+            listener);
+    SegmentedCommitLog rolling =
+        SegmentedCommitLog.create(new ModelDisk(new Random(1)), slowSpares, 0, 0);
+    preparations.clear();
+
+    for (long revision = 1; preparations.isEmpty(); revision++) {
+      TestLog.append(rolling, TestLog.commits(revision, revision));
+    }
+
+    assertThat(wakeUps).hasValue(1);
   }
 }
