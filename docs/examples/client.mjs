@@ -14,14 +14,16 @@ const isTemporary = status => [429, 502, 503, 504].includes(status);
 class Refusal extends Error {}
 
 /** Runs a transaction, and retries for up to 2 minutes. If `once` is true, the server applies it at most once. */
-async function txn(body, {once = true} = {}) {
+const txn = (body, {once = true} = {}) => post('/v1/txn', body, once);
+
+async function post(path, body, once = false) {
   const headers = {...auth, 'Content-Type': 'application/json', ...(once && {'Idempotency-Key': randomUUID()})};
   for (const deadline = performance.now() + 120_000; performance.now() < deadline; await sleep(500)) {
     // Unlike AbortSignal.timeout, this timer keeps the process alive while a request to a crashed server is pending.
     const connection = new AbortController(), {signal} = connection;
     const timeout = setTimeout(() => connection.abort(), 15_000);
     try {
-      const response = await fetch(`${url}/v1/txn`, {method: 'POST', headers, body: JSON.stringify(body), signal});
+      const response = await fetch(url + path, {method: 'POST', headers, body: JSON.stringify(body), signal});
       const result = await response.json();
       if (response.ok) return result;
       if (!isTemporary(response.status) && !['IDEMPOTENCY_IN_PROGRESS', 'TRANSACTION_CONFLICT'].includes(result.code)) {
@@ -94,38 +96,18 @@ async function* watch(keys, after) {
  * the fencing token, and a condition that makes a `txn` fail if the lock has been lost.
  */
 async function withLock(name, owner, work) {
-  const me = `${randomUUID()} ${owner}`, holder = `${name}/_holder`, leases = `${name}/_leases/`;
-  const fence = {key: holder, value: {eq: me}}, held = {key: holder, value: me, ttl: 'PT15S'};
-  let lease, renewals;
+  const me = {lock: name, requestId: randomUUID()};
+  let token, renewals;
   try {
-    for (;;) {
-      const join = {put: {key: {prefix: leases, revision: true}, value: me, ttl: 'PT15S'}};
-      lease ??= (await txn({success: [join]})).results[0].put.key;
-      const ahead = {start: leases, end: lease}, touch = {touch: {key: lease, ttl: 'PT15S'}};
-      const claim = await txn({
-        compare: [{key: lease, value: {eq: me}}, {range: ahead, count: {eq: 0}}],
-        success: [touch, {put: held}],
-        failure: [touch, {scan: {...ahead, reverse: true, limit: 1}}],
-      }, {once: false});
-      if (claim.succeeded) {
-        // Rewrites the holder's key so that it expires with the lease. The rewrite changes the key's revision, so
-        // the fencing token is stored in the content type.
-        const extend = {put: {...held, contentType: `text/plain;token=${claim.revision}`}};
-        renewals = setInterval(() => txn({compare: [fence], success: [touch, extend]}, {once: false}).catch(console.error), 5_000);
-        return await work(claim.revision, fence);
-      }
-      const [{touch: {touched}}, {scan: {entries: [predecessor]}}] = claim.results;
-      if (touched && predecessor) {
-        // Waits for any event. A progress event arrives every 5 s, so the loop renews the lease in time.
-        for await (const _ of watch({key: predecessor.key}, claim.revision)) break;
-      } else {
-        lease = undefined;
-      }
+    while (token === undefined) {
+      ({token} = await post('/v1/locks/acquire', {...me, owner, maxWait: 'PT10S'}));
     }
+    const held = {lock: name, token};
+    renewals = setInterval(() => post('/v1/locks/renew', held).catch(console.error), 5_000);
+    return await work(token, {fence: held});
   } finally {
     clearInterval(renewals);
-    const leave = {delete: {key: lease}};
-    if (lease) await txn({compare: [fence], success: [leave, {delete: {key: holder}}], failure: [leave]}, {once: false});
+    await post('/v1/locks/release', me);
   }
 }
 

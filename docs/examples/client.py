@@ -24,12 +24,17 @@ def request(path, body=None, headers=None):
 
 
 def txn(compare=(), success=(), failure=(), once=True):
-    """Runs a transaction, and retries for up to 2 minutes. If `once` is true, the server applies it at most once."""
-    body = json.dumps({"compare": compare, "success": success, "failure": failure}).encode()
+    """Runs a transaction. If `once` is true, the server applies it at most once."""
+    return post("/v1/txn", {"compare": compare, "success": success, "failure": failure}, once)
+
+
+def post(path, fields, once=False):
+    """Sends a call, and retries for up to 2 minutes."""
+    body = json.dumps(fields).encode()
     headers = {"Content-Type": "application/json", **({"Idempotency-Key": str(uuid.uuid4())} if once else {})}
     deadline = time.monotonic() + 120
     while time.monotonic() < deadline:
-        response = request("/v1/txn", body, headers)
+        response = request(path, body, headers)
         if response:
             with response, contextlib.suppress(OSError, http.client.HTTPException):
                 result = json.load(response)
@@ -91,40 +96,23 @@ def lock(name, owner):
 
     Yields the fencing token, and a condition that makes a `txn` fail if the lock has been lost.
     """
-    me, holder, leases = f"{uuid.uuid4()} {owner}", name + "/_holder", name + "/_leases/"
-    fence, lease, released = {"key": holder, "value": {"eq": me}}, None, threading.Event()
-    held = {"key": holder, "value": me, "ttl": "PT15S"}
+    me, released = {"lock": name, "requestId": str(uuid.uuid4())}, threading.Event()
 
-    def renew():
-        while not released.wait(5):
-            # Rewrites the holder's key so that it expires with the lease. The rewrite changes the key's revision, so
-            # the fencing token is stored in the content type.
-            txn([fence], [touch, {"put": {**held, "contentType": f"text/plain;token={claim['revision']}"}}], once=False)
+    def renew(held):
+        with contextlib.suppress(RuntimeError):  # the lock is lost
+            while not released.wait(5):
+                post("/v1/locks/renew", held)
 
     try:
-        while True:
-            if lease is None:
-                join = {"put": {"key": {"prefix": leases, "revision": True}, "value": me, "ttl": "PT15S"}}
-                lease = txn(success=[join])["results"][0]["put"]["key"]
-            ahead, touch = {"start": leases, "end": lease}, {"touch": {"key": lease, "ttl": "PT15S"}}
-            claim = txn([{"key": lease, "value": {"eq": me}}, {"range": ahead, "count": {"eq": 0}}],
-                        [touch, {"put": held}],
-                        [touch, {"scan": {**ahead, "reverse": True, "limit": 1}}], once=False)
-            if claim["succeeded"]:
-                break
-            renewal, scan = claim["results"]
-            if renewal["touch"]["touched"] and scan["scan"]["entries"]:
-                # Waits for any event. A progress event arrives every 5 s, so the loop renews the lease in time.
-                next(watch({"key": scan["scan"]["entries"][0]["key"]}, claim["revision"]))
-            else:
-                lease = None
-        threading.Thread(target=renew, daemon=True).start()
-        yield claim["revision"], fence
+        token = None
+        while token is None:
+            token = post("/v1/locks/acquire", {**me, "owner": owner, "maxWait": "PT10S"}).get("token")
+        held = {"lock": name, "token": token}
+        threading.Thread(target=renew, args=[held], daemon=True).start()
+        yield token, {"fence": held}
     finally:
         released.set()
-        if lease:
-            leave = {"delete": {"key": lease}}
-            txn([fence], [leave, {"delete": {"key": holder}}], [leave], once=False)
+        post("/v1/locks/release", me)
 
 
 if __name__ == "__main__":

@@ -1176,6 +1176,24 @@ tests:
         eval_time: 21m
         exp_samples: []
 
+  - name: VarveQueueBacklog fires once the next job has waited for 15 minutes
+    interval: 1m
+    input_series:
+      - series: 'varve_queue_age_seconds{queue="mail",instance="a"}'
+        values: '0+60x18 0x3'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveQueueBacklog",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveQueueBacklog",alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - labels: '{alertname="VarveQueueBacklog",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveQueueBacklog",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+
   - name: VarveTableNearlyFull fires for each table above 80 % of its limit
     interval: 1m
     input_series:

@@ -150,6 +150,16 @@ groups:
           description: "{{ $value | humanizePercentage }} of the table is used. From 90 %, new requests of the caller that uses the most may be refused."
           runbook_url: docs/monitoring/runbooks.md#varvetablenearlyfull
 
+      - alert: VarveQueueBacklog
+        expr: max by (namespace, instance, queue) (varve_queue_age_seconds) > 900
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The jobs of the queue {{ $labels.queue }} on {{ $labels.instance }} are waiting for workers.
+          description: The next job has been ready for {{ $value | humanizeDuration }}.
+          runbook_url: docs/monitoring/runbooks.md#varvequeuebacklog
+
       - alert: VarveQuotaNearlyFull
         expr: >-
           max by (namespace, instance) (sgn(varve_quota_bytes) * varve_db_bytes)

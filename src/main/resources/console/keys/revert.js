@@ -98,8 +98,10 @@ export async function undoCommit(revision, differences) {
 
 const counts = plan => `${whole(plan.added)} added, ${whole(plan.changed)} changed, ${whole(plan.removed)} removed.`;
 
-const leftAlone = plan =>
-  plan.leftAlone ? `Not reverted (locks, claims, leases, or keys that were only renewed): ${counted(plan.leftAlone, 'key')}.` : '';
+const leftAlone = plan => [
+  plan.leftAlone ? `Not reverted (keys with an etcd lease, or that were only renewed): ${counted(plan.leftAlone, 'key')}.` : '',
+  plan.jobsLeftAlone ? 'The jobs that this commit added or acknowledged are left alone.' : '',
+].join(' ').trim();
 
 /** Brings back the keys with a prefix that the commit of `revision` has deleted. */
 export async function undoDeletion(prefix, revision) {

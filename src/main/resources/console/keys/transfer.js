@@ -17,10 +17,6 @@ const MAX_EXPORT_BYTES = 128 * 1024 * 1024;
 /** Room for the comparisons and the deletion of a rename, which may each count as several operations. */
 const OTHER_OPERATIONS = 10;
 
-/** The keys of locks and claims, which `varve import` leaves out too, and those among them that are in use. */
-const COORDINATION = /\/_(holder$|leases\/|claims\/|deliveries\/)/;
-const IN_USE = /\/_(leases|claims)\//;
-
 const rangeOf = ({key, folder}) => key ? keyRange(key) : prefixRange(folder);
 
 /** Returns the buttons that the caller may use on `source`, in the pane of `page`. */
@@ -40,22 +36,16 @@ async function transfer(source, isRename, page) {
   }
   const target = {[source.key ? 'key' : 'folder']: ofParameter(answer.target)};
   const {revision, entries} = await readAll(source);
-  if (isRename && entries.some(({key}) => IN_USE.test(key))) {
-    throw Problem.of('Nothing was renamed, because a lock is held or a job is claimed here. Stop its clients first.');
+  if (!entries.length) {
+    throw Problem.of('There is no such key now.');
   }
-  const moved = entries.filter(({key}) => isRename || !COORDINATION.test(key));
-  if (!moved.length) {
-    throw Problem.of(entries.length ? 'The keys of locks and claims cannot be copied.' : 'There is no such key now.');
-  }
-  const commit = await write(source, target, moved, isRename ? revision : null, answer.message);
+  const commit = await write(source, target, entries, isRename ? revision : null, answer.message);
   page.changed(target);
   const undo = async () => {
     await revertCommit(commit, {}, `Undo revision ${commit}`);
     page.changed(source);
   };
-  const skipped = entries.length - moved.length;
-  const note = skipped ? ` Left out ${counted(skipped, 'key')} of locks and claims.` : '';
-  notify(`${isRename ? 'Renamed' : 'Copied'} ${counted(moved.length, 'key')}.${note}`, {label: 'Undo', run: undo});
+  notify(`${isRename ? 'Renamed' : 'Copied'} ${counted(entries.length, 'key')}.`, {label: 'Undo', run: undo});
 }
 
 function askForTarget({key, folder}, isRename) {

@@ -270,6 +270,21 @@ final class ArchitectureTest {
                   "web.data",
                   "web.openapi")),
           Map.entry(
+              "web.coordination",
+              Set.of(
+                  "model",
+                  "txn",
+                  "store",
+                  "security.access",
+                  "web.limits",
+                  "web.http",
+                  "web.request",
+                  "web.json",
+                  "web.auth",
+                  "web.tomcat",
+                  "web.data",
+                  "web.openapi")),
+          Map.entry(
               "web.watch",
               Set.of(
                   "model",
@@ -495,7 +510,7 @@ final class ArchitectureTest {
             .resideInAPackage(qualified("web.."))
             .should()
             .accessTargetWhere(
-                target(nameMatching("put|append|touch|delete|pop|deleteRange"))
+                target(nameMatching("put|append|touch|delete|pop|deleteRange|enqueue|tryStep"))
                     .and(
                         targetOwner(
                             assignableTo(WriteView.class)

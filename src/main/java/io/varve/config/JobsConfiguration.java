@@ -10,6 +10,7 @@ import io.varve.jobs.FlushJob;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
+import io.varve.jobs.LeaseSweep;
 import io.varve.jobs.PruneJob;
 import io.varve.jobs.PruneThenCompactTask;
 import io.varve.jobs.SpaceReclaimer;
@@ -147,6 +148,16 @@ final class JobsConfiguration {
   @Bean(name = JobSchedules.MONITOR_SCHEDULER, defaultCandidate = false)
   ThreadPoolTaskScheduler monitorScheduler() {
     return scheduler("varve-monitor-");
+  }
+
+  @Bean(name = JobSchedules.LEASE_SCHEDULER, defaultCandidate = false)
+  ThreadPoolTaskScheduler leaseScheduler() {
+    return scheduler("varve-leases-");
+  }
+
+  @Bean
+  LeaseSweep leaseSweep(StoreManager storeManager) {
+    return new LeaseSweep(storeManager);
   }
 
   /** Connects the flush signal to the flush job, once both exist. */

@@ -16,6 +16,7 @@ import io.varve.metrics.JobMeters;
 import io.varve.metrics.MaintenanceMeters;
 import io.varve.metrics.MirrorMeters;
 import io.varve.metrics.ProcessMeters;
+import io.varve.metrics.QueueMeters;
 import io.varve.metrics.RevisionMeters;
 import io.varve.metrics.RocksDbMeters;
 import io.varve.metrics.SecurityMeters;
@@ -54,6 +55,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
   RocksDbMeters.class,
   MaintenanceMeters.class,
   MirrorMeters.class,
+  QueueMeters.class,
   TableMeters.class
 })
 final class MetricsConfiguration {
@@ -64,6 +66,8 @@ final class MetricsConfiguration {
   private static final Duration CERTIFICATES_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(10);
   private static final Duration TABLES_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration QUEUES_INTERVAL = Duration.ofSeconds(5);
 
   @Bean
   SlowTransactionLog slowTransactionLog() {
@@ -167,6 +171,7 @@ final class MetricsConfiguration {
       RocksDbMeters engine,
       CertificateMonitor certificates,
       TableMeters tables,
+      QueueMeters queues,
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
       var _ = scheduler.scheduleWithFixedDelay(engine::refresh, ENGINE_INTERVAL);
@@ -175,6 +180,7 @@ final class MetricsConfiguration {
       var _ = scheduler.scheduleWithFixedDelay(readings::refreshRetention, RETENTION_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(tables::warnOfFullTables, TABLES_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(queues::refresh, QUEUES_INTERVAL);
     };
   }
 }

@@ -131,6 +131,15 @@ public final class Mirror implements AutoCloseable {
   private volatile long currentMs;
 
   private volatile long lagMs;
+
+  /**
+   * Says which queues of the source are not copied; empty if there are none. Used by the thread of
+   * the mirror.
+   */
+  private String omission = "";
+
+  private long omissionCheckedMs;
+
   private final AtomicLong commits = new AtomicLong();
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong copies = new AtomicLong();
@@ -423,8 +432,24 @@ public final class Mirror implements AutoCloseable {
   private void markCurrent(long behindMs) {
     lagMs = behindMs;
     currentMs = clock.millis();
-    reason = "";
+    if (currentMs - omissionCheckedMs > POSITION_UPDATE_INTERVAL_MS) {
+      checkOmission();
+    }
+    reason = omission;
     state = MirrorState.FOLLOWING;
+  }
+
+  private void checkOmission() {
+    omissionCheckedMs = currentMs;
+    List<String> queues =
+        source.queuesLeftOutOf(Scan.prefix(VarveKey.of(settings.prefix().array())));
+    if (!queues.isEmpty()) { // a queue that is empty now is still left out
+      String found = "The jobs of these queues are not mirrored: " + String.join(", ", queues);
+      if (omission.isEmpty()) {
+        log.warn("Mirror {} copies only keys. {}", settings.name(), found);
+      }
+      omission = found;
+    }
   }
 
   /** The key under which a key of the source is stored. */

@@ -2,6 +2,7 @@ package io.varve.schedules;
 
 import io.varve.backpressure.WriteMonitorStats;
 import io.varve.jobs.JobRunner;
+import io.varve.jobs.LeaseSweep;
 import io.varve.jobs.PruneThenCompactTask;
 import io.varve.mvcc.flush.FlushResult;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -12,6 +13,7 @@ public final class JobSchedules {
   public static final String PRUNE_SCHEDULER = "pruneScheduler";
   public static final String EXPIRE_SCHEDULER = "expireScheduler";
   public static final String MONITOR_SCHEDULER = "monitorScheduler";
+  public static final String LEASE_SCHEDULER = "leaseScheduler";
 
   /** The scheduler of the checkpoint job, whose timer can be off. */
   public static final String CHECKPOINT_SCHEDULER = "checkpointScheduler";
@@ -25,16 +27,19 @@ public final class JobSchedules {
   private final PruneThenCompactTask prune;
   private final JobRunner<Integer> expire;
   private final JobRunner<WriteMonitorStats> monitor;
+  private final LeaseSweep leases;
 
   public JobSchedules(
       JobRunner<FlushResult> flush,
       PruneThenCompactTask prune,
       JobRunner<Integer> expire,
-      JobRunner<WriteMonitorStats> monitor) {
+      JobRunner<WriteMonitorStats> monitor,
+      LeaseSweep leases) {
     this.flush = flush;
     this.prune = prune;
     this.expire = expire;
     this.monitor = monitor;
+    this.leases = leases;
   }
 
   @Scheduled(
@@ -67,5 +72,10 @@ public final class JobSchedules {
       scheduler = MONITOR_SCHEDULER)
   void monitor() {
     monitor.runIfDue();
+  }
+
+  @Scheduled(fixedDelay = LeaseSweep.INTERVAL_MS, scheduler = LEASE_SCHEDULER)
+  void sweepLeases() {
+    leases.run();
   }
 }

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.web.Api;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -28,35 +29,41 @@ final class LockIT {
   /** No such lease is renewed during a test, so only a watch can wake its waiter. */
   private static final Duration LONG_LEASE = Duration.ofHours(1);
 
-  private final AtomicInteger requests = new AtomicInteger();
   private final VarveClient varve;
-  private final VarveClient counted;
+  private final VarveClient other;
+  private final Api api;
 
   LockIT(@LocalServerPort int port) {
     URI uri = URI.create("http://127.0.0.1:" + port);
     varve = VarveClient.connect(uri);
-    counted =
-        VarveClient.builder(uri)
-            .headers(
-                () -> {
-                  requests.incrementAndGet();
-                  return Map.of();
-                })
-            .build();
+    api = new Api(port);
+    other = VarveClient.connect(uri);
   }
 
   @AfterEach
   void close() {
     varve.close();
-    counted.close();
+    other.close();
   }
 
   private VarveLock lock(String name) {
     return varve.lock("lock-it/" + name).lease(LONG_LEASE);
   }
 
-  private List<VarveEntry> leases(VarveLock lock) {
-    return varve.scan(Scan.prefix(lock.leasePrefix())).toList();
+  private static int contenders(VarveLock lock) {
+    LockStatus status = lock.status();
+    return status.waiters().size() + (status.holder() == null ? 0 : 1);
+  }
+
+  /** Releases a lock behind the back of its holder. */
+  private void breakLock(VarveLock lock) {
+    assertThat(
+            api.post(
+                    "/v1/locks/release",
+                    "{\"lock\":\"%s\",\"token\":%s}"
+                        .formatted(lock.name(), lock.holder().orElseThrow().token()))
+                .body())
+        .contains("true");
   }
 
   private boolean passes(HeldLock held) {
@@ -71,7 +78,7 @@ final class LockIT {
     assertThat(lock.holder()).contains(new VarveLock.Holder("node one", held.token()));
     assertThat(lock.tryAcquire()).isEmpty();
     assertThat(lock.tryAcquire(Duration.ofMillis(50))).isEmpty();
-    assertThat(leases(lock)).hasSize(1);
+    assertThat(contenders(lock)).isEqualTo(1);
     assertThat(lock("try/below").tryAcquire().orElseThrow().release()).isTrue();
     assertThat(passes(held)).isTrue();
 
@@ -85,12 +92,12 @@ final class LockIT {
   }
 
   @Test
-  void status_namesTheHolderAndTheWaiters_andEveryKeyExpires() throws Exception {
+  void status_namesTheHolderAndTheWaiters() throws Exception {
     VarveLock lock = lock("status");
     HeldLock held = lock.owner("first").acquire();
     FutureTask<HeldLock> waiter = new FutureTask<>(lock::acquire);
     Thread.ofVirtual().start(waiter);
-    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+    await().atMost(PATIENCE).until(() -> contenders(lock) == 2);
 
     LockStatus status = lock.status();
 
@@ -100,12 +107,7 @@ final class LockIT {
         .singleElement()
         .asString()
         .endsWith(" pid " + ProcessHandle.current().pid());
-    assertThat(varve.scan(Scan.prefix(lock.name())))
-        .hasSize(3)
-        .allMatch(entry -> entry.value().expiresAt().isPresent());
-    varve.put(
-        lock.holderKey(), leases(lock).getFirst().value().as("text/plain;token=" + held.token()));
-    assertThat(lock.holder()).as("after an extension").contains(status.holder());
+    assertThat(varve.locks(lock.name())).containsOnlyKeys(lock.name());
     assertThat(held.release()).isTrue();
     assertThat(waiter.get().release()).isTrue();
     assertThat(lock.status()).hasAllNullFieldsOrPropertiesExcept("waiters");
@@ -116,10 +118,10 @@ final class LockIT {
     HeldLock held = lock("order").acquire();
     List<FutureTask<HeldLock>> waiters = new ArrayList<>();
     for (int i = 1; i <= 4; i++) {
-      waiters.add(new FutureTask<>(counted.lock("lock-it/order").lease(LONG_LEASE)::acquire));
+      waiters.add(new FutureTask<>(other.lock("lock-it/order").lease(LONG_LEASE)::acquire));
       Thread.ofVirtual().start(waiters.getLast());
-      int joinsAndWatches = 2 * i;
-      await().atMost(PATIENCE).until(() -> requests.get() == joinsAndWatches);
+      int expected = i + 1;
+      await().atMost(PATIENCE).until(() -> contenders(lock("order")) == expected);
     }
     for (FutureTask<HeldLock> waiter : waiters) {
       long previous = held.token();
@@ -128,7 +130,6 @@ final class LockIT {
       assertThat(held.token()).isGreaterThan(previous);
     }
     assertThat(held.release()).isTrue();
-    assertThat(requests).as("a join, a watch, a claim and a release each").hasValue(16);
   }
 
   @Test
@@ -137,15 +138,15 @@ final class LockIT {
     HeldLock held = lock.acquire();
     FutureTask<HeldLock> interrupted = new FutureTask<>(lock::acquire);
     Thread thread = Thread.ofVirtual().start(interrupted);
-    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+    await().atMost(PATIENCE).until(() -> contenders(lock) == 2);
     FutureTask<HeldLock> behind = new FutureTask<>(lock::acquire);
     Thread.ofVirtual().start(behind);
-    await().atMost(PATIENCE).until(() -> leases(lock).size() == 3);
+    await().atMost(PATIENCE).until(() -> contenders(lock) == 3);
 
     thread.interrupt();
 
     assertThatThrownBy(interrupted::get).hasCauseInstanceOf(InterruptedException.class);
-    assertThat(leases(lock)).hasSize(2);
+    assertThat(contenders(lock)).isEqualTo(2);
     assertThat(passes(held)).isTrue();
     assertThat(held.release()).isTrue();
     assertThat(behind.get().release()).isTrue();
@@ -158,20 +159,20 @@ final class LockIT {
     boolean wasHeld = lock.tryAcquire().orElseThrow().release();
     assertThat(Thread.interrupted()).isTrue();
     assertThat(wasHeld).isTrue();
-    assertThat(leases(lock)).isEmpty();
+    assertThat(contenders(lock)).isZero();
   }
 
   @Test
   void closedClient_losesItsLock_andEndsItsWaiters() throws Exception {
-    VarveLock lock = counted.lock("lock-it/closed").lease(LONG_LEASE);
+    VarveLock lock = other.lock("lock-it/closed").lease(LONG_LEASE);
     HeldLock held = lock.acquire();
     CountDownLatch lost = new CountDownLatch(1);
     held.onLost(lost::countDown);
     FutureTask<HeldLock> waiter = new FutureTask<>(lock::acquire);
     Thread.ofVirtual().start(waiter);
-    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+    await().atMost(PATIENCE).until(() -> contenders(lock) == 2);
 
-    counted.close();
+    other.close();
 
     assertThat(held.isHeld()).isFalse();
     lost.await();
@@ -186,8 +187,7 @@ final class LockIT {
     try (ClientTransaction late = varve.begin()) {
       old.fence(late);
       late.put("lock-it/expired-work", "late");
-      String lease = leases(lock).getFirst().key().text();
-      varve.run(ConditionalTransaction.of(VarveOperation.touch(lease, Duration.ofMillis(200))));
+      assertThat(old.expireAfter(Duration.ofMillis(200))).isTrue();
 
       HeldLock next = lock.acquire();
 
@@ -197,7 +197,7 @@ final class LockIT {
           .hasMessageContaining(Problem.LOCK_LOST);
       assertThat(old.release()).isFalse();
       assertThat(passes(next)).isTrue();
-      assertThat(leases(lock)).hasSize(1);
+      assertThat(contenders(lock)).isEqualTo(1);
     }
   }
 
@@ -213,36 +213,51 @@ final class LockIT {
         ClientTransaction work = varve.begin(ClientTransactionOptions.DEFAULT.timeout(PATIENCE))) {
       held.fence(work);
       work.put("lock-it/renewed-work", "done");
-      VarveEntry first = leases(lock).getFirst();
-      await().atMost(PATIENCE).until(() -> leases(lock).getFirst().revision() > first.revision());
+      Instant first = lock.status().expiresAt();
+      await().atMost(PATIENCE).until(() -> lock.status().expiresAt().isAfter(first.plusSeconds(1)));
 
-      assertThat(leases(lock).getFirst().value().expiresAt().orElseThrow())
-          .isAfter(first.value().expiresAt().orElseThrow());
       assertThat(work.commit()).isInstanceOf(CommitOutcome.Committed.class);
     }
   }
 
   @Test
-  void fence_refusesSnapshotIsolation() throws InterruptedException {
-    var snapshot = ClientTransactionOptions.DEFAULT.isolation(VarveIsolation.SNAPSHOT);
-    try (HeldLock held = lock("snapshot").acquire()) {
-      assertThatThrownBy(() -> varve.transact(snapshot, tx -> fenced(held, tx)))
-          .isInstanceOf(IllegalArgumentException.class);
+  void fence_alsoGuardsSnapshotIsolation() throws InterruptedException {
+    try (HeldLock held = lock("snapshot").acquire();
+        ClientTransaction work =
+            varve.begin(ClientTransactionOptions.DEFAULT.isolation(VarveIsolation.SNAPSHOT))) {
+      held.fence(work);
+      work.put("lock-it/snapshot", "late");
+      breakLock(lock("snapshot"));
+
+      assertThat(work.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
     }
   }
 
   @Test
-  void waiter_whoseLeaseIsGone_joinsAgain() throws Exception {
-    VarveLock lock = lock("rejoin");
-    HeldLock held = lock.acquire();
-    FutureTask<HeldLock> waiter = new FutureTask<>(lock::acquire);
-    Thread.ofVirtual().start(waiter);
-    await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+  void acquire_isRefusedWhileAnOldClientHasALease() {
+    VarveLock lock = lock("old");
+    long oldToken =
+        varve
+            .run(
+                ConditionalTransaction.of(
+                    VarveOperation.append(
+                        lock.name() + "/_leases/",
+                        VarveValue.text("id owner").expiringAfter(LONG_LEASE))))
+            .revision();
+    assertThatThrownBy(lock::tryAcquire).hasMessageContaining("0.4.0");
 
     varve.deleteRange(Scan.prefix(lock.name() + "/"));
+    assertThat(lock.tryAcquire().orElseThrow().token()).isGreaterThan(oldToken);
+  }
 
-    assertThat(passes(waiter.get())).isTrue();
-    assertThat(passes(held)).isFalse();
+  @Test
+  void releaseAfter_worksInAnInterruptedThread() throws InterruptedException {
+    HeldLock held = lock("at-least").acquire();
+    Thread.currentThread().interrupt();
+    held.releaseAfter(Duration.ofMillis(100));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(lock("at-least").acquire().release()).isTrue();
   }
 
   @Test
@@ -252,7 +267,7 @@ final class LockIT {
     LeaderElection one = lock.owner("one").elect(_ -> lead("one", events));
     assertThat(events.take()).isEqualTo("one leads");
     try (LeaderElection two = lock.owner("two").elect(_ -> lead("two", events))) {
-      await().atMost(PATIENCE).until(() -> leases(lock).size() == 2);
+      await().atMost(PATIENCE).until(() -> contenders(lock) == 2);
       assertThat(one.leadership()).isPresent();
       assertThat(two.leadership()).isEmpty();
 
@@ -262,7 +277,7 @@ final class LockIT {
       assertThat(one.leadership()).isEmpty();
       assertThat(lock.holder().orElseThrow().owner()).isEqualTo("two");
     }
-    assertThat(leases(lock)).isEmpty();
+    assertThat(contenders(lock)).isZero();
   }
 
   @Test
@@ -271,7 +286,7 @@ final class LockIT {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     try (LeaderElection _ = lock.elect(_ -> lead("one", events))) {
       assertThat(events.take()).isEqualTo("one leads");
-      varve.deleteRange(Scan.prefix(lock.leasePrefix()));
+      breakLock(lock);
       assertThat(List.of(events.take(), events.take())).containsExactly("one stops", "one leads");
     }
   }
@@ -301,7 +316,8 @@ final class LockIT {
   @Test
   void invalidArguments_areRefused() {
     assertThatThrownBy(() -> varve.lock("")).isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> varve.lock("a/_leases")).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> varve.lock("a".repeat(1025)))
+        .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> lock("a").lease(Duration.ofMillis(30))).hasMessageContaining("1 s");
   }
 }

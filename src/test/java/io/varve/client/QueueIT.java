@@ -52,7 +52,7 @@ final class QueueIT {
   }
 
   @Test
-  void acknowledge_removesAllKeysOfTheJob() throws InterruptedException {
+  void acknowledge_removesTheJob() throws InterruptedException {
     VarveQueue queue = varve.queue("queue-it/done");
     byte[] largest = new byte[8 << 20];
     Arrays.fill(largest, (byte) 0xFF);
@@ -68,7 +68,7 @@ final class QueueIT {
       assertThat(job.acknowledge()).isTrue();
       assertThat(job.acknowledge()).isFalse();
     }
-    assertThat(varve.keys(Scan.prefix("queue-it/done"))).isEmpty();
+    assertThat(varve.queues("queue-it/done")).isEmpty();
   }
 
   @Test
@@ -116,12 +116,7 @@ final class QueueIT {
     QueueStatus status = queue.status();
     assertThat(status).isEqualTo(new QueueStatus(1, 1, 2, 0, status.oldest()));
     assertThat(status.oldest()).isNotNull();
-    assertThat(
-            varve
-                .scan(Scan.prefix("queue-it/failed/"))
-                .filter(entry -> entry.value().expiresAt().isEmpty()))
-        .as("only the jobs are permanent")
-        .hasSize(4);
+    assertThat(varve.log(Scan.prefix("queue-it/failed"))).isEmpty();
   }
 
   @Test
@@ -142,7 +137,7 @@ final class QueueIT {
             Problem.of(409, Problem.TRANSACTION_CONFLICT, "", false), FailureKind.REFUSED, null);
     try (QueueConsumer consumer =
         queue.consumer(LONG_LEASE, new RedeliveryPolicy(2, Duration.ZERO, Duration.ZERO))) {
-      for (int i = 0; i < QueueConsumer.MAX_ABANDONED_DELIVERIES + 1; i++) {
+      for (int i = 0; i < 25; i++) {
         assertThat(consumer.take().fail(new IllegalStateException(conflict)))
             .isEqualTo(QueueJob.Outcome.NOT_COUNTED);
       }
@@ -156,9 +151,7 @@ final class QueueIT {
           .extracting(JobInfo::id, JobInfo::value, JobInfo::failures, JobInfo::error)
           .containsExactly(tuple(id, value, 2L, "java.io.IOException: last"));
       assertThat(queue.deadLetters(1).getFirst().time())
-          .isCloseTo(
-              varve.history(queue.deadPrefix() + id).versions().getFirst().time(),
-              within(LONG_LEASE.dividedBy(2)));
+          .isCloseTo(Instant.now(), within(LONG_LEASE.dividedBy(2)));
       assertThat(queue.requeue(id)).isTrue();
       assertThat(queue.requeue(id)).isFalse();
       QueueJob again = consumer.take();
@@ -166,39 +159,51 @@ final class QueueIT {
           .containsExactly(id, value, 1L);
       assertThat(again.acknowledge()).isTrue();
     }
-    assertThat(varve.keys(Scan.prefix("queue-it/letters"))).isEmpty();
+    assertThat(varve.queues("queue-it/letters")).isEmpty();
   }
 
   @Test
   void requeueAll_movesEveryDeadLetter() {
     VarveQueue queue = varve.queue("queue-it/all");
-    varve.batch(
-        IntStream.range(0, 250)
-            .mapToObj(i -> VarveOperation.put(queue.deadPrefix() + i, "job"))
-            .toList());
-    varve.put(queue.jobPrefix() + 7, "another job with this id");
+    varve.run(
+        ConditionalTransaction.of(
+            IntStream.range(0, 600)
+                .mapToObj(
+                    _ ->
+                        new VarveOperation.Enqueue(
+                            queue.name(), VarveValue.text("job"), Duration.ZERO, "failed"))
+                .toArray(VarveOperation[]::new)));
 
-    assertThat(queue.requeueAll()).isEqualTo(249);
+    assertThat(queue.requeueAll()).isEqualTo(600);
 
-    assertThat(queue.size()).isEqualTo(250);
-    assertThat(queue.deadLetters(10)).extracting(JobInfo::id).containsExactly("7");
+    assertThat(queue.size()).isEqualTo(600);
+    assertThat(queue.deadLetters(10)).isEmpty();
   }
 
   @Test
-  void jobThatKillsItsConsumers_becomesADeadLetter() throws InterruptedException {
-    VarveQueue queue = varve.queue("queue-it/poison");
-    String id = queue.add(VarveValue.text("poison"));
-    String next = queue.add(VarveValue.text("good"));
-    varve.put(queue.deliveriesPrefix() + id, "" + QueueConsumer.MAX_ABANDONED_DELIVERIES);
-    varve.put(queue.deliveriesPrefix() + next, "" + (QueueConsumer.MAX_ABANDONED_DELIVERIES - 1));
-    try (QueueConsumer consumer = queue.consumer(LONG_LEASE)) {
-      assertThat(consumer.take().id()).isEqualTo(next);
+  void revert_neitherRepeatsNorDropsAJob() throws InterruptedException {
+    VarveQueue queue = varve.queue("undo/mail");
+    fill(queue, 1);
+    long before = varve.put("undo/paid", "0").revision();
+    try (QueueConsumer consumer = queue.consumer()) {
+      assertThat(consumer.take().acknowledge(VarveOperation.put("undo/paid", "900"))).isTrue();
     }
-    assertThat(queue.deadLetters(10)).extracting(JobInfo::id).containsExactly(id);
+    String waiting = queue.add(VarveValue.text("later"), LONG_LEASE);
+    Revert ofCommit = Revert.commit(varve.get("undo/paid").orElseThrow().revision());
+    varve.admin().flush();
+
+    assertThat(varve.revert(ofCommit).jobsLeftAlone()).isTrue();
+    assertThat(varve.revert(Revert.commit(before)).jobsLeftAlone()).isFalse();
+    varve.deleteRange(Scan.prefix("undo/"));
+
+    assertThat(queue.jobs(10))
+        .extracting(JobInfo::id, JobInfo::state)
+        .containsExactly(tuple(waiting, JobInfo.State.DELAYED));
+    assertThat(varve.queuesLeftOutOf(Scan.range("undo/a", "undo/z"))).containsExactly("undo/mail");
   }
 
   @Test
-  void canceledJob_commitsNothing_andLeavesNoKey() throws InterruptedException {
+  void canceledJob_commitsNothing() throws InterruptedException {
     VarveQueue queue = varve.queue("queue-it/canceled");
     fill(queue, 3);
     try (QueueConsumer consumer = queue.consumer(LONG_LEASE);
@@ -218,13 +223,14 @@ final class QueueIT {
       assertThatThrownBy(() -> two.acknowledge(varve.begin()))
           .hasMessageContaining(Problem.JOB_LOST);
     }
-    assertThat(varve.keys(Scan.prefix("queue-it/canceled"))).isEmpty();
+    assertThat(varve.queues("queue-it/canceled")).isEmpty();
+    assertThat(varve.get("queue-it/canceled-result")).isEmpty();
   }
 
   @Test
-  void transaction_acknowledgesOnlyTheLatestDelivery_despiteRenewals() throws InterruptedException {
+  void transaction_acknowledgesOnlyTheLatestDelivery() throws InterruptedException {
     VarveQueue queue = varve.queue("queue-it/transaction");
-    String claim = queue.claimPrefix() + queue.add(VarveValue.text("job"));
+    fill(queue, 1);
     var longest =
         ClientTransactionOptions.DEFAULT.timeout(ClientTransactionOptions.LONGEST_TIMEOUT);
     try (QueueConsumer consumer = queue.consumer(LONG_LEASE);
@@ -232,41 +238,30 @@ final class QueueIT {
         ClientTransaction late = varve.begin();
         ClientTransaction work = varve.begin(longest)) {
       stale.acknowledge(late);
-      varve.delete(claim);
+      stale.release();
       try (QueueJob job = consumer.take()) {
         assertThat(late.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
         assertThatThrownBy(() -> stale.acknowledge(work)).hasMessageContaining(Problem.JOB_LOST);
         assertThat(work.expiresAt()).isAfter(Instant.now().plusSeconds(60));
-        varve.run(ConditionalTransaction.of(VarveOperation.touch(claim, LONG_LEASE)));
+
         job.acknowledge(work);
         assertThat(work.commit()).isInstanceOf(CommitOutcome.Committed.class);
       }
     }
-    assertThat(varve.keys(Scan.prefix("queue-it/transaction"))).isEmpty();
+    assertThat(varve.queues("queue-it/transaction")).isEmpty();
   }
 
   @Test
-  void discover_skipsLargeFolders_butFindsWhatIsBesideThem() throws InterruptedException {
-    int many = 2 * DiscoveryScan.PAGE_KEYS + 100;
-    varve.batch(
-        IntStream.range(0, many).mapToObj(i -> VarveOperation.put("find/data/" + i, "")).toList());
-    fill(varve.queue("find/deep"), many);
-    fill(varve.queue("find/data"), 1);
-    fill(varve.queue("find/data/hidden"), 1);
-    varve.put("find/letters/_dead/1", "job");
-    varve.put("find/idle/_holder", "of a crashed holder");
-    try (HeldLock _ = varve.lock("find/lock").acquire()) {
-      assertThat(varve.discover("find/", false))
-          .isEqualTo(
-              new DiscoveryResult(
-                  List.of("find/lock"),
-                  List.of("find/data", "find/deep", "find/letters"),
-                  List.of("find/data/"),
-                  null));
-      assertThat(varve.discover("find/data/", false).queues())
-          .containsExactly("find/data", "find/data/hidden");
-      assertThat(varve.discover("", true).queues()).contains("find/data/hidden");
-    }
+  void queues_listsAllPages() {
+    List<String> names = IntStream.range(1_000, 2_100).mapToObj(i -> "find +ü&/" + i).toList();
+    varve.run(
+        ConditionalTransaction.of(
+            names.stream()
+                .map(name -> varve.queue(name).addition(VarveValue.text("")))
+                .toArray(VarveOperation[]::new)));
+
+    assertThat(varve.queues("find +ü&/").keySet()).containsExactlyElementsOf(names);
+    assertThat(varve.queue(names.getFirst()).jobs(5)).hasSize(1);
   }
 
   @Test
@@ -280,31 +275,6 @@ final class QueueIT {
     lost.await();
     try (QueueConsumer consumer = queue.consumer(LONG_LEASE)) {
       assertThat(consumer.take().deliveries()).isEqualTo(2);
-    }
-  }
-
-  @Test
-  void backlogBeyondTheMemoryOfAConsumer_isDeliveredInOrder() throws InterruptedException {
-    VarveQueue queue = varve.queue("queue-it/backlog");
-    int jobs = 2 * ReadyJobs.MAX_IDS + 10;
-    try (QueueConsumer early = queue.consumer(LONG_LEASE)) {
-      assertThat(early.poll(Duration.ZERO)).isEmpty();
-      fill(queue, jobs);
-      // Leased by another consumer, but for three: at the start, in a later page, and at the end.
-      List<VarveKey> keys = new ArrayList<>(varve.keys(Scan.prefix(queue.jobPrefix())).toList());
-      assertThat(early.take().value().text()).isEqualTo("0");
-      keys.removeAll(List.of(keys.getFirst(), keys.get(1_200), keys.get(1_700), keys.getLast()));
-      varve.batch(
-          keys.stream()
-              .map(key -> VarveOperation.put(key.text().replace("_jobs", "_claims"), "other"))
-              .toList());
-
-      try (QueueConsumer late = queue.consumer(LONG_LEASE)) {
-        assertThat(late.take().value().text()).isEqualTo("1200");
-      }
-      assertThat(early.take().value().text()).isEqualTo("1700");
-      assertThat(early.take().value().text()).isEqualTo(Integer.toString(jobs - 1));
-      assertThat(early.poll(Duration.ZERO)).isEmpty();
     }
   }
 

@@ -225,6 +225,24 @@ final class InstallationIT {
   }
 
   @Test
+  @Timeout(600)
+  void locksAndQueues_liveThroughKilledLeadersAndWorkers() throws Throwable {
+    try (var workers = new LockingWorkers(() -> installation.client(Account.PAY))) {
+      for (int round = 0; round < 2; round++) {
+        installation.awaitReady();
+        String leader = installation.leader();
+        try {
+          workers.workThrough(150, installation.node(leader)::kill);
+        } finally {
+          installation.node(leader).close();
+          installation.launch(leader);
+        }
+      }
+      workers.assertHistory();
+    }
+  }
+
+  @Test
   void application_livesThroughAPausedLeader() throws Throwable {
     ServerProcess leader = installation.node(installation.leader());
     try {

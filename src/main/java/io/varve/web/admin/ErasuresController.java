@@ -148,7 +148,9 @@ final class ErasuresController {
       @Schema(description = "All keys with this prefix.", example = "users/42/")
           @Nullable Bytes prefix,
       @Schema(
-              description = "Also erases the current values, by deleting the keys first.",
+              description =
+                  "Also erases the current values, by deleting the keys first, and the jobs of the"
+                      + " queues with these names.",
               example = "false")
           @Nullable Boolean all) {}
 

@@ -24,7 +24,10 @@ public record ResultJson(
     @Schema(description = "The result of a count.") @Nullable CountResult count,
     @Schema(description = "The result of a pop.") @Nullable PopResult pop,
     @Schema(description = "The result of a range delete.") @Nullable DeleteRangeResult deleteRange,
-    @Schema(description = "The result of a touch.") @Nullable TouchResult touch) {
+    @Schema(description = "The result of a touch.") @Nullable TouchResult touch,
+    @Schema(description = "The result of an enqueue.") StepJson.@Nullable Enqueued enqueue,
+    @Schema(description = "The result of an acknowledgment.") StepJson.@Nullable Done acknowledge,
+    @Schema(description = "The result of a fence.") StepJson.@Nullable Done fence) {
   /** The revision of writes that are not committed yet. */
   public static final long BUFFERED = 0;
 
@@ -75,6 +78,9 @@ public record ResultJson(
       case OperationResult.RangeDeleted deleted ->
           of(new DeleteRangeResult(deleted.keys(), deleted.more() ? true : null));
       case OperationResult.Popped popped -> of(PopResult.of(popped, revision));
+      case OperationResult.Enqueued added -> of(new StepJson.Enqueued(added.id().toString()));
+      case OperationResult.Coordinated step ->
+          of(new StepJson.Done(step.found()), operation != null && operation.fence() != null);
       case OperationResult.Reverted _ ->
           throw new IllegalArgumentException("A revert is never part of a list of operations.");
     };
@@ -82,6 +88,10 @@ public record ResultJson(
 
   /** Puts a result into the field of its type. */
   private static ResultJson of(Record result) {
+    return of(result, false);
+  }
+
+  private static ResultJson of(Record result, boolean isFence) {
     return new ResultJson(
         result instanceof GetResult it ? it : null,
         result instanceof PutResult it ? it : null,
@@ -91,7 +101,10 @@ public record ResultJson(
         result instanceof CountResult it ? it : null,
         result instanceof PopResult it ? it : null,
         result instanceof DeleteRangeResult it ? it : null,
-        result instanceof TouchResult it ? it : null);
+        result instanceof TouchResult it ? it : null,
+        result instanceof StepJson.Enqueued it ? it : null,
+        !isFence && result instanceof StepJson.Done it ? it : null,
+        isFence && result instanceof StepJson.Done it ? it : null);
   }
 
   @JsonInclude(JsonInclude.Include.ALWAYS)

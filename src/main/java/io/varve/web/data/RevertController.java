@@ -72,7 +72,7 @@ final class RevertController {
       description =
           "Returns the range to its state at a revision or a time, including"
               + " content types and expiries, in one new commit. With `commit`, the call"
-              + " undoes only that commit. The keys of locks, claims and etcd leases are"
+              + " undoes only that commit. Locks, jobs and the keys of etcd leases are"
               + " not changed, and neither are keys of which only the expiry was renewed."
               + " Any other key whose expiry has passed counts as absent. If nothing"
               + " differs, no revision is created. If the revert exceeds the limits of a"
@@ -121,6 +121,7 @@ final class RevertController {
             share,
             bodyBytes,
             Boolean.TRUE.equals(body.dryRun()),
+            ofCommit != null && transactions.commitReader().hasJobs(ofCommit.commit()),
             WorkPools.isLarge(share, revert)));
   }
 
@@ -131,6 +132,7 @@ final class RevertController {
       ByteBudget.Share share,
       long bodyBytes,
       boolean isDryRun,
+      boolean hasJobs,
       boolean isLarge)
       implements WriteCommand.InNewTransaction<RevertSummary> {
     @Override
@@ -141,7 +143,7 @@ final class RevertController {
 
     @Override
     public WriteResponse toResponse(RevertSummary summary, long revision, long durable) {
-      return WriteResponse.ok(RevertResponse.of(summary, isDryRun, revision, durable));
+      return WriteResponse.ok(RevertResponse.of(summary, isDryRun, hasJobs, revision, durable));
     }
   }
 
@@ -197,10 +199,16 @@ final class RevertController {
       @Schema(description = "The number of keys that are deleted.", example = "2") long removed,
       @Schema(
               description =
-                  "The number of keys that differ but are not changed: the keys of locks,"
-                      + " claims and etcd leases, and keys of which only the expiry was renewed.",
+                  "The number of keys that differ but are not changed: the keys of etcd leases, and"
+                      + " keys of which only the expiry was renewed.",
               example = "0")
           long leftAlone,
+      @Schema(
+              description =
+                  "True if the undone commit also added or acknowledged jobs, which a revert never"
+                      + " changes; otherwise omitted.",
+              example = "true")
+          @Nullable Boolean jobsLeftAlone,
       @Schema(description = "The bytes of the keys and values that are written.", example = "4096")
           long bytes,
       @Schema(
@@ -214,7 +222,8 @@ final class RevertController {
                   "The first 20 keys that the revert would write; present only for a dry run.",
               example = "[\"config/timeout\"]")
           @Nullable List<Bytes> firstKeys) {
-    static RevertResponse of(RevertSummary summary, boolean isDryRun, long revision, long durable) {
+    static RevertResponse of(
+        RevertSummary summary, boolean isDryRun, boolean hasJobs, long revision, long durable) {
       return new RevertResponse(
           revision,
           durable,
@@ -223,6 +232,7 @@ final class RevertController {
           summary.changed(),
           summary.removed(),
           summary.leftAlone(),
+          hasJobs && summary.keys() > 0 ? true : null,
           summary.bytes(),
           summary.isTooLarge() ? true : null,
           isDryRun ? summary.firstKeys().stream().map(Bytes::of).toList() : null);

@@ -67,6 +67,8 @@ final class TxnController {
   @ApiErrors({
     ErrorCode.NOT_A_NUMBER,
     ErrorCode.NUMBER_OUT_OF_RANGE,
+    ErrorCode.JOB_LOST,
+    ErrorCode.LOCK_LOST,
     ErrorCode.KEY_TOO_LARGE,
     ErrorCode.VALUE_TOO_LARGE,
     ErrorCode.REVISION_IN_FUTURE,

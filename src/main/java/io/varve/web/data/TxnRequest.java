@@ -43,8 +43,8 @@ public record TxnRequest(
       name = "Compare",
       description =
           "A condition. It has either a `key` with one of `exists`, `revision`, `value` and"
-              + " `number`, or a `range` with one of `count` and `unchangedSince`.",
-      minProperties = 2,
+              + " `number`, or a `range` with one of `count` and `unchangedSince`, or a `fence`.",
+      minProperties = 1,
       maxProperties = 2)
   record CompareJson(
       @Schema(description = "The key.", example = "users/42") @Nullable Bytes key,
@@ -70,8 +70,24 @@ public record TxnRequest(
       @Schema(
               description = "Holds if no key in the range was put or deleted after this revision.",
               example = "905")
-          @Nullable Long unchangedSince) {
+          @Nullable Long unchangedSince,
+      @Schema(description = "Holds if the lock is held with this token.")
+          StepJson.@Nullable Fence fence) {
     Condition toCondition(String field) {
+      if (fence != null) {
+        requireNone(
+            field,
+            "A fence takes no other field.",
+            key,
+            exists,
+            revision,
+            value,
+            number,
+            range,
+            count,
+            unchangedSince);
+        return new Condition.Fenced(fence.toStep(field + ".fence"));
+      }
       if (range != null) {
         requireOne(field, "count and unchangedSince", count, unchangedSince);
         requireNone(
@@ -208,7 +224,12 @@ public record TxnRequest(
       @Schema(description = "Read the first entries of a range and delete them.")
           @Nullable PopJson pop,
       @Schema(description = "Delete all keys of a range.") @Nullable DeleteRangeJson deleteRange,
-      @Schema(description = "Change the expiry of a key.") @Nullable TouchJson touch) {
+      @Schema(description = "Change the expiry of a key.") @Nullable TouchJson touch,
+      @Schema(description = "Add a job to a queue.") StepJson.@Nullable Enqueue enqueue,
+      @Schema(description = "Remove a claimed job. If the claim has ended, nothing commits.")
+          StepJson.@Nullable Acknowledge acknowledge,
+      @Schema(description = "Commit only while a lock is held with this token.")
+          StepJson.@Nullable Fence fence) {
     /** Converts a list of operations, which may be missing. Errors call the list {@code name}. */
     public static List<Operation> toOperations(
         String name,
@@ -221,7 +242,8 @@ public record TxnRequest(
     Operation toOperation(String field, WebLimits limits, InstantSource clock) {
       requireOne(
           field,
-          "get, put, delete, scan, add, count, pop, deleteRange and touch",
+          "get, put, delete, scan, add, count, pop, deleteRange, touch, enqueue, acknowledge and"
+              + " fence",
           get,
           put,
           delete,
@@ -230,7 +252,22 @@ public record TxnRequest(
           count,
           pop,
           deleteRange,
-          touch);
+          touch,
+          enqueue,
+          acknowledge,
+          fence);
+      if (enqueue != null) {
+        return enqueue.toOperation(field + ".enqueue");
+      }
+      if (acknowledge != null) {
+        return acknowledge.toOperation(field + ".acknowledge");
+      }
+      return fence != null
+          ? new Operation.Coordinate(fence.toStep(field + ".fence"))
+          : toOperationOnKeys(field, limits, clock);
+    }
+
+    private Operation toOperationOnKeys(String field, WebLimits limits, InstantSource clock) {
       if (get != null) {
         return new Operation.Get(keyOf(field + ".get", get.key()));
       }
@@ -285,16 +322,10 @@ public record TxnRequest(
               example = "2030-01-01T00:00:00Z")
           @Nullable String expiresAt) {
     public Operation toOperation(String field, InstantSource clock) {
-      if (contentType != null && !Value.isContentType(contentType)) {
-        throw StoreErrors.malformed(
-            field + ".contentType",
-            "This must be at most "
-                + Value.MAX_CONTENT_TYPE_LENGTH
-                + " printable ASCII characters.");
-      }
-      Bytes bytes = required(field + ".value", value);
+
       Value stored =
-          bytes.toValue(contentType).expiringAt(ExpiryParser.of(field, ttl, expiresAt, clock));
+          valueOf(field, value, contentType)
+              .expiringAt(ExpiryParser.of(field, ttl, expiresAt, clock));
       PutKeyJson given = required(field + ".key", key);
       Key known = given.toKey(field + ".key");
       return given.isPrefix()
@@ -467,7 +498,8 @@ public record TxnRequest(
     return required(field + ".key", key).toKey(field + ".key");
   }
 
-  private static <T> T required(String field, @Nullable T given) {
+  /** Returns a field, or throws {@code MALFORMED_REQUEST} if it is missing. */
+  public static <T> T required(String field, @Nullable T given) {
     if (given == null) {
       throw StoreErrors.malformed(field, "This field is missing.");
     }
@@ -482,5 +514,15 @@ public record TxnRequest(
     if (count != 1) {
       throw StoreErrors.malformed(field, "Give exactly one of " + names + ".");
     }
+  }
+
+  static Value valueOf(String field, @Nullable Bytes value, @Nullable String contentType) {
+    if (contentType != null && !Value.isContentType(contentType)) {
+      throw StoreErrors.malformed(
+          field + ".contentType",
+          "This must be at most " + Value.MAX_CONTENT_TYPE_LENGTH + " printable ASCII characters.");
+    }
+    Bytes bytes = required(field + ".value", value);
+    return bytes.toValue(contentType);
   }
 }

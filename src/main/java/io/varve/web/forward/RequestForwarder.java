@@ -12,6 +12,7 @@ import io.varve.web.http.HttpMethods;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.input.BodySizeLimit;
 import io.varve.web.input.EndpointInputSpec;
+import io.varve.web.limits.WebLimits;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import io.varve.web.tomcat.ClientDisconnectValve;
@@ -78,7 +79,10 @@ final class RequestForwarder {
   private static final long BYTES_PER_SECOND = 2 << 20;
 
   private static final Pattern LONG_CALLS =
-      Pattern.compile("GET /v1/(?:count|watch)|POST /v1/(?:bulk|admin/cluster/members)");
+      Pattern.compile(
+          "GET /v1/(?:count|watch)|POST /v1/(?:bulk|queues/requeue-all|admin/cluster/members)");
+
+  private static final Set<String> WAITING_CALLS = Set.of("/v1/locks/acquire", "/v1/queues/claim");
 
   /**
    * Includes the TLS handshake. An overloaded leader would never catch up if slow handshakes were
@@ -211,8 +215,12 @@ final class RequestForwarder {
       this.timeoutNanos =
           (isLong(request)
                   ? LONG_TIMEOUT
-                  : timeout.plusSeconds(
-                      Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
+                  : timeout
+                      .plus(
+                          WAITING_CALLS.contains(RawRequestPath.of(request))
+                              ? WebLimits.MAX_LEASE_WAIT
+                              : Duration.ZERO)
+                      .plusSeconds(Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
               .toNanos();
       this.startedNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
     }

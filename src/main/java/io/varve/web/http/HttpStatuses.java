@@ -35,6 +35,8 @@ public final class HttpStatuses {
           IDEMPOTENCY_IN_PROGRESS,
           WRONG_STEP,
           NUMBER_OUT_OF_RANGE,
+          JOB_LOST,
+          LOCK_LOST,
           JOB_RUNNING,
           CHECKPOINT_DAMAGED,
           BACKUP_DAMAGED,

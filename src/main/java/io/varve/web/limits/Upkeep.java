@@ -1,8 +1,7 @@
 package io.varve.web.limits;
 
-import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.history.CoordinationKeys;
+import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
 import java.util.List;
@@ -21,7 +20,7 @@ public final class Upkeep {
   private static final Pattern CALL =
       Pattern.compile(
           "POST /v1/transactions/[^/]+/rollback|(?:PUT|DELETE) /v1/admin/holds/[^/]+"
-              + "|DELETE /v1/kv/.*/_(?:holder|leases/.*|claims/.*)");
+              + "|POST /v1/(?:locks|queues)/(?:renew|release|fail|acknowledge)");
 
   private Upkeep() {}
 
@@ -30,31 +29,20 @@ public final class Upkeep {
     return CALL.matcher(method + " " + path).matches();
   }
 
-  /** Whether a transaction only renews keys, or writes the keys of existing locks and claims. */
+  /** Whether a transaction only renews keys, or acknowledges jobs. */
   public static boolean isTransaction(
       List<Condition> conditions, List<Operation> success, List<Operation> failure) {
     return !success.isEmpty()
-        && conditions.stream().map(Condition::range).allMatch(Upkeep::isSmall)
+        && conditions.stream().map(Condition::range).allMatch(KeyRange::isSingle)
         && Stream.concat(success.stream(), failure.stream()).allMatch(Upkeep::isOperation);
   }
 
   private static boolean isOperation(Operation operation) {
     return switch (operation) {
       case Operation.Touch _ -> true;
-      case Operation.Put put -> CoordinationKeys.contains(put.key());
-      case Operation.Delete(Key key) ->
-          CoordinationKeys.contains(key) || CoordinationKeys.isJob(key);
-      case Operation.Scan scan -> scan.limit() == 1 && isOfLock(scan.range());
+      case Operation.Coordinate coordinate ->
+          coordinate.step() instanceof CoordinationStep.Acknowledge;
       default -> false;
     };
-  }
-
-  private static boolean isSmall(KeyRange range) {
-    return range.isSingle() || isOfLock(range);
-  }
-
-  private static boolean isOfLock(KeyRange range) {
-    return Stream.of(range.start(), range.end())
-        .allMatch(bound -> bound != null && CoordinationKeys.contains(bound));
   }
 }

@@ -28,4 +28,11 @@ public record WebLimits(
     long bytesInFlight,
     Duration idempotencyTtl,
     ConcurrencySettings concurrency,
-    PoolSettings pools) {}
+    PoolSettings pools) {
+
+  /**
+   * The longest wait of one request for a lock or a job, which is below the timeouts of common
+   * proxies.
+   */
+  public static final Duration MAX_LEASE_WAIT = Duration.ofSeconds(20);
+}

@@ -27,6 +27,8 @@ public @interface ApiErrors {
   @ApiErrors({
     ErrorCode.NOT_A_NUMBER,
     ErrorCode.NUMBER_OUT_OF_RANGE,
+    ErrorCode.JOB_LOST,
+    ErrorCode.LOCK_LOST,
     ErrorCode.KEY_TOO_LARGE,
     ErrorCode.VALUE_TOO_LARGE,
     ErrorCode.TRANSACTION_TOO_LARGE

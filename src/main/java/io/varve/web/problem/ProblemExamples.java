@@ -15,6 +15,9 @@ import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
+import io.varve.txn.coordination.CoordinationErrors;
+import io.varve.txn.coordination.JobId;
+import io.varve.txn.coordination.ResourceName;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.openapi.ProblemCatalog;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +71,12 @@ final class ProblemExamples implements ProblemCatalog {
 
   private static String instance(ErrorCode code) {
     return switch (code) {
-      case TRANSACTION_CONFLICT, NOT_A_NUMBER, NUMBER_OUT_OF_RANGE, TRANSACTION_TOO_LARGE ->
+      case TRANSACTION_CONFLICT,
+          NOT_A_NUMBER,
+          NUMBER_OUT_OF_RANGE,
+          JOB_LOST,
+          LOCK_LOST,
+          TRANSACTION_TOO_LARGE ->
           "/v1/txn";
       case TRANSACTION_NOT_FOUND, TRANSACTION_BUSY, TRANSACTION_FINISHED ->
           "/v1/transactions/" + TRANSACTION_ID;
@@ -93,6 +101,9 @@ final class ProblemExamples implements ProblemCatalog {
                   + " it.");
       case NOT_A_NUMBER -> StoreErrors.notANumber(KEY, "does not hold a decimal integer.");
       case NUMBER_OUT_OF_RANGE -> StoreErrors.numberOutOfRange(KEY, "below the min of", 0);
+      case JOB_LOST ->
+          CoordinationErrors.jobLost(new ResourceName("queues/mail"), new JobId(905, 0));
+      case LOCK_LOST -> CoordinationErrors.lockLost(new ResourceName("locks/report"), 905);
       case KEY_NOT_FOUND -> StoreErrors.keyNotFound(KEY, NEWEST);
       case TRANSACTION_NOT_FOUND -> TransactionErrors.transactionNotFound();
       case HOLD_NOT_FOUND -> StoreErrors.holdNotFound();

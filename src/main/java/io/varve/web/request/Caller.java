@@ -8,6 +8,7 @@ import io.varve.security.Identity;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.txn.RevertRequest;
+import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
@@ -144,6 +145,9 @@ public final class Caller {
         case Operation.Add add -> require(Action.WRITE, add.key());
         case Operation.Count count -> require(Action.READ, count.range());
         case Operation.DeleteRange delete -> require(Action.WRITE, delete.range());
+        case Operation.Enqueue enqueue -> require(Action.WRITE, enqueue.job().queue().key());
+        case Operation.Coordinate(CoordinationStep step) ->
+            require(step.writes() ? Action.WRITE : Action.READ, step.name().key());
         case Operation.Pop pop -> {
           require(Action.READ, pop.range());
           require(Action.WRITE, pop.range());

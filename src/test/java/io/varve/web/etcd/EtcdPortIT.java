@@ -14,6 +14,7 @@ import io.varve.etcd.api.HealthGrpc;
 import io.varve.etcd.api.LockGrpc;
 import io.varve.etcd.api.UnlockRequest;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import java.io.BufferedReader;
@@ -228,7 +229,14 @@ final class EtcdPortIT {
           .isEqualTo(200);
       lock.close();
       try (var store = limited.bean(StoreManager.class).store().snapshot()) {
-        assertThat(store.get(Key.of("job/_holder"))).isNull();
+        assertThat(
+                limited
+                    .bean(StoreManager.class)
+                    .transactions()
+                    .coordinator()
+                    .locks()
+                    .list(KeyRange.ALL, 1))
+            .isEmpty();
         assertThat(store.get(Key.of("etcd/k/three"))).isNull();
       }
     }

@@ -47,7 +47,9 @@ final class EraseCommands {
       @Mixin ConfirmOption confirmation,
       @Option(
               names = "--all",
-              description = "Erase the current values too, by deleting the keys first.")
+              description =
+                  "Erase the current values too, by deleting the keys, and the jobs of queues with"
+                      + " these names, first.")
           boolean isAll,
       @Option(
               names = "--wait",
@@ -95,7 +97,7 @@ final class EraseCommands {
     context.confirm(
         "This erases %s of %s permanently. It trims the whole commit log, so watches may be unable to resume."
             .formatted(
-                options.all() ? "all versions" : "the old versions",
+                options.all() ? "all versions and queued jobs" : "the old versions",
                 options.isPrefix() ? "all keys with the prefix" : "the key"));
   }
 

@@ -1,20 +1,23 @@
 package io.varve.cli;
 
+import io.varve.cli.formats.QueueMigration;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.QueueViews;
-import io.varve.client.DiscoveryResult;
 import io.varve.client.JobInfo;
+import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveKey;
 import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +26,6 @@ import picocli.CommandLine.Parameters;
 
 /** Commands that list locks and queues, and repair a queue. */
 final class QueueCommands {
-  private static final int SHOWN_FOLDERS = 5;
 
   private QueueCommands() {}
 
@@ -33,7 +35,8 @@ final class QueueCommands {
     DEAD,
     ADD,
     REQUEUE,
-    CANCEL;
+    CANCEL,
+    MIGRATE;
 
     @Override
     public String toString() {
@@ -43,44 +46,19 @@ final class QueueCommands {
 
   /** Where to look for locks or queues. */
   static final class SearchOptions {
-    @Option(
-        names = "--prefix",
-        paramLabel = "PREFIX",
-        description = "Search only keys with this prefix.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only names with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--all", description = "Read every key, instead of skipping large folders.")
-    private boolean readsAll;
-
-    private void list(
+    private <T> void list(
         CommandContext context,
         List<String> header,
-        Function<DiscoveryResult, List<String>> names,
-        Function<String, CommandOutput> row) {
-      DiscoveryResult found = context.client().discover(prefix, readsAll);
-      if (context.printer().table(header, names.apply(found).stream().map(row)) == 0) {
-        tell(
-            context,
-            "Found none. An idle lock and an empty queue have no keys, and are not listed.");
-      }
-      List<String> skipped = found.skipped();
-      if (!skipped.isEmpty()) {
-        tell(
-            context,
-            "Skipped these large folders: %s%s. Search a folder with --prefix, or add --all."
-                .formatted(
-                    String.join(", ", skipped.stream().limit(SHOWN_FOLDERS).toList()),
-                    skipped.size() > SHOWN_FOLDERS
-                        ? " and " + (skipped.size() - SHOWN_FOLDERS) + " more"
-                        : ""));
-      }
-      VarveKey stop = found.stoppedAt();
-      if (stop != null) {
-        tell(
-            context,
-            "The search stopped at the key "
-                + stop
-                + ". Narrow the search with --prefix, or add --all.");
+        Function<String, Map<String, T>> read,
+        BiFunction<String, T, CommandOutput> row) {
+      Stream<CommandOutput> rows =
+          read.apply(prefix).entrySet().stream()
+              .map(each -> row.apply(each.getKey(), each.getValue()));
+      if (context.printer().table(header, rows) == 0) {
+        tell(context, "Found none. An idle lock and an empty queue are not listed.");
       }
     }
   }
@@ -91,8 +69,8 @@ final class QueueCommands {
     search.list(
         context,
         QueueViews.LOCK_HEADER,
-        DiscoveryResult::locks,
-        name -> QueueViews.lock(name, client.lock(name).status(), Cli.usersClock().instant()));
+        client::locks,
+        (name, status) -> QueueViews.lock(name, status, Cli.usersClock().instant()));
   }
 
   @Command(
@@ -103,18 +81,21 @@ final class QueueCommands {
     search.list(
         context,
         QueueViews.QUEUE_HEADER,
-        DiscoveryResult::queues,
-        name -> QueueViews.queue(name, client.queue(name).status(), Cli.usersClock().instant()));
+        client::queues,
+        (name, status) -> QueueViews.queue(name, status, Cli.usersClock().instant()));
   }
 
   @Command(
       name = "queue",
-      description = "Lists, adds, requeues and cancels the jobs of a queue.",
+      description =
+          "Lists, adds, requeues and cancels the jobs of a queue. migrate moves the jobs of version"
+              + " 0.4.0 into it.",
       customSynopsis = {
         "varve queue [OPTIONS] jobs|dead NAME [--limit N]",
         "       varve queue [OPTIONS] add NAME VALUE...",
         "       varve queue [OPTIONS] requeue NAME ID...|--all",
-        "       varve queue [OPTIONS] cancel NAME ID..."
+        "       varve queue [OPTIONS] cancel NAME ID...",
+        "       varve queue [OPTIONS] migrate NAME"
       })
   static ExitCode queue(
       @Mixin CommandContext context,
@@ -142,14 +123,15 @@ final class QueueCommands {
           int limit) {
     List<String> words = arguments == null ? List.of() : arguments;
     boolean lists = action == Action.JOBS || action == Action.DEAD;
-    if (words.isEmpty() != (lists || isAll) || (isAll && action != Action.REQUEUE)) {
+    if (words.isEmpty() != (lists || isAll || action == Action.MIGRATE)
+        || (isAll && action != Action.REQUEUE)) {
       throw new CommandException(
           ExitCode.USAGE,
           "Write: varve queue %s NAME%s"
               .formatted(
                   action,
                   switch (action) {
-                    case JOBS, DEAD -> "";
+                    case JOBS, DEAD, MIGRATE -> "";
                     case ADD -> " VALUE...";
                     case REQUEUE -> " ID..., or --all in place of the ids";
                     case CANCEL -> " ID...";
@@ -160,6 +142,9 @@ final class QueueCommands {
       case JOBS -> list(context, queue.jobs(limit), limit, "jobs");
       case DEAD -> list(context, queue.deadLetters(limit), limit, "dead letters");
       case ADD -> add(context, queue, words);
+      case MIGRATE ->
+          migrate(
+              context, new QueueMigration(message.client(context), name, Cli.usersClock()).run());
       case REQUEUE ->
           isAll
               ? print(context, "requeued", queue.requeueAll(), 0)
@@ -175,6 +160,26 @@ final class QueueCommands {
       tell(context, "These are the first %s %s; see --limit.".formatted(limit, kind));
     }
     return ExitCode.OK;
+  }
+
+  private static ExitCode migrate(CommandContext context, QueueMigration.Result result) {
+    context
+        .printer()
+        .one(
+            CommandOutput.of(
+                CommandOutput.object()
+                    .put("jobs", result.jobs())
+                    .put("deadLetters", result.deadLetters())
+                    .put("claimed", result.claimed())));
+    if (result.claimed() > 0) {
+      tell(
+          context,
+          "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this command"
+              + " again when their leases have expired.");
+    } else if (result.jobs() + result.deadLetters() == 0) {
+      tell(context, "Found no job of version 0.4.0 under this name.");
+    }
+    return result.claimed() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   private static ExitCode add(CommandContext context, VarveQueue queue, List<String> values) {
@@ -205,6 +210,14 @@ final class QueueCommands {
   private static ExitCode print(CommandContext context, String done, long jobs, int missing) {
     context.printer().one(CommandOutput.of(CommandOutput.object().put(done, jobs)));
     return missing == 0 ? ExitCode.OK : ExitCode.NOT_FOUND;
+  }
+
+  /** Names the queues whose names lie in a range, after a command that concerns only keys. */
+  static void tellLeftOut(CommandContext context, Scan range, String fact) {
+    List<String> names = context.client().queuesLeftOutOf(range);
+    if (!names.isEmpty()) {
+      tell(context, fact + " the jobs of these queues: " + String.join(", ", names));
+    }
   }
 
   private static void tell(CommandContext context, String message) {

@@ -16,6 +16,7 @@ import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +84,27 @@ final class RevertCommands {
     if (options.isDryRun && context.printer().isText()) {
       ConfirmOption.show(context, result.firstKeys(), result.keys());
     }
+    tellLeftAlone(context, revert, result);
+  }
+
+  private static void tellLeftAlone(CommandContext context, Revert revert, RevertResult result) {
+    if (result.jobsLeftAlone()) {
+      context
+          .shell()
+          .err()
+          .println("The commit also added or acknowledged jobs. These jobs were left alone.");
+    } else if (!revert.isOfCommit()) {
+      QueueCommands.tellLeftOut(
+          context,
+          Objects.requireNonNullElse(revert.range(), Scan.all()),
+          "A revert does not change");
+    }
     if (result.leftAlone() > 0) {
       context
           .shell()
           .err()
           .println(
-              "Keys that differ and were left alone, because they belong to locks, claims or"
+              "Keys that differ and were left alone, because they belong to etcd"
                   + " leases, or were only renewed: "
                   + result.leftAlone());
     }

@@ -48,7 +48,8 @@ final class RevertInParts {
   private boolean hasEnded;
 
   /** The sum of the parts so far. */
-  private volatile RevertResult done = new RevertResult(0, 0, 0, 0, 0, 0, 0, false, List.of());
+  private volatile RevertResult done =
+      new RevertResult(0, 0, 0, 0, 0, 0, false, 0, false, List.of());
 
   /**
    * Creates a revert that makes its requests through {@code send}. If {@code isGuarded} is true,
@@ -78,7 +79,9 @@ final class RevertInParts {
         .println(
             "Reverting in several commits. This is not atomic: readers can see a partly"
                 + " reverted range.");
-    done = new RevertResult(plan.revision(), plan.revertedTo(), 0, 0, 0, 0, 0, false, List.of());
+    done =
+        new RevertResult(
+            plan.revision(), plan.revertedTo(), 0, 0, 0, 0, false, 0, false, List.of());
     Thread onSignal = new Thread(() -> end(true), "revert-interrupted");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
@@ -175,6 +178,7 @@ final class RevertInParts {
             done.changed() + part.changed(),
             done.removed() + part.removed(),
             done.leftAlone() + part.leftAlone(),
+            done.jobsLeftAlone() || part.jobsLeftAlone(),
             done.bytes() + part.bytes(),
             false,
             List.of());

@@ -98,6 +98,7 @@ final class TransferCommands {
         context.printer().one(CommandOutput.of(CommandOutput.object().put(ENTRIES, entries)));
       }
     }
+    QueueCommands.tellLeftOut(context, scan, "The export does not contain");
   }
 
   /**
@@ -211,10 +212,7 @@ final class TransferCommands {
     long before = position.resume(context.client());
     if (regular != null && before == 0) { // validate the whole file before any write
       try (InputStream in = open(regular, context.shell())) {
-        preview(
-            context,
-            confirmation,
-            format.read(in, skipped.empty(), !noEndMark).stream().filter(skipped.empty()::isData));
+        preview(context, confirmation, format.read(in, skipped.empty(), !noEndMark).stream());
       }
     }
     long entries;
@@ -358,8 +356,8 @@ final class TransferCommands {
   }
 
   /**
-   * Writes all entries except the keys of locks and claims. Keys of the etcd API are written
-   * through that API, and all other keys through a bulk load.
+   * Writes all entries . Keys of the etcd API are written through that API, and all other keys
+   * through a bulk load.
    */
   private static long load(
       CommandContext context,
@@ -369,8 +367,7 @@ final class TransferCommands {
       ImportResumeFile position) {
     try (var etcdKeys =
         new EtcdKeyImport(context.connection(), context.admin().limits(), skipped)) {
-      var others =
-          new CountingEntryIterator(source.filter(etcdKeys::passesOn).filter(skipped::isData));
+      var others = new CountingEntryIterator(source.filter(etcdKeys::passesOn));
       return loadInBulk(context, message, others, position) + etcdKeys.finish();
     }
   }

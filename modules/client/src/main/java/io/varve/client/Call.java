@@ -125,11 +125,21 @@ record Call(
         || target.equals("/v1/bulk");
   }
 
+  /**
+   * Returns whether the call hands a lock or a job to others, after which no given-up write may
+   * take effect.
+   */
+  boolean endsLease() {
+    return target.equals("/v1/locks/release")
+        || target.equals("/v1/queues/release")
+        || target.equals("/v1/queues/fail");
+  }
+
   /** Returns whether this call can be part of a shared request, which is sent to the leader. */
   boolean isShareable() {
     if (!target.startsWith(TRANSACTIONS)) {
       return write != null
-          ? !target.equals("/v1/revert")
+          ? !target.equals("/v1/revert") && !target.startsWith("/v1/queues/")
           : target.equals("/v1/txn") || (target.startsWith("/v1/kv") && target.indexOf('?') < 0);
     }
     int afterId = target.indexOf('/', TRANSACTIONS.length() + 1);

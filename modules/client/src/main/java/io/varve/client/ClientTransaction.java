@@ -94,10 +94,6 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     return begun().snapshotRevision();
   }
 
-  boolean hasSnapshotIsolation() {
-    return begun().hasSnapshotIsolation();
-  }
-
   /**
    * Returns the time at which the server rolls the transaction back if it is still open. If the
    * transaction has no snapshot yet, this method sends a request that takes the snapshot.
@@ -298,6 +294,9 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
       Call call = commitInDoubt == null ? commitCall() : commitInDoubt;
       VarveException fatal = server.fatalFailure();
       outcome = call == null ? abandon(fatal == null ? finished() : fatal.problem()) : send(call);
+      if (turns != null) {
+        turns.noteOutcome(outcome);
+      }
     }
     return outcome;
   }

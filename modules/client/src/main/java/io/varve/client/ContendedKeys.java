@@ -3,6 +3,8 @@ package io.varve.client;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ final class ContendedKeys {
   /** The remembered keys by their hash. A key replaces any other key in its slot. */
   private final AtomicReferenceArray<@Nullable Contended> slots = new AtomicReferenceArray<>(SLOTS);
 
+  private final Map<String, Contended> byLabel = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
   private final Duration maxWait;
 
@@ -45,14 +48,28 @@ final class ContendedKeys {
 
   /** Returns a tracker for the attempts of one call of {@code transact}. */
   Tracker track() {
-    return new Tracker();
+    return new Tracker(null);
+  }
+
+  /**
+   * Returns the tracker of a transaction that its caller retries. Transactions with one label count
+   * as attempts at the same work: after a conflict on a key, they take turns until one does not put
+   * that key.
+   */
+  Tracker track(String label) {
+    Tracker tracker = new Tracker(label);
+    Contended last = byLabel.get(label);
+    tracker.lastConflict = last != null && isRecent(last) ? last.key() : null;
+    return tracker;
+  }
+
+  private boolean isRecent(Contended contended) {
+    return nanoTime.getAsLong() - contended.conflictNanos() < MEMORY.toNanos();
   }
 
   private boolean contains(VarveKey key) {
     Contended found = slots.get(slot(key));
-    return found != null
-        && found.key().equals(key)
-        && nanoTime.getAsLong() - found.conflictNanos() < MEMORY.toNanos();
+    return found != null && found.key().equals(key) && isRecent(found);
   }
 
   private static int slot(VarveKey key) {
@@ -64,6 +81,12 @@ final class ContendedKeys {
     private @Nullable VarveKey lastConflict;
     private @Nullable VarveKey firstRead;
     private boolean hasPutFirstRead;
+    private boolean hasPutLastConflict;
+    private final @Nullable String label;
+
+    private Tracker(@Nullable String label) {
+      this.label = label;
+    }
 
     /**
      * Returns the call that begins an attempt with the operations {@code first}, asking for a turn
@@ -85,6 +108,26 @@ final class ContendedKeys {
 
     void notePut(VarveKey key) {
       hasPutFirstRead |= key.equals(firstRead);
+      hasPutLastConflict |= key.equals(lastConflict);
+    }
+
+    /** Passes the outcome of a commit on to the next transactions with the same label. */
+    void noteOutcome(CommitOutcome outcome) {
+      if (label == null) {
+        return;
+      }
+      VarveKey key =
+          outcome instanceof CommitOutcome.Conflicted lost && !lost.conflicts().isEmpty()
+              ? lost.conflicts().get(0).key()
+              : hasPutLastConflict ? lastConflict : null;
+      if (key == null) {
+        byLabel.remove(label);
+      } else {
+        if (byLabel.size() >= SLOTS) {
+          byLabel.clear();
+        }
+        byLabel.put(label, new Contended(key, nanoTime.getAsLong()));
+      }
     }
 
     void noteConflicts(List<VarveConflict> conflicts) {

@@ -2,7 +2,7 @@ package io.varve.client;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Represents one successful acquisition of a {@link VarveLock}. The client renews the lease of the
@@ -15,27 +15,32 @@ import java.util.function.Predicate;
  * {@linkplain #token fencing token}.
  */
 public final class HeldLock implements AutoCloseable {
+  private static final String RENEW = "/v1/locks/renew";
+
   private final String name;
   private final long token;
   private final Lease lease;
-  private final VarveCondition.OfValue fence;
-  private final ConditionalCalls calls;
-  private final Predicate<Duration> deleteKeys;
+
+  private final CoordinationCalls calls;
+
   private final AtomicBoolean isReleased = new AtomicBoolean();
 
-  HeldLock(
-      String name,
-      long token,
-      Lease lease,
-      VarveCondition.OfValue fence,
-      ConditionalCalls calls,
-      Predicate<Duration> deleteKeys) {
-    this.name = name;
-    this.token = token;
-    this.lease = lease;
-    this.fence = fence;
+  HeldLock(CoordinationCalls calls, String name, Duration duration, LeaseWait.Grant grant) {
     this.calls = calls;
-    this.deleteKeys = deleteKeys;
+    this.name = name;
+    this.token = grant.json().longValue();
+    ObjectNode renewal = identity();
+    this.lease =
+        Lease.start(
+            calls,
+            name,
+            duration,
+            grant.startNanos(),
+            timeout -> calls.attempt(RENEW, renewal, timeout).isPresent());
+  }
+
+  private ObjectNode identity() {
+    return RequestJson.object().put("lock", name).put("token", token);
   }
 
   /**
@@ -51,7 +56,7 @@ public final class HeldLock implements AutoCloseable {
    * Returns true if the lock has been neither released nor lost. This method sends no request.
    *
    * <p>The lock is lost when nine tenths of the lease pass without a confirmed renewal, when a
-   * renewal finds that the lease was deleted, or when the client is closed. After this method has
+   * renewal finds that the lease has ended, or when the client is closed. After this method has
    * returned false, it never returns true again.
    */
   public boolean isHeld() {
@@ -70,36 +75,27 @@ public final class HeldLock implements AutoCloseable {
   /**
    * Returns a condition for {@link ConditionalTransaction#when} that lets a transaction write only
    * on behalf of this holder. The condition is true until this holder releases the lock, or until
-   * another holder acquires the lock.
+   * its lease expires.
    */
   public VarveCondition fence() {
-    return fence;
+    return new VarveCondition.Fenced(name, token);
   }
 
   /**
    * Guards a transaction, so that it can commit only while the condition {@link #fence()} is true.
-   * If another holder acquires the lock before the commit, the transaction fails with a conflict.
-   * Renewals of the lease do not cause conflicts, except for one renewal every 12 hours.
+   * If the lock is lost before the commit, the transaction fails with a conflict. Renewals of the
+   * lease do not cause conflicts.
    *
    * @throws VarveException with the code {@link Problem#LOCK_LOST} if the lock is already lost or
    *     released
-   * @throws IllegalArgumentException if the transaction uses snapshot isolation, because that
-   *     isolation level does not detect changes to the keys that a transaction has read
    */
   public void fence(TransactionView transaction) {
-    if (transaction instanceof ClientTransaction own && own.hasSnapshotIsolation()) {
-      throw new IllegalArgumentException(
-          "Snapshot isolation cannot be fenced. Use a serializable transaction.");
-    }
-    if (!isHeld()
-        || transaction
-            .get(fence.key())
-            .filter(own -> own.value().equals(fence.value()))
-            .isEmpty()) {
+    if (!isHeld()) {
       String detail = "Lock " + name + " is not held with token " + token + ". Acquire it again.";
       throw new VarveException(
           Problem.of(0, Problem.LOCK_LOST, detail, false), FailureKind.REFUSED, null);
     }
+    OperationResults unused = transaction.run(new VarveOperation.Fence(name, token));
   }
 
   /**
@@ -116,7 +112,14 @@ public final class HeldLock implements AutoCloseable {
       return false;
     }
     boolean wasHeld = lease.end();
-    return calls.cleanUp(lease.duration(), deleteKeys) && wasHeld;
+    return calls.cleanUp(
+            lease.duration(),
+            timeout ->
+                calls
+                    .attempt("/v1/locks/release", identity(), timeout)
+                    .filter(json -> ResponseJson.isTrue(json, "released"))
+                    .isPresent())
+        && wasHeld;
   }
 
   /**
@@ -132,10 +135,30 @@ public final class HeldLock implements AutoCloseable {
    */
   public boolean expireAfter(Duration delay) {
     boolean unused = lease.end();
-    ConditionalTransaction expiry =
-        ConditionalTransaction.when(lease.isAlive(), fence)
-            .then(lease.expiry(delay), new VarveOperation.Touch(fence.key(), delay));
-    return calls.send(calls.keyed(expiry)).succeeded();
+    Call renewal =
+        Call.of("POST", RENEW, Call.Kind.SAFE)
+            .json(RequestJson.bytes(identity().put("lease", delay.toString())))
+            .expecting(Problem.LOCK_LOST);
+    return calls.transport().send(renewal).isSuccess();
+  }
+
+  /**
+   * Releases the lock after {@code delay}. Unlike {@link #expireAfter}, this method never throws,
+   * works in an interrupted thread, and retries in the background as {@link #release} does.
+   */
+  public void releaseAfter(Duration delay) {
+    boolean unused = lease.end();
+    long startNanos = calls.nanoTime();
+    unused =
+        calls.cleanUp(
+            lease.duration(),
+            timeout -> {
+              long leftMs = Math.max(1, delay.minusNanos(calls.nanoTime() - startNanos).toMillis());
+              return calls
+                  .attempt(
+                      RENEW, identity().put("lease", Duration.ofMillis(leftMs).toString()), timeout)
+                  .isPresent();
+            });
   }
 
   /** Releases the lock; see {@link #release}. */

@@ -48,6 +48,7 @@ final class HttpTransport {
   private final NodeSelector nodes;
   private final ContendedKeys contendedKeys;
   private final TimeoutLimitCache timeoutLimit;
+  private final LeaseThreads leaseThreads;
 
   /** The message that is recorded with each commit, or null. */
   private final @Nullable String message;
@@ -65,6 +66,7 @@ final class HttpTransport {
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
     this.contendedKeys = new ContendedKeys(settings, runtime.nanoTime());
     this.timeoutLimit = new TimeoutLimitCache();
+    this.leaseThreads = new LeaseThreads();
     this.message = null;
     pool.observe(new FailureDetector(nodes, pool::endpoint, sender::sendInBackground)::tick);
   }
@@ -86,6 +88,7 @@ final class HttpTransport {
     this.nodes = base.nodes;
     this.contendedKeys = base.contendedKeys;
     this.timeoutLimit = base.timeoutLimit;
+    this.leaseThreads = base.leaseThreads;
     this.message = message;
   }
 
@@ -135,15 +138,6 @@ final class HttpTransport {
     return repeat(call, attempt -> sendOnce(attempt, ConnectionPool.deadline(timeout)));
   }
 
-  /**
-   * Sends the renewal of a lease. A renewal does not wait for {@link WriteFences}, because it
-   * changes no data of the application, and a delay could lose the lease.
-   */
-  Response sendRenewal(Call bare, Duration timeout) {
-    Call call = bare.withMessage(message);
-    return repeat(call, attempt -> exchange(attempt, ConnectionPool.deadline(timeout)));
-  }
-
   private Response sendOnce(Attempt attempt, long deadlineNanos) {
     WriteAttempts write = attempt.call().write();
     if (write == null || !write.hasCallId()) {
@@ -162,7 +156,7 @@ final class HttpTransport {
   }
 
   private void fenceBefore(Attempt attempt, long deadlineNanos) {
-    if (attempt.call().commits()) {
+    if (attempt.call().commits() || attempt.call().endsLease()) {
       fences.sendBefore(attempt, deadlineNanos, fence -> exchange(fence, deadlineNanos));
     }
   }
@@ -312,6 +306,10 @@ final class HttpTransport {
 
   ContendedKeys contendedKeys() {
     return contendedKeys;
+  }
+
+  LeaseThreads leaseThreads() {
+    return leaseThreads;
   }
 
   ClientRuntime runtime() {

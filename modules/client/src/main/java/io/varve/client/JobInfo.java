@@ -2,6 +2,7 @@ package io.varve.client;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The state of a job or a dead letter of a {@link VarveQueue} at the time it was read.
@@ -31,5 +32,16 @@ public record JobInfo(
     DELAYED,
     /** The job is a dead letter, and is not delivered again unless it is requeued. */
     DEAD
+  }
+
+  static JobInfo of(JsonNode job) {
+    State state = State.valueOf(job.required("state").stringValue());
+    return new JobInfo(
+        job.required("id").stringValue(),
+        ResponseJson.value(job),
+        state,
+        job.required("failures").longValue(),
+        job.path("error").stringValue(null),
+        state == State.DELAYED || state == State.DEAD ? CoordinationCalls.time(job, "time") : null);
   }
 }

@@ -87,4 +87,7 @@ public sealed interface OperationResult {
       entries = List.copyOf(entries);
     }
   }
+
+  /** The result of adding a job: its id, which is known even before the commit. */
+  record Enqueued(String id) implements OperationResult {}
 }

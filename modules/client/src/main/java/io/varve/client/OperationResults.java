@@ -62,4 +62,9 @@ public record OperationResults(List<OperationResult> list) {
   public List<VarveEntry> popped(int index) {
     return ((OperationResult.Popped) list.get(index)).entries();
   }
+
+  /** Returns the id of the job that the operation at {@code index} has added. */
+  public String jobId(int index) {
+    return ((OperationResult.Enqueued) list.get(index)).id();
+  }
 }

@@ -1,11 +1,10 @@
 package io.varve.client;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One delivery of a job from a {@link VarveQueue} to a consumer. The client renews the lease on the
@@ -26,20 +25,17 @@ public final class QueueJob implements AutoCloseable {
 
   private static final int INSUFFICIENT_STORAGE = 507;
   private static final int MAX_CAUSES = 20;
+  private static final int MAX_ERROR_CHARS = 1_000;
 
-  private final ConditionalCalls calls;
-  private final VarveQueue queue;
+  private final CoordinationCalls calls;
+  private final String queue;
   private final RedeliveryPolicy policy;
-  private final Delivery delivery;
+  private final JobInfo job;
+  private final long deliveries;
   private final Lease lease;
-  private final String jobKey;
-  private final String claimKey;
-  private final AtomicBoolean isSettled = new AtomicBoolean();
 
-  /**
-   * Whether the acknowledgment was added to a transaction, which has then probably removed the job.
-   */
-  private volatile boolean isInTransaction;
+  private final String receipt;
+  private final AtomicBoolean isSettled = new AtomicBoolean();
 
   /**
    * Whether the acknowledgment failed with an error for which the job is not to blame, such as an
@@ -47,21 +43,6 @@ public final class QueueJob implements AutoCloseable {
    * counting a failed attempt.
    */
   private volatile boolean hasMetOutage;
-
-  /**
-   * The data that the consumer read when it claimed the job.
-   *
-   * @param number the number of this delivery, starting at 1
-   * @param claimedAt the time of the claim on the server's clock
-   * @param claimedNanos the same moment on this client's clock
-   */
-  record Delivery(
-      String id,
-      VarveValue value,
-      long number,
-      JobAttempts past,
-      Instant claimedAt,
-      long claimedNanos) {}
 
   /** Describes what {@link #fail} did with a job. */
   public enum Outcome {
@@ -77,28 +58,39 @@ public final class QueueJob implements AutoCloseable {
   }
 
   QueueJob(
-      ConditionalCalls calls,
-      VarveQueue queue,
+      CoordinationCalls calls,
+      String queue,
       RedeliveryPolicy policy,
-      Delivery delivery,
-      Lease lease) {
+      Duration duration,
+      LeaseWait.Grant grant) {
     this.calls = calls;
     this.queue = queue;
     this.policy = policy;
-    this.delivery = delivery;
-    this.lease = lease;
-    this.jobKey = queue.jobPrefix() + delivery.id();
-    this.claimKey = queue.claimPrefix() + delivery.id();
+    this.job = JobInfo.of(grant.json());
+    this.deliveries = grant.json().required("deliveries").longValue();
+    this.receipt = grant.json().required("receipt").stringValue();
+    ObjectNode renewal = identity();
+    this.lease =
+        Lease.start(
+            calls,
+            "job " + job.id() + " of " + queue,
+            duration,
+            grant.startNanos(),
+            timeout -> calls.attempt("/v1/queues/renew", renewal, timeout).isPresent());
+  }
+
+  private ObjectNode identity() {
+    return RequestJson.object().put("queue", queue).put("receipt", receipt);
   }
 
   /** Returns the id that {@link VarveQueue#add} assigned to the job. */
   public String id() {
-    return delivery.id();
+    return job.id();
   }
 
   /** Returns the value of the job. */
   public VarveValue value() {
-    return delivery.value();
+    return job.value();
   }
 
   /**
@@ -106,14 +98,14 @@ public final class QueueJob implements AutoCloseable {
    * counts, even if it did not end in a failure.
    */
   public long deliveries() {
-    return delivery.number();
+    return deliveries;
   }
 
   /**
    * Returns the number of this attempt, which is the number of the job's earlier failures plus 1.
    */
   public long attempt() {
-    return delivery.past().failures() + 1;
+    return job.failures() + 1;
   }
 
   /**
@@ -149,12 +141,16 @@ public final class QueueJob implements AutoCloseable {
     // Stop renewing first, because a renewal after the commit would report the lease as lost.
     boolean unused = lease.end();
     List<VarveOperation> all = new ArrayList<>(List.of(operations));
-    all.addAll(removal());
+    all.add(0, new VarveOperation.Acknowledge(queue, receipt));
     try {
-      boolean isDone = calls.send(calls.keyed(whileLeased(all))).succeeded();
+      OperationResults unusedResults = calls.run(all);
       isSettled.set(true);
-      return isDone;
+      return true;
     } catch (VarveException e) {
+      if (e.code().equals(Problem.JOB_LOST)) {
+        isSettled.set(true);
+        return false;
+      }
       hasMetOutage = isFaultOfVarve(e);
       throw e;
     }
@@ -163,36 +159,20 @@ public final class QueueJob implements AutoCloseable {
   /**
    * Adds the acknowledgment of the job to {@code transaction}, so that the job is removed from the
    * queue if the transaction commits. Only one delivery of a job can be acknowledged, so the writes
-   * of the transaction are applied exactly once per job. Begin the transaction after you take the
-   * job, and close the job after the commit.
+   * of the transaction are applied exactly once per job. Close the job after the commit.
    *
    * @throws VarveException with the code {@link Problem#JOB_LOST} if the job has been canceled,
    *     completed, or delivered again. In that case you must roll the transaction back
    */
   public void acknowledge(TransactionView transaction) {
-    // The transaction does not read the claim key, because each renewal would then cause a
-    // conflict. That is safe, because every later claim changes the count of deliveries, and every
-    // other way of ending the job deletes the job's key.
-    String deliveriesKey = queue.deliveriesPrefix() + id();
-    OperationResults state =
-        transaction.run(VarveOperation.count(Scan.key(jobKey)), VarveOperation.get(deliveriesKey));
-    if (isSettled.get()
-        || state.count(0) == 0
-        || state
-            .entry(1)
-            .filter(count -> count.text().equals(Long.toString(deliveries())))
-            .isEmpty()) {
+    if (isSettled.get()) { // its release may still be on the way
       String detail =
-          ("Job %s of %s has been canceled, completed, or delivered again. Roll the"
-                  + " transaction back.")
-              .formatted(id(), queue.name());
+          "The delivery of job %s of %s has ended. Roll the transaction back."
+              .formatted(id(), queue);
       throw new VarveException(
           Problem.of(0, Problem.JOB_LOST, detail, false), FailureKind.REFUSED, null);
     }
-    transaction.delete(jobKey);
-    transaction.delete(deliveriesKey);
-    transaction.delete(queue.attemptsKey(id()));
-    isInTransaction = true;
+    OperationResults unused = transaction.run(new VarveOperation.Acknowledge(queue, receipt));
   }
 
   /**
@@ -235,11 +215,26 @@ public final class QueueJob implements AutoCloseable {
   }
 
   private Outcome countFailure(String reason) {
-    JobAttempts now = delivery.past().failed(reason);
-    if (now.failures() >= policy.attempts()) {
-      return settle(deadLetter(now)) ? Outcome.DEAD_LETTER : Outcome.NOT_COUNTED;
+    if (!reportFailure(reason, policy.attempts())) {
+      return Outcome.NOT_COUNTED;
     }
-    return settle(redelivery(now, delay(now.failures()))) ? Outcome.DELAYED : Outcome.NOT_COUNTED;
+    return attempt() >= policy.attempts() ? Outcome.DEAD_LETTER : Outcome.DELAYED;
+  }
+
+  private boolean reportFailure(String reason, int maxAttempts) {
+    StringBuilder error = new StringBuilder();
+    reason
+        .codePoints()
+        .limit(MAX_ERROR_CHARS)
+        .map(point -> Character.getType(point) == Character.SURROGATE ? '?' : point)
+        .forEach(error::appendCodePoint);
+    return settle(
+        "/v1/queues/fail",
+        identity()
+            .put("error", error.toString())
+            .put("maxAttempts", maxAttempts)
+            .put("firstDelay", policy.firstDelay().toString())
+            .put("maxDelay", policy.longestDelay().toString()));
   }
 
   /**
@@ -249,7 +244,7 @@ public final class QueueJob implements AutoCloseable {
    * @param reason an explanation, of which up to 1,000 characters are stored with the dead letter
    */
   public void reject(String reason) {
-    boolean unused = settle(deadLetter(delivery.past().failed(reason)));
+    boolean unused = reportFailure(reason, 1);
   }
 
   /**
@@ -258,17 +253,19 @@ public final class QueueJob implements AutoCloseable {
    * increasing delays of the consumer's {@link RedeliveryPolicy}.
    */
   public void release() {
-    long beyond = delivery.past().releases() + 1 - PROMPT_RELEASES;
+    long beyond = deliveries - job.failures() - PROMPT_RELEASES;
     release(beyond <= 0 ? Duration.ZERO : delay(beyond));
   }
 
   /**
    * Returns the job to the queue without counting a failed attempt, and makes the job available
-   * again after {@code delay}. If the delay is not zero, the server may take up to about one second
-   * longer.
+   * again after {@code delay}.
    */
   public void release(Duration delay) {
-    boolean unused = settle(redelivery(delivery.past().released(), delay));
+    boolean unused =
+        settle(
+            "/v1/queues/release",
+            identity().put("delay", (delay.isNegative() ? Duration.ZERO : delay).toString()));
   }
 
   /**
@@ -288,56 +285,13 @@ public final class QueueJob implements AutoCloseable {
     return policy.delay(failures, calls.transport().runtime().random().getAsDouble());
   }
 
-  private List<VarveOperation> removal() {
-    List<VarveOperation> all = new ArrayList<>(VarveQueue.deletes(jobKey, claimKey));
-    all.addAll(queue.deleteCounts(id()));
-    return all;
-  }
-
-  private List<VarveOperation> redelivery(JobAttempts attempts, Duration delay) {
-    return List.of(
-        VarveOperation.put(queue.attemptsKey(id()), attempts.value()),
-        delay.compareTo(Duration.ofMillis(1)) < 0
-            ? VarveOperation.delete(claimKey)
-            : VarveOperation.put(
-                claimKey, VarveValue.text(VarveQueue.DELAYED).expiringAfter(delay)));
-  }
-
-  private List<VarveOperation> deadLetter(JobAttempts attempts) {
-    List<VarveOperation> all = removal();
-    all.add(VarveOperation.put(queue.deadPrefix() + id(), value()));
-    all.add(
-        VarveOperation.put(
-            queue.errorKey(id()),
-            attempts.ofDeadLetter(
-                delivery
-                    .claimedAt()
-                    .plusNanos(calls.nanoTime() - delivery.claimedNanos())
-                    .truncatedTo(ChronoUnit.MILLIS))));
-    return all;
-  }
-
-  private ConditionalTransaction whileLeased(List<VarveOperation> operations) {
-    return new ConditionalTransaction(
-        List.of(lease.isAlive(), VarveCondition.exists(jobKey)), operations, List.of(), null);
-  }
-
-  /**
-   * Ends the delivery with these writes. If the job no longer exists, only its claim is removed.
-   * Returns false if the writes have certainly not been applied.
-   */
-  private boolean settle(List<VarveOperation> writes) {
+  /** Ends the delivery with this call. Returns false if the delivery had certainly ended before. */
+  private boolean settle(String path, ObjectNode body) {
     if (isSettled.getAndSet(true)) {
       return false;
     }
     boolean unused = lease.end();
-    ConditionalTransaction unclaim =
-        ConditionalTransaction.when(lease.isAlive(), VarveCondition.absent(jobKey))
-            .then(VarveOperation.delete(claimKey));
     return calls.cleanUp(
-        lease.duration(),
-        timeout ->
-            !(isInTransaction && calls.attempt(unclaim, timeout).succeeded())
-                && calls.attempt(whileLeased(writes), timeout).succeeded());
+        lease.duration(), timeout -> calls.attempt(path, body, timeout).isPresent());
   }
 }

@@ -151,11 +151,11 @@ final class RequestJson {
     }
   }
 
-  private static byte[] bytes(ObjectNode body) {
+  static byte[] bytes(ObjectNode body) {
     return ResponseJson.MAPPER.writeValueAsBytes(body);
   }
 
-  private static ObjectNode object() {
+  static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }
 
@@ -180,6 +180,8 @@ final class RequestJson {
           .set("count", object().put(of.comparison().jsonName(), of.keys()));
     } else if (condition instanceof VarveCondition.Unchanged since) {
       return object().set("range", keys(since.range())).put("unchangedSince", since.revision());
+    } else if (condition instanceof VarveCondition.Fenced fenced) {
+      return operation(new VarveOperation.Fence(fenced.lock(), fenced.token()));
     }
     throw new UnhandledCaseError(condition);
   }
@@ -208,6 +210,24 @@ final class RequestJson {
       return step("deleteRange", range == null ? object().put("all", true) : keys(range));
     } else if (operation instanceof VarveOperation.Pop pop) {
       return step("pop", range(pop.range()));
+    }
+    return coordination(operation);
+  }
+
+  private static ObjectNode coordination(VarveOperation operation) {
+    if (operation instanceof VarveOperation.Enqueue job) {
+      ObjectNode json = withValue(object().put("queue", job.queue()), job.value());
+      return step(
+          "enqueue",
+          withText(
+              withText(json, "delay", job.delay().isZero() ? null : job.delay()),
+              "deadLetter",
+              job.deadLetter()));
+    } else if (operation instanceof VarveOperation.Acknowledge done) {
+      return step(
+          "acknowledge", object().put("queue", done.queue()).put("receipt", done.receipt()));
+    } else if (operation instanceof VarveOperation.Fence fence) {
+      return step("fence", object().put("lock", fence.lock()).put("token", fence.token()));
     }
     throw new UnhandledCaseError(operation);
   }

@@ -45,7 +45,7 @@ final class RequestSharing {
    * response arrives.
    */
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(task -> BackgroundThreads.createPlatform("varve-calls", task));
+      Executors.newCachedThreadPool(task -> BackgroundThreads.create("varve-calls", task));
 
   private volatile long resumeNanos = System.nanoTime();
 

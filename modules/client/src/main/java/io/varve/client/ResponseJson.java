@@ -107,7 +107,7 @@ final class ResponseJson {
     return key == null ? null : VarveKey.of(bytes(key));
   }
 
-  private static VarveValue value(JsonNode object) {
+  static VarveValue value(JsonNode object) {
     return VarveValue.wrap(bytes(object.required("value")), textOrNull(object, "contentType"))
         .expiringAt(expiresAt(object));
   }
@@ -212,6 +212,8 @@ final class ResponseJson {
       case "add" -> new OperationResult.Added(number(content, "value"));
       case "count" -> new OperationResult.Counted(number(content, "keys"));
       case "touch" -> new OperationResult.Touched(isTrue(content, "touched"));
+      case "enqueue" -> new OperationResult.Enqueued(content.required("id").stringValue());
+      case "acknowledge", "fence" -> new OperationResult.Written();
       case "pop" -> popped(content, storeId);
       case "deleteRange" -> deletedRange(content);
       default -> throw new IllegalArgumentException("an unknown operation");
@@ -255,6 +257,7 @@ final class ResponseJson {
         number(response, "changed"),
         number(response, "removed"),
         response.path("leftAlone").asLong(0),
+        isTrue(response, "jobsLeftAlone"),
         number(response, "bytes"),
         isTrue(response, "tooLarge"),
         list(response.path("firstKeys"), key -> VarveKey.of(bytes(key))));

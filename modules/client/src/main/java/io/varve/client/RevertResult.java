@@ -13,7 +13,9 @@ import java.util.List;
  * @param changed the number of keys that are overwritten
  * @param removed the number of keys that are deleted
  * @param leftAlone the number of keys that differ from the earlier state but are not reverted,
- *     because they belong to locks or job claims, or because only their expiry was renewed
+ *     because they belong to etcd leases, or because only their expiry was renewed
+ * @param jobsLeftAlone whether the undone commit also added or acknowledged jobs, which a revert
+ *     never changes
  * @param bytes the size of the keys and values that are written, in bytes
  * @param tooLarge whether a dry run found that the revert exceeds the size limit of a transaction
  * @param firstKeys for a dry run, the first 20 keys that the revert would write; otherwise empty
@@ -25,6 +27,7 @@ public record RevertResult(
     long changed,
     long removed,
     long leftAlone,
+    boolean jobsLeftAlone,
     long bytes,
     boolean tooLarge,
     List<VarveKey> firstKeys) {

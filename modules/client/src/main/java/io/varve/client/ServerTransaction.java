@@ -35,7 +35,7 @@ final class ServerTransaction {
   private @Nullable VarveException fatalFailure;
 
   /** The server's response to the request that began the transaction. */
-  record Begun(String id, long snapshotRevision, String expiresAt, boolean hasSnapshotIsolation) {
+  record Begun(String id, long snapshotRevision, String expiresAt) {
     String path() {
       return Call.TRANSACTIONS + '/' + id;
     }
@@ -81,7 +81,8 @@ final class ServerTransaction {
   private static boolean isRead(VarveOperation operation) {
     return operation instanceof VarveOperation.Get
         || operation instanceof VarveOperation.ReadRange
-        || operation instanceof VarveOperation.Count;
+        || operation instanceof VarveOperation.Count
+        || operation instanceof VarveOperation.Fence;
   }
 
   /**
@@ -98,8 +99,7 @@ final class ServerTransaction {
               new Begun(
                   ResponseJson.text(json, "id"),
                   ResponseJson.number(json, "snapshotRevision"),
-                  ResponseJson.text(json, "expiresAt"),
-                  json.path("isolation").asString("").equals(VarveIsolation.SNAPSHOT.name()));
+                  ResponseJson.text(json, "expiresAt"));
           return first.isEmpty()
               ? new OperationResults(List.of())
               : ResponseJson.results(json, response.storeId());

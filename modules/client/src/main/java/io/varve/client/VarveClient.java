@@ -469,7 +469,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * committed.
    */
   public ClientTransaction begin(ClientTransactionOptions options) {
-    return new ClientTransaction(transport, options, /* turns= */ null);
+    String label = options.readOnly() ? null : options.label();
+    return new ClientTransaction(
+        transport, options, label == null ? null : transport.contendedKeys().track(label));
   }
 
   /**
@@ -558,8 +560,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Returns the distributed lock with the given name, such as {@code locks/report}. This method
    * sends no request, and does not acquire the lock.
    *
-   * @throws IllegalArgumentException if the name is empty, or contains a segment that locks and
-   *     queues reserve for their own keys, such as {@code /_leases}
+   * @throws IllegalArgumentException if the name is empty, is longer than 1,024 bytes, or contains
+   *     a zero byte
    */
   public VarveLock lock(String name) {
     return new VarveLock(transport, name);
@@ -569,25 +571,38 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Returns the job queue with the given name, such as {@code queues/mail}. This method sends no
    * request.
    *
-   * @throws IllegalArgumentException if the name is empty, or contains a segment that locks and
-   *     queues reserve for their own keys, such as {@code /_jobs}
+   * @throws IllegalArgumentException if the name is empty, is longer than 1,024 bytes, or contains
+   *     a zero byte
    */
   public VarveQueue queue(String name) {
     return new VarveQueue(transport, name);
   }
 
   /**
-   * Searches the keys with a prefix for locks and queues. Only keys that the caller may read are
-   * searched. An idle lock and an empty queue are not found, because they have no keys.
+   * Returns the held locks whose names have a prefix, in the order of their names. Only locks that
+   * the caller may read are listed.
    *
-   * @param prefix the prefix to search, such as {@code queues/}; an empty prefix searches all keys
-   * @param readsAll whether to read every key. If false, the search skips the rest of a folder
-   *     after 1,000 keys without a lock or a queue, and stops after 200,000 keys in total
-   * @throws VarveException if the caller may not read any key with the prefix, or if the server
+   * @throws VarveException if the caller may not read any name with the prefix, or if the server
    *     cannot be reached
    */
-  public DiscoveryResult discover(String prefix, boolean readsAll) {
-    return new DiscoveryScan(transport, newest, readsAll).run(prefix);
+  public Map<String, LockStatus> locks(String prefix) {
+    return new CoordinationCalls(transport).byName("locks", "prefix", prefix, LockStatus::of);
+  }
+
+  /**
+   * Returns the queues that have a job or a dead letter, and otherwise behaves like {@link #locks}.
+   */
+  public Map<String, QueueStatus> queues(String prefix) {
+    return new CoordinationCalls(transport).byName("queues", "prefix", prefix, QueueStatus::of);
+  }
+
+  /**
+   * Returns the first ten queues whose names lie in a range, for a notice after a copy or a revert
+   * of that range, which leaves their jobs out. The result is empty if the server refuses the
+   * request, as version 0.4.0 does.
+   */
+  public List<String> queuesLeftOutOf(Scan range) {
+    return new CoordinationCalls(transport).firstQueuesIn(range);
   }
 
   /**

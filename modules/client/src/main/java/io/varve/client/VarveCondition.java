@@ -82,4 +82,7 @@ public sealed interface VarveCondition {
 
   /** A condition that requires that no key in a range was written or deleted after a revision. */
   record Unchanged(Scan range, long revision) implements VarveCondition {}
+
+  /** Checks that a lock is held with this token; see {@link HeldLock#fence()}. */
+  record Fenced(String lock, long token) implements VarveCondition {}
 }

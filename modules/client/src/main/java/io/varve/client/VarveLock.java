@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A distributed lock with a lease and fencing tokens. Waiters acquire the lock in the order of
- * their arrival, and each waiter watches only the waiter directly ahead of it. Instances are
- * immutable and thread-safe.
+ * their arrival. Instances are immutable and thread-safe.
  *
  * <pre>{@code
  * try (HeldLock held = varve.lock("locks/report").acquire()) {
@@ -23,26 +22,14 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The lock is not reentrant, so a thread that tries to acquire the lock a second time blocks
- * itself. The lock stores its state in keys with the prefix {@code NAME/}, where {@code NAME} is
- * the name of the lock. The caller needs read and write access to that prefix.
+ * itself. The caller needs the right to write a key with the name of the lock.
  */
 public final class VarveLock {
-  /*
-   * Each contender appends a key with an expiry to NAME/_leases/. Generated keys sort in commit
-   * order, so a key that is first stays first. Its owner then writes NAME/_holder, and the revision
-   * of that write is the fencing token. Fences compare the holder key and not the lease, because a
-   * transaction that had read the lease would conflict with each renewal. For the same reason,
-   * the holder key has a long expiry of its own, which is rarely extended.
-   *
-   * docs/reference/locks-and-queues.md describes this layout, and the examples for Python and Node.js use it.
-   */
 
   /** The default duration of a lock's lease, which is 15 seconds. */
   public static final Duration DEFAULT_LEASE = Lease.DEFAULT_DURATION;
 
-  private static final int MAX_LISTED_WAITERS = 1_000;
-
-  private final ConditionalCalls calls;
+  private final CoordinationCalls calls;
   private final String name;
   private final Duration lease;
 
@@ -60,10 +47,11 @@ public final class VarveLock {
   public record Holder(String owner, long token) {}
 
   VarveLock(HttpTransport transport, String name) {
-    this(new ConditionalCalls(transport), ConditionalCalls.checkedName(name), DEFAULT_LEASE, null);
+    this(
+        new CoordinationCalls(transport), CoordinationCalls.checkedName(name), DEFAULT_LEASE, null);
   }
 
-  private VarveLock(ConditionalCalls calls, String name, Duration lease, @Nullable String owner) {
+  private VarveLock(CoordinationCalls calls, String name, Duration lease, @Nullable String owner) {
     this.calls = calls;
     this.name = name;
     this.lease = lease;
@@ -72,8 +60,8 @@ public final class VarveLock {
 
   /**
    * Returns a copy of this lock with the given lease duration. The lease determines how long a
-   * holder or a waiter that has crashed keeps other clients from acquiring the lock. A running
-   * holder keeps the lock through a server outage of up to half the lease.
+   * holder that has crashed keeps other clients from acquiring the lock. A running holder keeps the
+   * lock through a server outage of up to half the lease.
    *
    * @throws IllegalArgumentException if the lease is shorter than 1 second, or longer than 365 days
    */
@@ -97,7 +85,8 @@ public final class VarveLock {
 
   /**
    * Acquires the lock, and waits for as long as necessary. After the caller has joined the queue of
-   * waiters, the wait continues through restarts and outages of the server.
+   * waiters, the wait continues through restarts and outages of the server. After a restart or a
+   * failover, the waiters line up anew.
    *
    * @throws InterruptedException if the thread is interrupted, which also removes the caller from
    *     the queue of waiters
@@ -105,7 +94,7 @@ public final class VarveLock {
    *     client is closed
    */
   public HeldLock acquire() throws InterruptedException {
-    return contender().acquire(Long.MAX_VALUE).orElseThrow();
+    return await(Long.MAX_VALUE).orElseThrow();
   }
 
   /**
@@ -117,7 +106,7 @@ public final class VarveLock {
   public Optional<HeldLock> tryAcquire() {
     boolean wasInterrupted = Thread.interrupted();
     try {
-      return contender().acquire(0);
+      return await(0);
     } catch (InterruptedException e) {
       wasInterrupted = true;
       throw TransportFailures.interrupted("The attempt at lock " + name, e);
@@ -134,7 +123,7 @@ public final class VarveLock {
    * complete.
    */
   public Optional<HeldLock> tryAcquire(Duration timeout) throws InterruptedException {
-    return contender().acquire(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
+    return await(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
   }
 
   /**
@@ -142,7 +131,7 @@ public final class VarveLock {
    * handed over to a waiter.
    */
   public Optional<Holder> holder() {
-    return holderIn(read(1));
+    return Optional.ofNullable(status().holder());
   }
 
   /**
@@ -151,37 +140,9 @@ public final class VarveLock {
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public LockStatus status() {
-    OperationResults state = read(MAX_LISTED_WAITERS + 1);
-    List<VarveEntry> leases = state.entries(1);
-    List<String> owners = leases.stream().map(each -> LockContender.ownerOf(each.text())).toList();
-    return holderIn(state)
-        .map(
-            holder ->
-                new LockStatus(
-                    holder,
-                    calls.timeOf(VarveKey.of(holderKey()), holder.token()),
-                    leases.get(0).value().expiresAt().orElse(null),
-                    owners.subList(1, owners.size())))
-        .orElseGet(() -> new LockStatus(null, null, null, owners));
-  }
-
-  private OperationResults read(int leases) {
     return calls
-        .read(
-            ConditionalTransaction.of(
-                VarveOperation.get(holderKey()),
-                VarveOperation.scan(Scan.prefix(leasePrefix()).pageSize(leases))))
-        .results();
-  }
-
-  private static Optional<Holder> holderIn(OperationResults state) {
-    List<String> first = state.entries(1).stream().limit(1).map(VarveEntry::text).toList();
-    return state
-        .entry(0)
-        .filter(holder -> first.contains(holder.text()))
-        .map(
-            holder ->
-                new Holder(LockContender.ownerOf(holder.text()), LockContender.tokenOf(holder)));
+        .byName("locks", "name", name, LockStatus::of)
+        .getOrDefault(name, new LockStatus(null, null, null, List.of()));
   }
 
   /**
@@ -193,16 +154,12 @@ public final class VarveLock {
     return LeaderElection.start(this, calls.transport(), task);
   }
 
-  String holderKey() {
-    return name + "/_holder";
-  }
-
-  String leasePrefix() {
-    return name + "/_leases/";
-  }
-
-  private LockContender contender() {
-    return new LockContender(calls, this, lease, owner == null ? ThisProcess.NAME : owner);
+  private Optional<HeldLock> await(long timeoutNanos) throws InterruptedException {
+    return new LeaseWait(calls, LeaseWait.Kind.LOCK, name, lease)
+        .await(
+            RequestJson.object().put("owner", owner == null ? ThisProcess.NAME : owner),
+            timeoutNanos)
+        .map(grant -> new HeldLock(calls, name, lease, grant));
   }
 
   /** Computes the default owner name on first use. */

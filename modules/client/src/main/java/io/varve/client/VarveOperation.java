@@ -188,4 +188,35 @@ public sealed interface VarveOperation {
       }
     }
   }
+
+  /**
+   * Adds a job; see {@link VarveQueue#addition}. The result is {@link OperationResult.Enqueued}.
+   *
+   * @param queue the name of the queue
+   * @param value the value of the job, without an expiry
+   * @param delay the time from the commit until the job is ready
+   * @param deadLetter the error with which the job is added as a dead letter; null for an ordinary
+   *     job
+   */
+  record Enqueue(String queue, VarveValue value, Duration delay, @Nullable String deadLetter)
+      implements VarveOperation {
+    public Enqueue {
+      if (value.ttl() != null || value.expiresAt().isPresent()) {
+        throw new IllegalArgumentException(
+            "A job stays until it is acknowledged. Pass a value without an expiry.");
+      }
+    }
+  }
+
+  /**
+   * Removes a claimed job, or fails with {@link Problem#JOB_LOST}; see {@link QueueJob}. The result
+   * is {@link OperationResult.Written}.
+   */
+  record Acknowledge(String queue, String receipt) implements VarveOperation {}
+
+  /**
+   * Requires a lock until the commit, or fails with {@link Problem#LOCK_LOST}; see {@link
+   * HeldLock}. The result is {@link OperationResult.Written}.
+   */
+  record Fence(String lock, long token) implements VarveOperation {}
 }

@@ -1,16 +1,7 @@
 package io.varve.client;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /**
  * A job queue with at-least-once delivery. A job stays in the store until a consumer acknowledges
@@ -18,30 +9,18 @@ import tools.jackson.databind.JsonNode;
  * dead letter, which stays in the store until it is requeued or canceled. Instances are immutable
  * and thread-safe.
  *
- * <p>The queue stores its state in keys with the prefix {@code NAME/}, where {@code NAME} is the
- * name of the queue. The caller needs read and write access to that prefix.
+ * <p>The caller needs the right to write a key with the name of the queue.
  */
 public final class VarveQueue {
-  /*
-   * NAME/_jobs/ID has the value of a job. NAME/_claims/ID is the lease of the consumer that works
-   * on the job, and NAME/_deliveries/ID counts these leases. The keys are separate so that renewing
-   * a lease does not rewrite the value.
-   * docs/reference/locks-and-queues.md describes all keys.
-   */
 
-  /** The value of a job's claim key while the job waits for its delay to end. */
-  static final String DELAYED = "delayed";
+  private static final Duration REQUEUE_TIMEOUT = Duration.ofMinutes(10);
 
-  private static final int MAX_LISTED_JOBS = 1_000;
-  private static final int JOBS_PER_REQUEUE = 100;
-  private static final int BYTES_PER_REQUEUE = 256 << 10;
-
-  private final ConditionalCalls calls;
+  private final CoordinationCalls calls;
   private final String name;
 
   VarveQueue(HttpTransport transport, String name) {
-    this.calls = new ConditionalCalls(transport);
-    this.name = ConditionalCalls.checkedName(name);
+    this.calls = new CoordinationCalls(transport);
+    this.name = CoordinationCalls.checkedName(name);
   }
 
   /** Returns the name of the queue. */
@@ -50,15 +29,21 @@ public final class VarveQueue {
   }
 
   /**
-   * Adds a job to the queue, and returns the id of the job. The ids sort in the order in which the
-   * jobs were committed.
+   * Adds a job to the queue, and returns the id of the job. The id sorts after the ids of all jobs
+   * that were committed before this call.
    *
    * @throws IllegalArgumentException if the value has an expiry
    */
   public String add(VarveValue value) {
-    calls.transport().beforeWrite();
-    Call call = calls.keyed(ConditionalTransaction.of(addition(value)));
-    return calls.send(call).results().appended(0).substring(jobPrefix().length());
+    return add(value, Duration.ZERO);
+  }
+
+  /**
+   * Adds a job like {@link #add(VarveValue)}, which is not delivered until {@code delay} has
+   * passed.
+   */
+  public String add(VarveValue value, Duration delay) {
+    return calls.run(List.of(addition(value, delay))).jobId(0);
   }
 
   /**
@@ -68,19 +53,22 @@ public final class VarveQueue {
    * @throws IllegalArgumentException if the value has an expiry
    */
   public VarveOperation addition(VarveValue value) {
-    if (value.ttl() != null || value.expiresAt().isPresent()) {
-      throw new IllegalArgumentException(
-          "A job stays until it is acknowledged. Pass a value without an expiry.");
-    }
-    return VarveOperation.append(jobPrefix(), value);
+    return addition(value, Duration.ZERO);
+  }
+
+  /**
+   * Returns an operation like {@link #addition(VarveValue)}, whose job is ready {@code delay} after
+   * the commit.
+   */
+  public VarveOperation addition(VarveValue value, Duration delay) {
+    return new VarveOperation.Enqueue(name, value, delay, null);
   }
 
   /**
    * Returns the number of jobs that are ready, running or delayed. Dead letters are not counted.
    */
   public long size() {
-    VarveOperation count = VarveOperation.count(Scan.prefix(jobPrefix()));
-    return calls.read(ConditionalTransaction.of(count)).results().count(0);
+    return status().depth();
   }
 
   /**
@@ -107,11 +95,9 @@ public final class VarveQueue {
    * @param policy determines how often, and after which delays, jobs that fail in this consumer are
    *     delivered again
    * @throws IllegalArgumentException if the lease is shorter than 1 second, or longer than 365 days
-   * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public QueueConsumer consumer(Duration lease, RedeliveryPolicy policy) {
-    return new QueueConsumer(
-        calls, this, Lease.checked(lease), policy, ReadyJobs.start(calls.transport(), this));
+    return new QueueConsumer(calls, this, Lease.checked(lease), policy);
   }
 
   /**
@@ -123,16 +109,7 @@ public final class VarveQueue {
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public boolean cancel(String id) {
-    calls.transport().beforeWrite();
-    List<VarveOperation> all =
-        new ArrayList<>(
-            deletes(jobPrefix() + id, deadPrefix() + id, errorKey(id), claimPrefix() + id));
-    all.addAll(deleteCounts(id));
-    OperationResults results =
-        calls
-            .send(calls.keyed(new ConditionalTransaction(List.of(), all, List.of(), null)))
-            .results();
-    return results.deleted(0) || results.deleted(1);
+    return change("/v1/queues/cancel", id);
   }
 
   /**
@@ -143,12 +120,15 @@ public final class VarveQueue {
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public boolean requeue(String id) {
+    return change("/v1/queues/requeue", id);
+  }
+
+  private boolean change(String path, String id) {
     calls.transport().beforeWrite();
-    return calls
-        .reader()
-        .get(deadPrefix() + id)
-        .filter(letter -> tryRequeue(List.of(letter)))
-        .isPresent();
+    Call call =
+        Call.write("POST", path)
+            .json(RequestJson.bytes(RequestJson.object().put("queue", name).put("id", id)));
+    return calls.transport().send(call).read(json -> ResponseJson.isTrue(json, "done"));
   }
 
   /**
@@ -160,77 +140,24 @@ public final class VarveQueue {
    */
   public long requeueAll() {
     calls.transport().beforeWrite();
-    long requeued = 0;
-    long bytes = 0;
-    List<VarveEntry> part = new ArrayList<>();
-    Iterator<VarveEntry> letters = calls.reader().scan(Scan.prefix(deadPrefix())).iterator();
-    while (letters.hasNext()) {
-      VarveEntry letter = letters.next();
-      part.add(letter);
-      bytes += letter.value().length();
-      if (!letters.hasNext() || part.size() == JOBS_PER_REQUEUE || bytes > BYTES_PER_REQUEUE) {
-        requeued +=
-            tryRequeue(part)
-                ? part.size()
-                : part.stream().filter(each -> tryRequeue(List.of(each))).count();
-        part.clear();
-        bytes = 0;
-      }
-    }
-    return requeued;
-  }
-
-  /**
-   * Requeues all of these dead letters atomically. If any of them has changed since it was read,
-   * nothing is requeued.
-   */
-  private boolean tryRequeue(List<VarveEntry> letters) {
-    List<VarveCondition> conditions = new ArrayList<>();
-    List<VarveOperation> writes = new ArrayList<>();
-    for (VarveEntry letter : letters) {
-      String id = letter.key().text().substring(deadPrefix().length());
-      conditions.add(VarveCondition.unchanged(letter));
-      conditions.add(VarveCondition.absent(jobPrefix() + id));
-      writes.add(VarveOperation.put(jobPrefix() + id, letter.value()));
-      writes.addAll(deletes(deadPrefix() + id, errorKey(id), claimPrefix() + id));
-      writes.addAll(deleteCounts(id));
-    }
+    Call call =
+        Call.of("POST", "/v1/queues/requeue-all", Call.Kind.UNKEYED)
+            .json(RequestJson.member("queue", name));
     return calls
-        .send(calls.keyed(new ConditionalTransaction(conditions, writes, List.of(), null)))
-        .succeeded();
+        .transport()
+        .sendUnkeyed(call, REQUEUE_TIMEOUT)
+        .read(json -> json.required("requeued").longValue());
   }
 
   /**
-   * Returns the number of jobs in each state, and the time at which the first job in the queue was
-   * added.
+   * Returns the number of jobs in each state, and the time since which the next job has been ready.
    *
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public QueueStatus status() {
-    EntryReader reader = calls.reader();
-    Map<Boolean, Long> claims =
-        reader
-            .scan(Scan.prefix(claimPrefix()))
-            .collect(Collectors.partitioningBy(VarveQueue::isDelay, Collectors.counting()));
-    long depth = reader.count(Scan.prefix(jobPrefix()));
-    long delayed = Math.min(depth, claims.getOrDefault(true, 0L));
-    long running = Math.min(depth - delayed, claims.getOrDefault(false, 0L));
-    Instant oldest =
-        reader
-            .scan(Scan.prefix(jobPrefix()).pageSize(1))
-            .findFirst()
-            .map(first -> calls.timeOf(first.key(), first.revision()))
-            .orElse(null);
-    return new QueueStatus(
-        depth - delayed - running,
-        running,
-        delayed,
-        reader.count(Scan.prefix(deadPrefix())),
-        oldest);
-  }
-
-  private static boolean isDelay(VarveEntry claim) {
-    return DELAYED.equals(Utf8.decode(claim.value().array()));
+    return calls
+        .byName("queues", "name", name, QueueStatus::of)
+        .getOrDefault(name, new QueueStatus(0, 0, 0, 0, null));
   }
 
   /**
@@ -240,28 +167,7 @@ public final class VarveQueue {
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public List<JobInfo> jobs(int limit) {
-    Map<String, VarveValue> jobs = first(jobPrefix(), limit);
-    Map<String, VarveEntry> found =
-        calls
-            .reader()
-            .getAll(
-                jobs.keySet().stream()
-                    .flatMap(id -> Stream.of(claimPrefix() + id, attemptsKey(id)))
-                    .toList());
-    List<JobInfo> result = new ArrayList<>();
-    jobs.forEach(
-        (id, value) -> {
-          JobAttempts past = JobAttempts.of(Optional.ofNullable(found.get(attemptsKey(id))));
-          VarveEntry claim = found.get(claimPrefix() + id);
-          JobInfo.State state = claim == null ? JobInfo.State.READY : JobInfo.State.RUNNING;
-          Instant due = null;
-          if (claim != null && isDelay(claim)) {
-            state = JobInfo.State.DELAYED;
-            due = claim.value().expiresAt().orElse(null);
-          }
-          result.add(new JobInfo(id, value, state, past.failures(), past.error(), due));
-        });
-    return List.copyOf(result);
+    return first(false, limit);
   }
 
   /**
@@ -271,74 +177,19 @@ public final class VarveQueue {
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public List<JobInfo> deadLetters(int limit) {
-    Map<String, VarveValue> letters = first(deadPrefix(), limit);
-    Map<String, VarveEntry> errors =
-        calls.reader().getAll(letters.keySet().stream().map(this::errorKey).toList());
-    List<JobInfo> result = new ArrayList<>();
-    letters.forEach(
-        (id, value) -> {
-          JsonNode why = JobAttempts.json(Optional.ofNullable(errors.get(errorKey(id))));
-          Instant time = why.path("time").stringValueOpt().map(Instant::parse).orElse(null);
-          result.add(
-              new JobInfo(
-                  id,
-                  value,
-                  JobInfo.State.DEAD,
-                  why.path("attempts").asLong(0),
-                  why.path("error").stringValue(null),
-                  time));
-        });
-    return List.copyOf(result);
+    return first(true, limit);
   }
 
-  /** Returns the first values below a prefix by their ids. */
-  private Map<String, VarveValue> first(String prefix, int limit) {
-    if (limit < 1 || limit > MAX_LISTED_JOBS) {
+  private List<JobInfo> first(boolean dead, int limit) {
+    if (limit < 1 || limit > CoordinationCalls.MAX_PAGE_ITEMS) {
       throw new IllegalArgumentException(
           "The limit must be between 1 and 1000, not " + limit + '.');
     }
-    Map<String, VarveValue> values = new LinkedHashMap<>();
-    calls
-        .reader()
-        .scan(Scan.prefix(prefix).pageSize(limit))
-        .limit(limit)
-        .forEach(entry -> values.put(entry.key().text().substring(prefix.length()), entry.value()));
-    return values;
-  }
-
-  List<VarveOperation> deleteCounts(String id) {
-    return deletes(deliveriesPrefix() + id, attemptsKey(id));
-  }
-
-  static List<VarveOperation> deletes(String... keys) {
-    return Stream.of(keys).<VarveOperation>map(VarveOperation::delete).toList();
-  }
-
-  String attemptsKey(String id) {
-    return deliveriesPrefix() + id + "/attempts";
-  }
-
-  String deadPrefix() {
-    return prefix() + "dead/";
-  }
-
-  String errorKey(String id) {
-    return prefix() + "errors/" + id;
-  }
-
-  String prefix() {
-    return name + "/_";
-  }
-
-  String jobPrefix() {
-    return prefix() + "jobs/";
-  }
-
-  String claimPrefix() {
-    return prefix() + "claims/";
-  }
-
-  String deliveriesPrefix() {
-    return prefix() + "deliveries/";
+    return calls.list(
+        "/v1/queues/jobs",
+        new RequestPaths.Query().add("queue", RequestPaths.percentEncoded(name)).add("dead", dead),
+        "jobs",
+        limit,
+        JobInfo::of);
   }
 }

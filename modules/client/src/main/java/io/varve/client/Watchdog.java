@@ -79,7 +79,7 @@ final class Watchdog {
 
   private synchronized void start() {
     if (thread == null) {
-      Thread started = BackgroundThreads.createPlatform("varve-timeouts", this::run);
+      Thread started = BackgroundThreads.create("varve-timeouts", this::run);
       thread = started;
       started.start();
     }

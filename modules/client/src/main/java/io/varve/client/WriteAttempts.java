@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,10 @@ final class WriteAttempts {
       return !mayBeDone;
     }
     hasBeenSent |= isUnknown || failure.status() != 0;
-    mayBeDone = (mayBeDone || isUnknown) && !failure.code().equals(Problem.TRANSACTION_CONFLICT);
+    mayBeDone =
+        (mayBeDone || isUnknown)
+            && !Set.of(Problem.TRANSACTION_CONFLICT, Problem.JOB_LOST, Problem.LOCK_LOST)
+                .contains(failure.code());
     return false;
   }
 

@@ -2,10 +2,10 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class LeaseTest {
   private static final Duration LEASE = Duration.ofMinutes(100);
-  private static final String KEY = "l/_leases/7";
 
   private final AtomicLong nanos = new AtomicLong();
   private final ScriptedServer server = new ScriptedServer();
@@ -37,15 +36,15 @@ final class LeaseTest {
     server.close();
   }
 
-  private ScriptedServer succeeds(long revision, String results) {
-    return server.json(
-        200,
-        "{'succeeded':true,'revision':%s,'durableRevision':%s,'results':[%s]}"
-            .formatted(revision, revision, results));
+  private ScriptedServer grants() {
+    return server.json(200, "{'acquired':true,'token':7,'waitedMs':0}");
   }
 
-  private ScriptedServer grants() {
-    return succeeds(7, "{'put':{'revision':7}},{'put':{'revision':7,'key':'" + KEY + "'}}");
+  private String requestId(int request) {
+    return ResponseJson.MAPPER
+        .readTree(server.requests().get(request).body())
+        .required("requestId")
+        .stringValue();
   }
 
   @Test
@@ -70,7 +69,7 @@ final class LeaseTest {
   @Test
   void release_isNoLoss() throws InterruptedException {
     grants();
-    succeeds(8, "");
+    server.json(200, "{'released':true}");
     AtomicBoolean isLost = new AtomicBoolean();
     HeldLock held = lock.acquire();
     held.onLost(() -> isLost.set(true));
@@ -81,13 +80,30 @@ final class LeaseTest {
   }
 
   @Test
-  void lostAcquisition_isReplayedAndReleased() {
-    server.lose();
+  void lostAcquisition_isWithdrawn() {
+    server.lose().json(200, "{'released':true}");
+    assertThatThrownBy(lock::acquire).isInstanceOf(VarveException.class);
+    assertThat(server.requests().get(1).body()).contains(requestId(0)).doesNotContain("lease");
+  }
+
+  @Test
+  void lease_isRenewedOnAPlatformThread() throws Exception {
+    Thread caller = Thread.currentThread();
+    var renewer = new CompletableFuture<Thread>();
     grants();
-    succeeds(8, "");
-    assertThatThrownBy(lock::acquire).isInstanceOf(UnknownOutcomeException.class);
-    assertThat(server.callIds().get(1)).isNotEmpty().isEqualTo(server.callIds().get(0));
-    assertThat(server.requests().get(2).body()).contains("{\"delete\":{\"key\":\"" + KEY + "\"}}");
+    VarveClient.Builder observed =
+        VarveClient.builder(server.uri())
+            .headers(
+                () -> {
+                  if (!Thread.currentThread().equals(caller)) {
+                    renewer.complete(Thread.currentThread());
+                  }
+                  return Map.of();
+                });
+    try (VarveClient own = observed.build(runtime)) {
+      var _ = own.lock("l").lease(Duration.ofSeconds(3)).acquire();
+      assertThat(renewer.get().isVirtual()).isFalse();
+    }
   }
 
   @Test
@@ -109,56 +125,24 @@ final class LeaseTest {
                   return Map.of();
                 });
     grants();
-    succeeds(9, "{'put':{'revision':9}},{'touch':{'touched':true}}");
+    grants();
     try (VarveClient late = slow.build(runtime)) {
       HeldLock held = late.lock("l").lease(LEASE).acquire();
       assertThat(held.isHeld()).isTrue();
-      assertThat(held.token()).isEqualTo(9);
+      assertThat(requestId(1)).isEqualTo(requestId(0));
     }
   }
 
   @Test
-  void holderKey_expires_andIsExtendedWithItsTokenAfterHalfADay() throws InterruptedException {
-    AtomicBoolean isFirst = new AtomicBoolean(true);
-    VarveClient.Builder slow =
-        VarveClient.builder(server.uri())
-            .headers(
-                () -> {
-                  nanos.addAndGet(isFirst.getAndSet(false) ? Duration.ofHours(13).toNanos() : 0);
-                  return Map.of();
-                });
-    grants();
-    succeeds(8, "");
-    try (VarveClient late = slow.build(runtime)) {
-      var _ = late.lock("l").lease(Duration.ofHours(30)).acquire();
-      await().until(() -> server.requests().size() > 1);
-    }
-    assertThat(server.requests().get(0).body()).contains("l/_holder", "PT54H");
-    assertThat(server.requests().get(1).body())
-        .contains("l/_holder", "PT54H", "text/plain;token=7");
-  }
-
-  @Test
-  void lostClaimOfAJob_isUndoneAndRepeated() throws InterruptedException {
-    server.stream("{'progress':5}")
-        .json(200, "{'revision':5,'entries':[{'key':'q/_jobs/1','revision':5}]}")
-        .json(200, "{'revision':5,'entries':[]}")
+  void lostClaimOfAJob_isRepeatedWithItsId() throws InterruptedException {
+    server
         .lose()
-        .fenced();
-    succeeds(7, "");
-    succeeds(
-        8,
-        "{'put':{'revision':8}},{'add':{'value':2,'text':'2'}},"
-            + "{'get':{'entry':{'key':'q/_jobs/1','value':'paint','revision':5}}},"
-            + "{'get':{'entry':null}},{'touch':{'touched':true}},"
-            + "{'get':{'entry':{'key':'q/_claims/1','value':'id','revision':8,"
-            + "'expiresAt':'2026-12-31T00:00:00Z'}}}");
+        .json(
+            200,
+            "{'waitedMs':0,'jobs':[{'id':'1','receipt':'1.8','value':'paint','state':'RUNNING','deliveries':1,'failures':0}]}");
     try (QueueConsumer consumer = client.queue("q").consumer(LEASE)) {
-      assertThat(consumer.take().deliveries()).isEqualTo(2);
+      assertThat(consumer.take().value().text()).isEqualTo("paint");
     }
-    assertThat(server.requests().get(4).header("Idempotency-Key"))
-        .isPresent()
-        .isEqualTo(server.requests().get(3).header("Fence-Key"));
-    assertThat(server.requests().get(5).body()).contains("{\"delete\":{\"key\":\"q/_claims/1\"}}");
+    assertThat(requestId(1)).isEqualTo(requestId(0));
   }
 }

@@ -4,7 +4,6 @@ import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.model.history.CoordinationKeys;
 import io.varve.model.ownership.OwnedRange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,12 +29,6 @@ public final class WriteAdmission {
   private static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
-   * The maximum size in bytes of a commit that writes locks or claims of jobs and may use the
-   * reserve.
-   */
-  private static final long MAX_RESERVE_COMMIT_BYTES = 64 << 10;
-
-  /**
    * The bytes that a commit takes from the reserve in addition to its keys and values, for its log
    * record and its stored response.
    */
@@ -48,6 +41,18 @@ public final class WriteAdmission {
    * reopening of the store.
    */
   private volatile List<OwnedRange> reserved = List.of();
+
+  /**
+   * What the locks and queues of a commit ask of the disk.
+   *
+   * @param addedBytes 0 if they only free space
+   * @param mayUseReserve whether the commit finishes a job, or changes only leases and the states
+   *     of jobs
+   */
+  public record Coordination(long addedBytes, boolean mayUseReserve) {
+    /** The demand of a commit that changes only user keys. */
+    public static final Coordination NONE = new Coordination(0, false);
+  }
 
   /** The kinds of writes that are admitted. */
   public enum Admitted {
@@ -170,45 +175,40 @@ public final class WriteAdmission {
 
   /** Admits writes, perhaps after a delay, or throws {@code DISK_FULL} or {@code WRITE_STALL}. */
   public void admit(WriteSet writes) {
+    admit(writes, Coordination.NONE);
+  }
+
+  /** Admits writes together with changes of locks and queues, like {@link #admit(WriteSet)}. */
+  public void admit(WriteSet writes, Coordination coordination) {
     Period now = period;
-    while (!isAdmitted(writes, now) && now.awaitEnd()) {
+    while (!isAdmitted(writes, coordination, now) && now.awaitEnd()) {
       now = period;
     }
   }
 
   /** Returns false if the write must wait for the end of the period. */
-  private static boolean isAdmitted(WriteSet writes, Period now) {
+  private static boolean isAdmitted(WriteSet writes, Coordination coordination, Period now) {
     Policy policy = now.policy;
     return switch (policy.admitted()) {
       case ALL -> {
         if (policy.delayNanos() > 0) {
           LockSupport.parkNanos(policy.delayNanos());
         }
-        yield now.isUnbounded() || now.tryReserve(writes.bytes());
+        yield now.isUnbounded() || now.tryReserve(writes.bytes() + coordination.addedBytes);
       }
       case DELETES -> {
-        boolean onlyDeletes = writes.writes().stream().allMatch(write -> write.value() == null);
+        boolean onlyDeletes =
+            coordination.addedBytes == 0
+                && writes.writes().stream().allMatch(write -> write.value() == null);
         if (!onlyDeletes
-            && !(mayUseReserve(writes)
-                && now.tryTakeFromReserve(writes.bytes() + COMMIT_OVERHEAD_BYTES))) {
+            && !(coordination.mayUseReserve
+                && now.tryTakeFromReserve(
+                    writes.bytes() + coordination.addedBytes + COMMIT_OVERHEAD_BYTES))) {
           throw policy.refusal().get();
         }
         yield true;
       }
       case NONE -> throw policy.refusal().get();
     };
-  }
-
-  /**
-   * Whether a commit may use the reserve: the commit either finishes a queued job, or is small and
-   * puts only the keys of locks and claims.
-   */
-  private static boolean mayUseReserve(WriteSet writes) {
-    return writes.writes().stream()
-            .anyMatch(write -> write.value() == null && CoordinationKeys.isJob(write.key()))
-        || (writes.bytes() <= MAX_RESERVE_COMMIT_BYTES
-            && writes.writes().stream()
-                .allMatch(
-                    write -> write.value() == null || CoordinationKeys.contains(write.key())));
   }
 }

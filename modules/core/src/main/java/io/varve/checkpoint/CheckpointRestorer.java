@@ -6,12 +6,15 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -144,7 +147,13 @@ final class CheckpointRestorer {
     Revision revision = staged.revision();
     long above = RevisionJump.ceiling(Math.max(lastAssigned, staged.ceiling()), clock.instant());
     Revision ceiling;
+    List<String> warnings = new ArrayList<>(staged.warnings());
     try (StorageService copy = engine.open(staging)) {
+      if (CoordinationTable.wasUsed(copy)) {
+        warnings.add(
+            "Queues are restored too, so jobs that were finished since then may run again, and"
+                + " later jobs are gone. All locks and claims have ended.");
+      }
       ceiling =
           RestorePreparer.prepare(
               copy, revision, staged.time(), clock.instant(), newId, above, replacedLog());
@@ -156,7 +165,7 @@ final class CheckpointRestorer {
     disk.rename(staging, dataDirectory.resolve(DataDirectoryRestore.READY));
     disk.sync(dataDirectory);
     DataDirectoryRestore.finish(dataDirectory, disk);
-    return new RestoredCheckpoint(staged.id(), newId, revision, ceiling, staged.warnings());
+    return new RestoredCheckpoint(staged.id(), newId, revision, ceiling, warnings);
   }
 
   /** The name of the log of the store in the data directory, which is removed with that store. */

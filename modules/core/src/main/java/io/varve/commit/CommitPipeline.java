@@ -235,13 +235,17 @@ public final class CommitPipeline {
     }
   }
 
-  private static long logBytes(PreparedWrites prepared) {
-    List<Write> writes = prepared.writes();
-    long bytes = RECORD_BYTES + (long) WRITE_BYTES * writes.size();
+  private static long logBytes(List<Write> writes) {
+    long bytes = (long) WRITE_BYTES * writes.size();
     for (int i = 0; i < writes.size(); i++) {
       Write write = writes.get(i);
       bytes += write.key().length() + VersionValueCodec.size(write.value());
     }
+    return bytes;
+  }
+
+  private static long logBytes(PreparedWrites prepared) {
+    long bytes = RECORD_BYTES + logBytes(prepared.writes()) + logBytes(prepared.coordinationRows());
     for (KeyRange range : prepared.deletedRanges()) {
       bytes += WRITE_BYTES + MemTable.estimateBytes(range);
     }

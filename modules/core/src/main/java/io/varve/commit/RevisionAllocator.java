@@ -99,7 +99,8 @@ public final class RevisionAllocator {
         prepared.idempotencyRecords(),
         prepared.deletedRanges(),
         prepared.writes(),
-        attribution);
+        attribution,
+        prepared.coordinationRows());
   }
 
   /** Creates the next record in order, for a change of something other than keys. */

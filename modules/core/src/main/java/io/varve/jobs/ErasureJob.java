@@ -95,8 +95,8 @@ public final class ErasureJob implements Job<Long> {
   /**
    * Orders an erasure of the old versions in {@code range}. Throws the same errors as a commit.
    *
-   * @param deletion options for a commit that deletes the keys first, so that their current values
-   *     are erased too; or null to keep the current values
+   * @param deletion options for a commit that deletes the keys and the jobs first, so that their
+   *     current values are erased too; or null to keep the current values
    */
   public Erasure order(KeyRange range, @Nullable TransactionOptions deletion) {
     if (cluster != null) {
@@ -118,6 +118,7 @@ public final class ErasureJob implements Job<Long> {
                     }
                     return true;
                   });
+      session.transactions().coordinator().queues().purge(range);
     }
     return session.store().eraser().order(range);
   }

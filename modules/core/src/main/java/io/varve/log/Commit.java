@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param label the client's name for the transaction, or null
  * @param idempotencyRecords the idempotency records that are stored for clients that ask again
  * @param deletedRanges ranges whose keys it deleted, except the keys in {@code writes}
- * @param writes the keys it changed, each once; empty if the commit contains only idempotency
- *     records
+ * @param writes the keys it changed, each once; empty if the commit changes no user key
  * @param attribution the author and the message of the commit, or null
+ * @param coordinationRows the rows of locks and queues that it changed
  */
 public record Commit(
     long revision,
@@ -31,9 +31,34 @@ public record Commit(
     List<IdempotencyRecord> idempotencyRecords,
     List<KeyRange> deletedRanges,
     List<Write> writes,
-    @Nullable Attribution attribution)
+    @Nullable Attribution attribution,
+    List<Write> coordinationRows)
     implements LogRecord {
   private static final int OVERHEAD_BYTES = 100;
+
+  /** A commit that changes no lock or queue. */
+  public Commit(
+      long revision,
+      long previous,
+      long timeMs,
+      @Nullable String transactionId,
+      @Nullable String label,
+      List<IdempotencyRecord> idempotencyRecords,
+      List<KeyRange> deletedRanges,
+      List<Write> writes,
+      @Nullable Attribution attribution) {
+    this(
+        revision,
+        previous,
+        timeMs,
+        transactionId,
+        label,
+        idempotencyRecords,
+        deletedRanges,
+        writes,
+        attribution,
+        List.of());
+  }
 
   /** A commit without an attribution. */
   public Commit(
@@ -73,6 +98,9 @@ public record Commit(
     long bytes = OVERHEAD_BYTES + Attribution.estimateBytes(attribution);
     for (Write write : writes) {
       bytes += Entry.heapBytes(write.key(), write.value());
+    }
+    for (Write row : coordinationRows) {
+      bytes += Entry.heapBytes(row.key(), row.value());
     }
     for (KeyRange range : deletedRanges) {
       bytes += range.heapBytes();

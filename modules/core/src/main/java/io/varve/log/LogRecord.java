@@ -50,6 +50,11 @@ public sealed interface LogRecord
     return List.of();
   }
 
+  /** The rows of locks and queues that this record changes, each once. */
+  default List<Write> coordinationRows() {
+    return List.of();
+  }
+
   /**
    * The idempotency records that are stored with this record, for clients that retry their
    * requests.

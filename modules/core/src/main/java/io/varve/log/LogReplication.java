@@ -47,6 +47,12 @@ public interface LogReplication {
   }
 
   /**
+   * Throws {@code STORE_UNAVAILABLE} if a member that responds cannot read this version of the
+   * format.
+   */
+  default void requireReadable(int format) {}
+
+  /**
    * The log that the store appends to. Called at each opening.
    *
    * @param own the log on the disk of this store. It receives the records that the cluster has

@@ -132,6 +132,9 @@ public final class MemTable {
     for (IdempotencyRecord record : logged.idempotencyRecords()) {
       added += record.estimateBytes();
     }
+    for (Write row : logged.coordinationRows()) {
+      added += estimateBytes(row);
+    }
     bytes += added;
   }
 

@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param changes the changes, in which keys may lack their revision
  * @param idempotencyRecords the idempotency records that are stored with them
  * @param memTable the memtable of a large commit, or null
+ * @param coordinationRows the rows of locks and queues that change with them
  */
 public record PreparedWrites(
-    WriteSet changes, List<IdempotencyRecord> idempotencyRecords, @Nullable MemTable memTable) {
+    WriteSet changes,
+    List<IdempotencyRecord> idempotencyRecords,
+    @Nullable MemTable memTable,
+    List<Write> coordinationRows) {
   /**
    * Prepares the changes of a commit. A commit with at least {@code large} writes gets its own
    * memtable, unless the commit deletes ranges or appends keys.
@@ -28,7 +32,15 @@ public record PreparedWrites(
             && changes.appended().isEmpty()
             && changes.deletedRanges().isEmpty();
     return new PreparedWrites(
-        changes, List.copyOf(records), isLarge ? MemTable.prepare(changes.writes()) : null);
+        changes,
+        List.copyOf(records),
+        isLarge ? MemTable.prepare(changes.writes()) : null,
+        List.of());
+  }
+
+  /** Returns these changes together with rows of locks and queues. */
+  public PreparedWrites with(List<Write> rows) {
+    return new PreparedWrites(changes, idempotencyRecords, memTable, rows);
   }
 
   public List<Write> writes() {

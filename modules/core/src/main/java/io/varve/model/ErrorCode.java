@@ -78,6 +78,12 @@ public enum ErrorCode {
    */
   NUMBER_OUT_OF_RANGE("Sum is out of range", false),
 
+  /** The claim of a queued job has ended, so its receipt is no longer valid. */
+  JOB_LOST("Claim has ended", false),
+
+  /** The lock is not held with the given token. */
+  LOCK_LOST("Lock is not held", false),
+
   /** The operation cannot start while a maintenance job, such as a checkpoint, is running. */
   JOB_RUNNING("Job is running", true),
 

@@ -8,6 +8,7 @@ import io.varve.model.KeyRanges;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
 import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ErasureTable;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.ColumnFamily;
@@ -241,6 +242,8 @@ public final class Eraser {
     for (KeyRange range : keys.ranges()) {
       VersionTables.compact(storage, range);
     }
+    storage.compact(
+        ColumnFamily.CURRENT, CoordinationTable.lowerBound(), CoordinationTable.upperBound());
     storage.compact(ColumnFamily.META);
     return new Purge(erasures, sealed, new HashSet<>(storage.unlistedFiles()));
   }

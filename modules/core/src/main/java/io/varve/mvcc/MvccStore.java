@@ -22,6 +22,7 @@ import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.ReopenState;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
@@ -243,6 +244,11 @@ public final class MvccStore implements AutoCloseable {
 
   public IdempotencyTable idempotency() {
     return parts.idempotency;
+  }
+
+  /** The rows of locks and queues. */
+  public CoordinationTable coordination() {
+    return parts.coordination;
   }
 
   /** Revisions that stay readable until they are released or expire. */

@@ -4,6 +4,7 @@ import io.varve.commit.CommitObserver;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.mvcc.read.SnapshotManager;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.mvcc.schema.MirroredRangeTable;
@@ -16,6 +17,7 @@ record StoreCommitObserver(
     IdempotencyTable idempotency,
     MirroredRangeTable mirroredRanges,
     ExpiryTable expiries,
+    CoordinationTable coordination,
     LoggedRetention retention,
     CommitClock commitClock,
     MvccListener listener)
@@ -27,6 +29,7 @@ record StoreCommitObserver(
     idempotency.add(commit);
     mirroredRanges.apply(commit);
     expiries.add(commit);
+    coordination.apply(commit);
     retention.apply(commit);
     commitClock.reached(commit.timeMs());
   }

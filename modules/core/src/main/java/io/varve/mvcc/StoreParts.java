@@ -36,6 +36,7 @@ import io.varve.mvcc.read.UnchangedKeysCheck;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.mvcc.schema.LostRevisionTable;
@@ -79,6 +80,7 @@ final class StoreParts {
   final IdempotencyTable idempotency;
   final MirroredRangeTable mirroredRanges;
   final ExpiryTable expiries;
+  final CoordinationTable coordination;
   final LostRevisionTable lost;
 
   final MemTables memTables;
@@ -137,6 +139,7 @@ final class StoreParts {
                     && allMembersRead.test(StoreFormat.ACCOUNTS));
     mirroredRanges = new MirroredRangeTable(meta, idempotency);
     expiries = new ExpiryTable(storage, clock);
+    coordination = new CoordinationTable(storage, this::allMembersKnowQueues);
     lost = new LostRevisionTable(storage, clock);
 
     // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
@@ -173,6 +176,7 @@ final class StoreParts {
             idempotency,
             mirroredRanges,
             expiries,
+            coordination,
             logged,
             commitClock,
             listener);
@@ -221,6 +225,7 @@ final class StoreParts {
             cache,
             expiries,
             idempotency,
+            coordination,
             pruneProgress,
             changes,
             garbage,
@@ -267,6 +272,22 @@ final class StoreParts {
     }
     boolean visibleEarly = settings.durability().visibleBeforeDurable();
     return ceiling -> meta.writeCeiling(new StoreMeta.Ceiling(ceiling, visibleEarly));
+  }
+
+  /**
+   * A member may be absent if the format of this store shows that the cluster has left 0.4.0
+   * behind.
+   */
+  private boolean allMembersKnowQueues() {
+    LogReplication cluster = settings.logs().replication();
+    if (cluster == null || cluster.allMembersRead(StoreFormat.COORDINATION)) {
+      return true;
+    }
+    if (format.version() < StoreFormat.CURRENT_TABLE) {
+      return false;
+    }
+    cluster.requireReadable(StoreFormat.COORDINATION);
+    return true;
   }
 
   /**

@@ -26,6 +26,7 @@ import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.conflict.HotKeys;
+import io.varve.txn.coordination.Coordinator;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
@@ -100,6 +101,9 @@ public interface MvccTransactionManager {
 
   /** Returns the keys that most transactions conflict on. */
   HotKeys hotKeys();
+
+  /** Returns the locks and queues. */
+  Coordinator coordinator();
 
   // Reads of one state.
 

@@ -29,6 +29,7 @@ import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.conflict.HotKeys;
+import io.varve.txn.coordination.Coordinator;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
@@ -93,6 +94,11 @@ public final class SessionTransactionManager implements MvccTransactionManager {
   @Override
   public HotKeys hotKeys() {
     return transactions().hotKeys();
+  }
+
+  @Override
+  public Coordinator coordinator() {
+    return transactions().coordinator();
   }
 
   @Override

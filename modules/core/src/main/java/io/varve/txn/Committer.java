@@ -22,7 +22,11 @@ import io.varve.txn.append.HighestKeyCache;
 import io.varve.txn.buffer.TransactionBuffer;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictDetector;
+import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.conflict.HotKeys;
+import io.varve.txn.coordination.CoordinationCommit;
+import io.varve.txn.coordination.CoordinationStep;
+import io.varve.txn.coordination.Coordinator;
 import io.varve.txn.event.CommitPhase;
 import io.varve.txn.event.FailSafeListener;
 import io.varve.txn.event.TransactionListener;
@@ -61,6 +65,7 @@ final class Committer implements AutoCloseable {
   private final ReadTimeClock readClock;
   private final KeyReservations reservations;
   private final HotKeys hotKeys;
+  private final Coordinator coordinator;
   private final HighestKeyCache highestKeys = new HighestKeyCache();
   private final ScheduledExecutorService timer = timer("varve-log-sync");
   private final ScheduledExecutorService commitMonitor = timer("varve-commit-watch");
@@ -89,6 +94,12 @@ final class Committer implements AutoCloseable {
     this.readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
     this.reservations = new KeyReservations(readClock, settings.stallTimeout());
     this.hotKeys = new HotKeys(nanoTime);
+    this.coordinator =
+        new Coordinator(store, this::commitAlone, settings.commitTimeout(), nanoTime);
+  }
+
+  Coordinator coordinator() {
+    return coordinator;
   }
 
   KeyReservations reservations() {
@@ -156,10 +167,14 @@ final class Committer implements AutoCloseable {
 
   /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
   PendingCommit commit(CommitRequest request) {
-    Attempt attempt = new Attempt(request);
+    return commit(new Attempt(request, null));
+  }
+
+  private PendingCommit commit(Attempt attempt) {
+    CommitRequest request = attempt.request;
     try {
       attempt.checkOwners();
-      admit(request.writes());
+      admit(request.writes(), attempt.coordination);
       attempt.lookUpGeneratedKeys();
       // Writes that will hardly conflict are prepared while the previous large commit is logged.
       PreparedWrites prepared = request.isContended() ? null : prepare(request);
@@ -180,6 +195,12 @@ final class Committer implements AutoCloseable {
     }
   }
 
+  private void commitAlone(CoordinationCommit rows) {
+    var _ =
+        commit(new Attempt(CommitRequest.blind(WriteSet.NONE, List.of(), null, null), rows))
+            .await();
+  }
+
   private PreparedWrites prepare(CommitRequest request) {
     return commits.prepare(request.writes(), request.idempotencyRecords());
   }
@@ -189,6 +210,9 @@ final class Committer implements AutoCloseable {
    */
   private final class Attempt implements CommitCallbacks, PendingCommit {
     private final CommitRequest request;
+
+    /** Null unless the commit changes a lock or a queue, or is fenced. */
+    private final @Nullable CoordinationCommit coordination;
 
     /** The revision that was read; 0 if the writes depend on no read. */
     private final long snapshot;
@@ -223,11 +247,28 @@ final class Committer implements AutoCloseable {
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
     private long loggedNanos;
 
-    Attempt(CommitRequest request) {
+    Attempt(CommitRequest request, @Nullable CoordinationCommit alone) {
       Snapshot read = request.snapshot();
       this.request = request;
       this.snapshot = read == null ? 0 : read.revision().value();
       this.checked = snapshot;
+      TransactionBuffer buffer = request.buffer();
+      this.coordination =
+          buffer == null || buffer.steps().isEmpty()
+              ? alone
+              : coordinator.commitOf(buffer.steps(), this::noteLost);
+    }
+
+    private void noteLost(CoordinationStep step) {
+      conflicts =
+          List.of(
+              new Conflict(
+                  step.name().key(),
+                  ConflictKind.LEASE_LOST,
+                  new Revision(snapshot),
+                  new Revision(commits.lastOrdered()),
+                  null,
+                  null));
     }
 
     void checkOwners() {
@@ -256,13 +297,9 @@ final class Committer implements AutoCloseable {
     void order(PreparedWrites prepared) throws InterruptedException {
       do {
         ticket =
-            commits.commit(
-                request.transactionId(),
-                request.label(),
-                request.attribution(),
-                prepared,
-                this,
-                settings.commitTimeout());
+            coordination == null
+                ? tryOrder(prepared)
+                : coordination.order(rows -> tryOrder(prepared.with(rows)));
       } while (ticket == null && awaitBlocker());
       if (ticket != null) {
         Reservation reservation = request.reservation();
@@ -271,6 +308,16 @@ final class Committer implements AutoCloseable {
         }
         request.phases().end(CommitPhase.APPLY);
       }
+    }
+
+    private @Nullable CommitTicket tryOrder(PreparedWrites prepared) throws InterruptedException {
+      return commits.commit(
+          request.transactionId(),
+          request.label(),
+          request.attribution(),
+          prepared,
+          this,
+          settings.commitTimeout());
     }
 
     void check() {
@@ -436,9 +483,12 @@ final class Committer implements AutoCloseable {
    * Waits for admission and for capacity in the memtables. This check comes first, because a
    * read-only store will never have capacity, and conflicts are irrelevant in such a store.
    */
-  private void admit(WriteSet writes) throws InterruptedException {
+  private void admit(WriteSet writes, @Nullable CoordinationCommit coordination)
+      throws InterruptedException {
     requireNotClosing();
-    admission.admit(writes); // first: a full disk explains a failed store better
+    // First, because a full disk explains a failed store better.
+    admission.admit(
+        writes, coordination == null ? WriteAdmission.Coordination.NONE : coordination.demand());
     requireOpen();
     commits.awaitCapacity(settings.stallTimeout());
   }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that set keys back to an earlier state. A revert changes data, but not the ownership
- * of locks and jobs: it does not change the keys of locks, claims and leases, or keys whose expiry
- * was only renewed. Once the writes exceed the limits of a transaction, further writes are only
- * counted. Used by one thread.
+ * of locks and jobs: it does not change the keys of etcd leases, or keys whose expiry was only
+ * renewed. Once the writes exceed the limits of a transaction, further writes are only counted.
+ * Used by one thread.
  */
 final class RevertPlan {
   private static final int PAGE_KEYS = 10_000;

@@ -24,6 +24,7 @@ import io.varve.txn.bulk.StallRetry;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.conflict.HotKeys;
+import io.varve.txn.coordination.Coordinator;
 import io.varve.txn.event.TransactionListener;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
@@ -410,6 +411,11 @@ public final class StoreTransactionManager implements AutoCloseable {
   /** The keys that most transactions conflict on. */
   public HotKeys hotKeys() {
     return committer.hotKeys();
+  }
+
+  /** The locks and queues of this store. */
+  public Coordinator coordinator() {
+    return committer.coordinator();
   }
 
   public int activeTransactions() {

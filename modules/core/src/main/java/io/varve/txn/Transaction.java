@@ -27,6 +27,9 @@ import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.buffer.OwnWritesScan;
 import io.varve.txn.buffer.TransactionBuffer;
 import io.varve.txn.conflict.Conflict;
+import io.varve.txn.coordination.CoordinationStep;
+import io.varve.txn.coordination.JobId;
+import io.varve.txn.coordination.NewJob;
 import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.event.TransactionEnd;
 import io.varve.txn.event.TransactionOutcome;
@@ -307,6 +310,29 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   @Override
+  public JobId enqueue(NewJob job) {
+    limits.check(job.value());
+    requireWritable();
+    JobId id = committer.coordinator().newJobId();
+    buffer.add(new CoordinationStep.Add(id, job));
+    return id;
+  }
+
+  @Override
+  public boolean tryStep(CoordinationStep step) {
+    if (step.writes()) {
+      requireWritable();
+    } else {
+      requireActive();
+    }
+    boolean isPossible = committer.coordinator().isPossible(step);
+    if (isPossible) {
+      buffer.add(step);
+    }
+    return isPossible;
+  }
+
+  @Override
   public RevertSummary revert(RevertRequest request, LongConsumer meter) {
     requireWritable();
     if (request.keys().ranges().stream().anyMatch(buffer::touches)) {
@@ -413,7 +439,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   private CommitResult commitWritesOrRecords(List<IdempotencyRecord> records) {
     WriteSet writes = effectiveWrites();
     long read = snapshot.revision().value();
-    if (!writes.isEmpty()) {
+    if (!writes.isEmpty() || buffer.changesJobs()) {
       if (options.isolation() == Isolation.SNAPSHOT && buffer.firstExpiry() != null) {
         dependOnWrittenKeysOnly();
       }
@@ -480,7 +506,7 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   /** Whether a commit would change anything. The transaction must be active. */
   public boolean hasWrites() {
-    boolean has = !effectiveWrites().isEmpty();
+    boolean has = !effectiveWrites().isEmpty() || buffer.changesJobs();
     requireActive(); // had it expired meanwhile, the snapshot would not hold any more
     return has;
   }
@@ -490,6 +516,9 @@ public final class Transaction implements WriteView, AutoCloseable {
     buffer.keysWritten().forEach(key -> action.accept(KeyRange.single(key)));
     buffer.pendingKeys().forEach(key -> action.accept(KeyRange.single(key)));
     buffer.deletedKeys().ranges().forEach(action);
+    buffer.steps().stream()
+        .filter(CoordinationStep::writes)
+        .forEach(step -> action.accept(KeyRange.single(step.name().key())));
   }
 
   /**

@@ -7,6 +7,9 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
 import io.varve.model.history.RevertSummary;
+import io.varve.txn.coordination.CoordinationStep;
+import io.varve.txn.coordination.JobId;
+import io.varve.txn.coordination.NewJob;
 import java.util.function.LongConsumer;
 
 /** A {@link ReadView} that also takes writes, which become visible together at the commit. */
@@ -53,6 +56,15 @@ public interface WriteView extends ReadView {
    * {@link #append} is in the range.
    */
   void deleteRange(KeyRange range);
+
+  /** Adds a job to its queue with the commit, and returns its id. Throws as {@link #put} does. */
+  JobId enqueue(NewJob job);
+
+  /**
+   * Adds a step on a lock or a job, or returns false if the step is not possible now. A step does
+   * not depend on the snapshot or the isolation. Throws as {@link #put} does.
+   */
+  boolean tryStep(CoordinationStep step);
 
   /**
    * Writes the keys of a range as they were in an earlier state, with their content types and

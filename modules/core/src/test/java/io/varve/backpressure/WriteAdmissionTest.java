@@ -195,16 +195,18 @@ final class WriteAdmissionTest {
         new WriteAdmission.Policy(
             WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8), 0),
         1_200);
-    Write claim = new Write(Key.of("q/_claims/1"), Value.of("me"));
+    var claim = new WriteAdmission.Coordination(12, true);
+    var acknowledgment = new WriteAdmission.Coordination(0, true);
+    var addition = new WriteAdmission.Coordination(12, false);
     Write data = new Write(Key.of("result"), Value.of("v"));
 
-    assertThatThrownBy(() -> full.admit(WriteSet.of(List.of(claim, data))))
+    assertThatThrownBy(() -> full.admit(WriteSet.NONE, addition))
         .hasMessageContaining("max-store-bytes");
-    full.admit(WriteSet.of(List.of(claim)));
-    full.admit(WriteSet.of(List.of(data, new Write(Key.of("q/_jobs/1"), null))));
+    full.admit(WriteSet.NONE, claim);
+    full.admit(WriteSet.of(List.of(data)), acknowledgment);
 
-    assertThatThrownBy(() -> full.admit(WriteSet.of(List.of(claim))))
+    assertThatThrownBy(() -> full.admit(WriteSet.NONE, claim))
         .hasMessageContaining("max-store-bytes");
-    full.admit(WriteSet.of(List.of(new Write(claim.key(), null))));
+    full.admit(WriteSet.NONE, acknowledgment);
   }
 }

@@ -12,8 +12,6 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 
 /**
  * A ShedLock provider that backs each {@code @SchedulerLock} with a {@link VarveLock}. The server's
@@ -24,7 +22,7 @@ import org.apache.commons.logging.LogFactory;
  * still running.
  */
 public final class VarveLockProvider implements ExtensibleLockProvider {
-  private static final Log log = LogFactory.getLog(VarveLockProvider.class);
+
   private static final Duration SHORTEST_LEASE = Duration.ofSeconds(1);
   private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
@@ -100,18 +98,8 @@ public final class VarveLockProvider implements ExtensibleLockProvider {
           Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
       if (rest.compareTo(SHORTEST_DELAY) < 0) {
         held.close();
-        return;
-      }
-      try {
-        boolean unused = held.expireAfter(rest);
-      } catch (VarveException e) {
-        // The job has run, so its caller must not see a failure.
-        log.warn(
-            "The lock "
-                + prefix
-                + lockConfiguration.getName()
-                + " may stay locked until its lockAtMostFor has passed. "
-                + e.problem());
+      } else {
+        held.releaseAfter(rest);
       }
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.SmartTransactionObject;
@@ -29,6 +30,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * manager throws {@link org.springframework.transaction.HeuristicCompletionException}.
  */
 public final class VarveTransactionManager extends AbstractPlatformTransactionManager {
+  private static final int MAX_LABEL_CHARS = 128;
   private static final long serialVersionUID = 1L;
 
   private final transient VarveClient client;
@@ -101,7 +103,14 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     int seconds = determineTimeout(definition);
     Duration timeout =
         seconds == TransactionDefinition.TIMEOUT_DEFAULT ? null : Duration.ofSeconds(seconds);
-    return new ClientTransactionOptions(isolation, definition.isReadOnly(), timeout, null, null);
+    String label =
+        definition instanceof TransactionAttribute attribute
+            ? attribute.getLabels().stream()
+                .findFirst()
+                .map(text -> text.substring(0, Math.min(text.length(), MAX_LABEL_CHARS)))
+                .orElse(null)
+            : null;
+    return new ClientTransactionOptions(isolation, definition.isReadOnly(), timeout, label, null);
   }
 
   @Override

@@ -94,7 +94,7 @@ final class KilledWorkersIT {
         .isPositive()
         .as("only the dependency uses up attempts")
         .isEqualTo(loggedFailuresOfTheDependency());
-    await().atMost(PATIENCE).until(() -> varve.count(Scan.prefix("queues/")) == 0);
+    await().atMost(PATIENCE).until(() -> varve.queues("").isEmpty());
     workers.getLast().destroy();
     assertThat(workers.getLast().waitFor(PATIENCE)).isTrue();
   }

@@ -11,6 +11,7 @@ import io.varve.ServerProcess;
 import io.varve.client.ClientTransaction;
 import io.varve.client.JobInfo;
 import io.varve.client.QueueJob;
+import io.varve.client.Revert;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveQueue;
@@ -191,8 +192,11 @@ final class ListenerIT {
               awaitOutcomes("delayed", "acknowledged");
             });
     assertThat(keys()).containsExactly("attempt-2");
-    assertThat(client.history(name + "/_jobs/" + id).versions().getFirst().revision())
-        .isEqualTo(client.get(name + "/attempt-2").orElseThrow().revision());
+    long commit = client.get(name + "/attempt-2").orElseThrow().revision();
+    assertThat(client.revert(Revert.commit(commit)).jobsLeftAlone())
+        .as("the commit had the acknowledgment")
+        .isTrue();
+    assertThat(client.queue(name).cancel(id)).as("the revert brought the job back").isFalse();
   }
 
   @Test

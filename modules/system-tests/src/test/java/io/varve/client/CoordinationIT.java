@@ -73,7 +73,7 @@ final class CoordinationIT {
   }
 
   private void awaitContenders(String lock, long count) {
-    await().atMost(PATIENCE).until(() -> varve.count(Scan.prefix(lock + "/_leases/")) == count);
+    await().atMost(PATIENCE).until(() -> varve.lock(lock).status().waiters().size() + 1 == count);
   }
 
   @Test
@@ -114,10 +114,10 @@ final class CoordinationIT {
       assertThat(consumer.poll(Duration.ZERO)).isEmpty();
       requests.set(0);
       assertThat(consumer.poll(Duration.ofSeconds(2))).isEmpty();
-      assertThat(requests).as("requests while the queue is empty").hasValue(0);
+      assertThat(requests.getAndSet(0)).as("requests while the queue is empty").isOne();
 
       for (int i = 0; i < jobs; i++) {
-        latenciesMicros.add(deliverOne(consumer) / 1_000);
+        latenciesMicros.add(deliverOne(consumer, requests) / 1_000);
       }
       assertThat(requests).as("a claim and an acknowledgment for each job").hasValue(2 * jobs);
     }
@@ -131,7 +131,7 @@ final class CoordinationIT {
   }
 
   /** Adds a job once the consumer waits, and returns the nanoseconds until it has the job. */
-  private long deliverOne(QueueConsumer consumer) throws Exception {
+  private long deliverOne(QueueConsumer consumer, AtomicInteger requests) throws Exception {
     FutureTask<Long> taken =
         new FutureTask<>(
             () -> {
@@ -140,11 +140,12 @@ final class CoordinationIT {
               assertThat(job.acknowledge()).isTrue();
               return takenNanos;
             });
-    Thread worker = Thread.ofPlatform().daemon().start(taken);
+    int before = requests.get();
+    Thread.ofPlatform().daemon().start(taken);
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(10))
-        .until(() -> worker.getState() == Thread.State.TIMED_WAITING);
+        .until(() -> requests.get() > before);
     long addedNanos = System.nanoTime();
     varve.queue("latency").add(VarveValue.text("job"));
     return taken.get() - addedNanos;
@@ -238,6 +239,7 @@ final class CoordinationIT {
     VarveLock lock = varve.lock("restore/lock");
     VarveQueue queue = varve.queue("restore/queue");
     String id = queue.add(VarveValue.text("done twice"));
+    HeldLock restored = varve.lock("restore/older").lease(LONG_LEASE).acquire();
     CheckpointInfo checkpoint = varve.admin().createCheckpoint();
     try (QueueConsumer consumer = queue.consumer(LONG_LEASE);
         HeldLock first = lock.lease(Duration.ofSeconds(6)).acquire()) {
@@ -245,11 +247,13 @@ final class CoordinationIT {
       first.onLost(lost::countDown);
       assertThat(consumer.take().acknowledge()).isTrue();
       FutureTask<HeldLock> waiter = inBackground(lock.lease(LONG_LEASE)::acquire);
-      await()
-          .atMost(PATIENCE)
-          .until(() -> waiter.isDone() || varve.count(Scan.prefix("restore/lock/_leases/")) == 2);
+      await().atMost(PATIENCE).until(() -> waiter.isDone() || !lock.status().waiters().isEmpty());
 
-      varve.admin().restoreCheckpoint(checkpoint.id(), varve.admin().storeId());
+      assertThat(
+              varve.admin().restoreCheckpoint(checkpoint.id(), varve.admin().storeId()).warnings())
+          .anyMatch(warning -> warning.contains("may run again"));
+
+      assertThat(varve.run(ConditionalTransaction.when(restored.fence())).succeeded()).isFalse();
 
       assertThat(consumer.take().id()).isEqualTo(id);
       assertThat(waiter.get().token()).isGreaterThan(first.token());
@@ -274,7 +278,7 @@ final class CoordinationIT {
       requests.set(0);
       FutureTask<HeldLock> waiter =
           inBackground(remote.lock(lock.name()).lease(LONG_LEASE)::acquire);
-      await("its join and its watch").atMost(PATIENCE).until(() -> requests.get() >= 2);
+      await("its wait").atMost(PATIENCE).until(() -> requests.get() >= 2);
       isCutOff.set(true);
       network.breakAll();
       long cut = varve.put("trim/filler", "").revision();

@@ -21,7 +21,7 @@ final class LockProgram {
   static final String STALLED = "stalled";
   static final Duration LEASE = Duration.ofSeconds(2);
 
-  private static final int WRITES = 3;
+  static final int WRITES = 3;
   private static final long PID = ProcessHandle.current().pid();
 
   private final Semaphore input = new Semaphore(0);

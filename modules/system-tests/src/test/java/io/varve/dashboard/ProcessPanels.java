@@ -119,6 +119,28 @@ final class ProcessPanels {
     };
   }
 
+  static Panel[] queues() {
+    return new Panel[] {
+      lines("Queue depth", COUNT)
+          .shows("Ready, running and delayed jobs of each queue.")
+          .query("{{queue}}", "sum by (queue) (varve_queue_jobs{$here,state!=\"dead\"})")
+          .whenBad("If it keeps rising, the queue needs more workers."),
+      lines("Oldest job", SECONDS)
+          .shows("How long the next ready job of each queue has waited.")
+          .query("{{queue}}", "max by (queue) (varve_queue_age_seconds{$here})")
+          .from(900, RED)
+          .whenBad("The workers are down or too slow: see VarveQueueBacklog."),
+      lines("Claims", COUNT)
+          .shows("Jobs that workers have claimed.")
+          .query("{{queue}}", "sum by (queue) (varve_queue_jobs{$here,state=\"running\"})")
+          .whenBad("None while jobs are ready: see VarveQueueBacklog."),
+      lines("Dead letters", COUNT)
+          .shows("Jobs that have used up their attempts.")
+          .query("{{queue}}", "sum by (queue) (varve_queue_jobs{$here,state=\"dead\"})")
+          .whenBad("Read their errors with varve queue dead, and then requeue them."),
+    };
+  }
+
   static Panel[] jobs() {
     return new Panel[] {
       lines("Age of the last success", SECONDS)

@@ -21,6 +21,7 @@ final class VarveDashboard {
             Row.of("Capacity", EnginePanels.capacity()),
             Row.of("Requests and process", ProcessPanels.process()),
             Row.of("Watchers", ProcessPanels.watchers()),
+            Row.of("Queues", ProcessPanels.queues()),
             Row.of("Mirrors", ProcessPanels.mirrors()),
             Row.of("Cluster", ClusterPanels.cluster()),
             Row.of("Jobs and checkpoints", ProcessPanels.jobs()),

@@ -189,7 +189,7 @@ final class ConsoleFindIT {
   }
 
   @Test
-  void rename_losesNoConcurrentWrite_andMovesNoLock() {
+  void rename_losesNoConcurrentWrite_andTreatsAllNamesAlike() {
     open("#keys?folder=app/");
     browser.run(
         """
@@ -203,12 +203,11 @@ final class ConsoleFindIT {
         """);
     transfer("Rename", "New prefix", "moved/");
     browser.awaitText("another client changed app/ meanwhile");
-    transfer("Rename", "New prefix", "moved/");
-    browser.awaitText("because a lock is held");
+
     assertThat(contents("moved/")).isEmpty();
 
     transfer("Copy", "New prefix", "moved/");
-    browser.awaitText("Copied 3 keys. Left out 1 key of locks and claims.");
+    browser.awaitText("Copied 4 keys.");
   }
 
   @Test

@@ -1,15 +1,16 @@
 package io.varve.web;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
+import io.varve.client.ConditionalTransaction;
 import io.varve.client.HeldLock;
 import io.varve.client.QueueConsumer;
 import io.varve.client.QueueJob;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveLock;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
 import java.net.URI;
@@ -153,32 +154,20 @@ final class ConsoleQueuesIT {
   }
 
   @Test
-  void largeFolder_isNamedAndSearchedOnRequest_andADeepQueueIsJumpedOver() {
+  void longList_saysThatItIsCut_andAPrefixFindsTheRest() {
     try (VarveClient client = connect()) {
-      VarveQueue deep = client.queue("team/a-deep");
-      String jobs =
-          IntStream.range(1_000, 3_500)
-              .mapToObj(i -> put(deep.name() + "/_jobs/" + i) + put("team/users/" + i))
-              .collect(joining());
-      String[] headers = {
-        "Authorization", "Bearer app-token", "Content-Type", "application/x-ndjson"
-      };
-      assertThat(new Api(port).send("POST", "/v1/bulk", jobs, headers).status()).isEqualTo(200);
-      for (String name : List.of("team/users", "team/users/z", "team/z")) {
-        var _ = client.queue(name).add(VarveValue.text("job"));
-      }
+      client.run(
+          ConditionalTransaction.of(
+              IntStream.rangeClosed(100, 300)
+                  .mapToObj(i -> client.queue("team/ü " + i).addition(VarveValue.text("job")))
+                  .toArray(VarveOperation[]::new)));
     }
     open("#queues?prefix=team/");
-    browser.awaitText("Large folders were not searched.");
-    assertThat(cellsOf("Queues")).startsWith("team/a-deep", "None", "2,500");
-    assertThat(browser.text()).contains("team/users ", "team/z").doesNotContain("team/users/z");
+    browser.awaitText("Only the first names are listed.");
+    assertThat(browser.text()).contains("team/ü 299").doesNotContain("team/ü 300");
 
-    browser.click("team/users/");
-    browser.awaitText("team/users/z");
-  }
-
-  private static String put(String key) {
-    return "{\"put\":{\"key\":\"" + key + "\",\"value\":\"\"}}\n";
+    open("#queues?prefix=team/%C3%BC%203");
+    browser.awaitText("team/ü 300");
   }
 
   @Test

@@ -5,20 +5,14 @@ import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the entries of another store that an import leaves out or changes. */
 public final class SkippedEntries {
   /** The number of entries that have the same problem, and the key of the first such entry. */
   private record Finding(long entries, String first) {}
-
-  /** The keys of locks and claims, as the server recognizes them. */
-  private static final Pattern COORDINATION_KEY =
-      Pattern.compile("/_(?:holder\\z|leases/|claims/|deliveries/)");
 
   private final long maxKeyBytes;
   private final long maxValueBytes;
@@ -51,19 +45,6 @@ public final class SkippedEntries {
                 : "Skipped because the value has more than " + maxValueBytes + " bytes",
         key);
     return null;
-  }
-
-  /**
-   * Returns false for a key that belongs to a lock or a job claim, and counts that key as skipped.
-   * Importing such a key would take a lock away from its holder.
-   */
-  public boolean isData(VarveOperation.Put entry) {
-    byte[] key = entry.key().bytes();
-    boolean isData = !COORDINATION_KEY.matcher(new String(key, StandardCharsets.ISO_8859_1)).find();
-    if (!isData) {
-      changed("Left alone because the key belongs to a lock or a claim", key);
-    }
-    return isData;
   }
 
   /** Returns a new, empty counter with the same limits. */

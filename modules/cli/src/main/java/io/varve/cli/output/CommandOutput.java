@@ -316,6 +316,9 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
             .put("changed", result.changed())
             .put("removed", result.removed())
             .put("bytes", result.bytes());
+    if (result.jobsLeftAlone()) {
+      json.put("jobsLeftAlone", true);
+    }
     if (result.leftAlone() > 0) {
       json.put("leftAlone", result.leftAlone());
     }

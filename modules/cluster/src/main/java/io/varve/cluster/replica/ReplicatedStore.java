@@ -143,6 +143,14 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return members != null && members.allMembersRead(format);
   }
 
+  @Override
+  public void requireReadable(int format) {
+    MemberReports members = reports;
+    if (members != null) {
+      members.requireReadable(format);
+    }
+  }
+
   private static ExecutorService thread(String name) {
     return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
   }
@@ -150,10 +158,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Copies the store with everything applied so far; returns the position of the copy. */
   public AppliedIndex copyTo(Path target) {
     quarantine.requireTrusted();
-    MemberReports members = reports;
-    if (members != null) {
-      members.requireReadable(sessions().store().formatVersion());
-    }
+    requireReadable(sessions().store().formatVersion());
     AppliedIndex copied = position.flushAndPersist();
     MvccStore store = sessions().store();
     var _ = store.checkpoint(target);

@@ -6,6 +6,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -53,6 +54,11 @@ public final class FieldReader {
 
   public byte[] bytes() {
     return Varints.getBytes(source);
+  }
+
+  /** Reads UTF-8 text after its length. */
+  public String text() {
+    return new String(bytes(), StandardCharsets.UTF_8);
   }
 
   public @Nullable Key key() {

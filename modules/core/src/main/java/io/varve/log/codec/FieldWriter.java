@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,6 +34,12 @@ public final class FieldWriter {
     int length = source.length - from;
     number(length).reserve(length).put(source, from, length);
     return this;
+  }
+
+  /** Writes text as UTF-8, after its length. */
+  @CanIgnoreReturnValue
+  public FieldWriter text(String text) {
+    return bytes(text.getBytes(StandardCharsets.UTF_8), 0);
   }
 
   /** Writes the length and the bytes of a key. A null key is written as the length 0. */

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *        | each range: start length (varint), start, end length (varint), end; length 0 for no bound |
  * kinds 0B and 0C, a commit with an attribution: as 01 and 05, and before the transaction id:
  *        | author length (varint), UTF-8 | message length (varint), UTF-8 |; at most one length is 0
+ * kinds 11, 15, 1B and 1C, a commit that changes locks or queues: as the kind without 10, and then:
+ *        | number of rows, varint | each row: as an operation |
  * kinds 02 to 04, and 06 to 09: see {@link MetadataRecordCodec}
  * </pre>
  *
@@ -41,6 +43,7 @@ public final class LogRecordCodec {
   private static final int KIND_RANGE_COMMIT = 5;
   private static final int KIND_ATTRIBUTED_COMMIT = 0x0B;
   private static final int KIND_ATTRIBUTED_RANGE_COMMIT = 0x0C;
+  private static final int COORDINATION_FLAG = 0x10;
   private static final int LAST_KIND = 9;
   private static final int HEAD_BYTES = 1 + Long.BYTES;
   private static final byte[] EMPTY = {};
@@ -68,16 +71,16 @@ public final class LogRecordCodec {
   private static int kind(LogRecord logged) {
     if (logged instanceof Commit commit) {
       boolean hasRanges = !commit.deletedRanges().isEmpty();
+      int flag = commit.coordinationRows().isEmpty() ? 0 : COORDINATION_FLAG;
       if (commit.attribution() == null) {
-        return hasRanges ? KIND_RANGE_COMMIT : KIND_COMMIT;
+        return flag | (hasRanges ? KIND_RANGE_COMMIT : KIND_COMMIT);
       }
-      return hasRanges ? KIND_ATTRIBUTED_RANGE_COMMIT : KIND_ATTRIBUTED_COMMIT;
+      return flag | (hasRanges ? KIND_ATTRIBUTED_RANGE_COMMIT : KIND_ATTRIBUTED_COMMIT);
     }
     return MetadataRecordCodec.kind(logged);
   }
 
   private static int commitSize(Commit commit) {
-    List<Write> writes = commit.writes();
     int size = sized(utf8(commit.transactionId()).length) + sized(utf8(commit.label()).length);
     Attribution attribution = commit.attribution();
     if (attribution != null) {
@@ -85,13 +88,19 @@ public final class LogRecordCodec {
     }
     size +=
         sized(IdempotencyRecordCodec.size(commit.idempotencyRecords()))
-            + Varints.size(writes.size());
+            + operationsSize(commit.writes());
     if (!commit.deletedRanges().isEmpty()) {
       size += Varints.size(commit.deletedRanges().size());
       for (KeyRange range : commit.deletedRanges()) {
         size += sized(bound(range.start()).length) + sized(bound(range.end()).length);
       }
     }
+    return size
+        + (commit.coordinationRows().isEmpty() ? 0 : operationsSize(commit.coordinationRows()));
+  }
+
+  private static int operationsSize(List<Write> writes) {
+    int size = Varints.size(writes.size());
     for (int i = 0; i < writes.size(); i++) {
       Write write = writes.get(i);
       size += sized(write.key().length()) + sized(VersionValueCodec.size(write.value()));
@@ -116,7 +125,13 @@ public final class LogRecordCodec {
         putSized(target, bound(range.end()));
       }
     }
-    List<Write> writes = commit.writes();
+    writeOperations(target, commit.writes());
+    if (!commit.coordinationRows().isEmpty()) {
+      writeOperations(target, commit.coordinationRows());
+    }
+  }
+
+  private static void writeOperations(ByteBuffer target, List<Write> writes) {
     Varints.put(target, writes.size());
     for (int i = 0; i < writes.size(); i++) {
       Write write = writes.get(i);
@@ -147,8 +162,13 @@ public final class LogRecordCodec {
   /** The fields with which every record begins. */
   public record Head(int kind, long revision, long previous, long timeMs) {
     public boolean isCommit() {
-      return kind == KIND_COMMIT || kind == KIND_RANGE_COMMIT || isAttributed(kind);
+      return isCommitKind(kind);
     }
+  }
+
+  private static boolean isCommitKind(int flagged) {
+    int kind = flagged & ~COORDINATION_FLAG;
+    return kind == KIND_COMMIT || kind == KIND_RANGE_COMMIT || isAttributed(kind);
   }
 
   private static boolean isAttributed(int kind) {
@@ -161,7 +181,7 @@ public final class LogRecordCodec {
    */
   static Head head(long revision, ByteBuffer record) {
     int kind = record.get();
-    if ((kind < KIND_COMMIT || kind > LAST_KIND) && !isAttributed(kind)) {
+    if ((kind < KIND_COMMIT || kind > LAST_KIND) && !isCommitKind(kind)) {
       throw corrupted(revision, "has unknown kind " + kind, null);
     }
     long timeMs = record.getLong();
@@ -174,12 +194,13 @@ public final class LogRecordCodec {
   }
 
   private static Commit readCommit(Head head, ByteBuffer record) {
-    Attribution attribution = isAttributed(head.kind) ? attribution(head.revision, record) : null;
+    int kind = head.kind & ~COORDINATION_FLAG;
+    Attribution attribution = isAttributed(kind) ? attribution(head.revision, record) : null;
     String id = text(Varints.getBytes(record));
     String label = text(Varints.getBytes(record));
     List<IdempotencyRecord> idempotencyRecords = IdempotencyRecordCodec.read(sizedSlice(record));
     List<KeyRange> ranges =
-        head.kind == KIND_RANGE_COMMIT || head.kind == KIND_ATTRIBUTED_RANGE_COMMIT
+        kind == KIND_RANGE_COMMIT || kind == KIND_ATTRIBUTED_RANGE_COMMIT
             ? ranges(head.revision, record)
             : List.of();
     List<Write> writes = operations(record);
@@ -192,7 +213,8 @@ public final class LogRecordCodec {
         idempotencyRecords,
         ranges,
         writes,
-        attribution);
+        attribution,
+        kind == head.kind ? List.of() : operations(record));
   }
 
   private static Attribution attribution(long revision, ByteBuffer record) {

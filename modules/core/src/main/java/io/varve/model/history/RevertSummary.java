@@ -11,8 +11,8 @@ import java.util.List;
  * @param added the number of keys that it creates again
  * @param changed the number of keys that it overwrites
  * @param removed the number of keys that it deletes
- * @param leftAlone the number of keys that differ but are not reverted, which are the keys of
- *     locks, claims and leases, and keys whose expiry was only renewed
+ * @param leftAlone the number of keys that differ but are not reverted, which are the keys of etcd
+ *     leases, and keys whose expiry was only renewed
  * @param bytes the bytes of the keys and values that it writes
  * @param isTooLarge whether the revert exceeds the limits of a transaction
  * @param firstKeys the first keys that it writes

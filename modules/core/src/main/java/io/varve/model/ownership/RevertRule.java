@@ -4,7 +4,6 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
-import io.varve.model.history.CoordinationKeys;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,7 @@ public interface RevertRule {
 
         @Override
         public boolean isHeld(Key key, @Nullable Value value) {
-          return CoordinationKeys.contains(key);
+          return false;
         }
 
         @Override
@@ -48,8 +47,8 @@ public interface RevertRule {
   boolean isData(Key key);
 
   /**
-   * Whether the key belongs to a lock, a claim or a lease, given its value or its absence. A revert
-   * does not change such a key, but counts it.
+   * Whether the key belongs to a lease, given its value or its absence. A revert does not change
+   * such a key, but counts it.
    */
   boolean isHeld(Key key, @Nullable Value value);
 

@@ -1,11 +1,15 @@
 package io.varve.mvcc.flush;
 
 import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.Key;
 import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -31,12 +35,18 @@ final class FlushIngestion {
   private final @Nullable ReadCache cache;
   private final TableState before;
   private final GarbageCompactor garbage;
-  private final long revision;
+  private final ImmutableMemTables immutable;
+
+  /**
+   * Whether the flush keeps the layout of version 0.4.0, which has no place for locks and queues.
+   */
+  private final boolean hasOneTable;
+
   private final List<Writer> writers = new ArrayList<>();
   private final long markerBytes;
 
   /**
-   * Begins a flush up to {@code revision}.
+   * Begins a flush of these memtables.
    *
    * @param cache null if an earlier attempt has failed, after which the cache may differ from the
    *     current table
@@ -46,7 +56,7 @@ final class FlushIngestion {
       VersionTables tables,
       SstIngestion history,
       SstIngestion current,
-      long revision,
+      ImmutableMemTables immutable,
       GarbageCompactor garbage,
       @Nullable ReadCache cache,
       @Nullable GcSafePoint safePoint) {
@@ -54,15 +64,19 @@ final class FlushIngestion {
     this.storage = tables.storage();
     this.history = history;
     this.current = current;
-    this.revision = revision;
+    this.immutable = immutable;
     this.garbage = garbage;
     this.cache = cache;
     this.before = tables.reload();
+    this.hasOneTable =
+        before.hasOneTable()
+            && new StoreFormat(new StoreMeta(storage)).version() < StoreFormat.COORDINATION;
+    long revision = immutable.lastRevision();
     if (safePoint != null) {
       safePoint.addTo(history);
     }
     long start = history.bytes();
-    if (before.hasOneTable()) {
+    if (hasOneTable) {
       history.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(revision));
     } else {
       PreparedVersions.announce(storage, history, revision);
@@ -86,15 +100,18 @@ final class FlushIngestion {
   }
 
   void commit() {
-    if (before.hasOneTable() || history.bytes() > markerBytes) {
+    if (hasOneTable || history.bytes() > markerBytes) {
       history.commit();
     }
-    if (!before.hasOneTable()) {
+    if (!hasOneTable) {
       long keys = before.keys() + writers.stream().mapToLong(writer -> writer.addedKeys).sum();
-      var after = new TableState(revision, keys, before.boundary());
+      long freedBytes =
+          CoordinationTable.addFlushed(storage, immutable, writers.getLast().currentRows);
+      var after = new TableState(immutable.lastRevision(), keys, before.boundary());
       after.addTo(writers.getLast().currentRows);
       tables.commit(current, after);
       writers.forEach(Writer::reportGarbage);
+      garbage.addFinishedJobs(freedBytes);
     }
   }
 

@@ -22,6 +22,7 @@ import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
@@ -66,6 +67,7 @@ public final class Flusher {
   private final ReadCache cache;
   private final ExpiryTable expiries;
   private final IdempotencyTable idempotency;
+  private final CoordinationTable coordination;
   private final PruneProgress pruneProgress;
   private final ChangeIndex changeIndex;
   private final GarbageCompactor garbage;
@@ -88,6 +90,7 @@ public final class Flusher {
       ReadCache cache,
       ExpiryTable expiries,
       IdempotencyTable idempotency,
+      CoordinationTable coordination,
       PruneProgress pruneProgress,
       ChangeIndex changeIndex,
       GarbageCompactor garbage,
@@ -99,6 +102,7 @@ public final class Flusher {
     this.cache = cache;
     this.expiries = expiries;
     this.idempotency = idempotency;
+    this.coordination = coordination;
     this.pruneProgress = pruneProgress;
     this.changeIndex = changeIndex;
     this.garbage = garbage;
@@ -164,6 +168,7 @@ public final class Flusher {
     immutable.forEachKey(this::cacheNewest, this::cacheNewest);
     isCacheCurrent = true;
     relocation = null;
+    coordination.noteFlushed(immutable.lastRevision());
     long oldestSnapshot = registry.oldestReader();
     for (MemTable memTable : immutable.oldestFirst()) {
       memTables.drop(memTable, oldestSnapshot);
@@ -245,7 +250,7 @@ public final class Flusher {
               tables,
               history,
               current,
-              immutable.lastRevision(),
+              immutable,
               garbage,
               isCacheCurrent ? cache : null,
               collapse == null ? null : safePoint);

@@ -2,6 +2,7 @@ package io.varve.mvcc.gc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Key;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
@@ -10,6 +11,7 @@ import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -59,6 +61,9 @@ public final class GarbageCompactor {
    * The rows of the current table that deletes and smaller values have replaced since the start.
    */
   private final AtomicReference<Range> shrunk = new AtomicReference<>(Range.NONE);
+
+  /** The deleted rows of locks and queues since the start, which lie apart from the user keys. */
+  private final AtomicReference<Range> finishedJobs = new AtomicReference<>(Range.NONE);
 
   /** The value of {@link #removedMetaBytes} when the last compaction of {@code meta} began. */
   private volatile long compactedMetaBytes;
@@ -145,6 +150,13 @@ public final class GarbageCompactor {
         new Range(bytes, CurrentRow.key(first), CurrentRow.key(last)), Range::plus);
   }
 
+  /** Counts the bytes of the rows of locks and queues that a flush has deleted. */
+  public void addFinishedJobs(long bytes) {
+    finishedJobs.accumulateAndGet(
+        new Range(bytes, CoordinationTable.lowerBound(), CoordinationTable.upperBound()),
+        Range::plus);
+  }
+
   /** Stores the count, so that a restart does not forget it. */
   synchronized void store() {
     if (hasChanged) {
@@ -160,11 +172,14 @@ public final class GarbageCompactor {
 
   /** Whether a compaction is worth its cost, and fits into {@code freeBytes} of the disk. */
   public boolean isWorthCompacting(long freeBytes) {
-    return isCurrentDue(freeBytes) || areVersionsDue(freeBytes) || isMetaDue(0, freeBytes);
+    return isCurrentDue(shrunk, freeBytes)
+        || isCurrentDue(finishedJobs, freeBytes)
+        || areVersionsDue(freeBytes)
+        || isMetaDue(0, freeBytes);
   }
 
-  private boolean isCurrentDue(long freeBytes) {
-    Range range = Objects.requireNonNull(shrunk.get());
+  private boolean isCurrentDue(AtomicReference<Range> part, long freeBytes) {
+    Range range = Objects.requireNonNull(part.get());
     return range.bytes >= MIN_BYTES
         && isWorthwhile(range.bytes, sstBytes(ColumnFamily.CURRENT, range), freeBytes);
   }
@@ -207,9 +222,11 @@ public final class GarbageCompactor {
    * done.
    */
   public void compact(long freeBytes) {
-    if (isCurrentDue(freeBytes)) {
-      Range range = shrunk.getAndSet(Range.NONE);
-      storage.compact(ColumnFamily.CURRENT, range.first, range.last);
+    for (AtomicReference<Range> part : List.of(shrunk, finishedJobs)) {
+      if (isCurrentDue(part, freeBytes)) {
+        Range range = part.getAndSet(Range.NONE);
+        storage.compact(ColumnFamily.CURRENT, range.first, range.last);
+      }
     }
     long versionBytes = areVersionsDue(freeBytes) ? compactVersions(false) : 0;
     // The expiries of those versions may have been removed before the last start.
@@ -221,6 +238,7 @@ public final class GarbageCompactor {
   /** Rewrites all SST files. Blocks. */
   public void compactAll() {
     shrunk.set(Range.NONE);
+    finishedJobs.set(Range.NONE);
     storage.compact(ColumnFamily.CURRENT);
     var _ = compactVersions(true);
     compactMeta();

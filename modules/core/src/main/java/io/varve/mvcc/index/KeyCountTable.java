@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; one thread at a time may flush or sweep.
  *
  * <pre>
- * key-count/ last revision, 8 bytes | revision before the first | list: revisions since that one, keys |
+ * key-count/ last revision, 8 bytes | revision before the first | list: revisions since that one, keys, has jobs |
  * </pre>
  *
- * <p>The value has fields of {@link FieldWriter}. A commit of one key is left out of the list.
+ * <p>The value has fields of {@link FieldWriter}. A commit of one key is left out of the list,
+ * unless it also added or acknowledged jobs.
  */
 public record KeyCountTable(StorageService storage) {
 
@@ -34,7 +35,7 @@ public record KeyCountTable(StorageService storage) {
 
   private static final int COMMITS_PER_ROW = 1_000;
 
-  private record Count(long revision, long keys) {}
+  private record Count(long revision, long keys, boolean hasJobs) {}
 
   /** The commits above {@code after} and up to {@code upTo}. */
   private record Row(long after, long upTo, List<Count> counts) {
@@ -46,7 +47,8 @@ public record KeyCountTable(StorageService storage) {
           ByteBuffer.wrap(value),
           in -> {
             long after = in.number();
-            return new Row(after, upTo, in.list(() -> new Count(after + in.number(), in.number())));
+            return new Row(
+                after, upTo, in.list(() -> new Count(after + in.number(), in.number(), in.flag())));
           });
     }
 
@@ -60,7 +62,9 @@ public record KeyCountTable(StorageService storage) {
 
     void addTo(StorageBatch rows) {
       FieldWriter out = new FieldWriter().number(after);
-      out.list(counts, count -> out.number(count.revision - after).number(count.keys));
+      out.list(
+          counts,
+          count -> out.number(count.revision - after).number(count.keys).flag(count.hasJobs));
       rows.put(ColumnFamily.META, key(upTo), out.toBytes());
     }
   }
@@ -81,8 +85,9 @@ public record KeyCountTable(StorageService storage) {
     immutable.forEachRecord(
         logged -> {
           long keys = keysOf.applyAsLong(logged);
-          if (keys > 1) {
-            counts.add(new Count(logged.revision(), keys));
+          boolean hasJobs = !logged.coordinationRows().isEmpty();
+          if (keys > 1 || (keys == 1 && hasJobs)) {
+            counts.add(new Count(logged.revision(), keys, hasJobs));
           }
         });
     int from = 0;
@@ -99,15 +104,25 @@ public record KeyCountTable(StorageService storage) {
    * Varve before 0.5.0 flushed the commit.
    */
   public @Nullable Long find(long revision) {
+    Count count = countOf(revision);
+    return count == null ? null : count.keys;
+  }
+
+  /** Whether a flushed commit that has a stored version also added or acknowledged jobs. */
+  public boolean hasJobs(long revision) {
+    Count count = countOf(revision);
+    return count != null && count.hasJobs;
+  }
+
+  private @Nullable Count countOf(long revision) {
     StorageRow found = storage.first(ColumnFamily.META, key(revision), key(Long.MAX_VALUE));
     Row row = found == null ? null : Row.decode(found.key(), found.value());
     return row == null || revision <= row.after
         ? null
         : row.counts.stream()
             .filter(count -> count.revision == revision)
-            .map(Count::keys)
             .findAny()
-            .orElse(1L);
+            .orElse(new Count(revision, 1, false));
   }
 
   /**

@@ -17,6 +17,7 @@ import io.varve.model.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.CommitRecord;
 import io.varve.model.history.CommitRecord.KeyWrite;
+import io.varve.mvcc.index.KeyCountTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,6 +183,14 @@ public final class CommitReader {
       }
       return among;
     }
+  }
+
+  /** Whether a commit that changed keys also added or acknowledged jobs. Does not need the log. */
+  public boolean hasJobs(Revision revision) {
+    LogRecord recent = memTables.find(revision.value());
+    return recent == null
+        ? new KeyCountTable(snapshots.scan().tables().storage()).hasJobs(revision.value())
+        : !recent.coordinationRows().isEmpty();
   }
 
   private boolean hasVersion(Key key, Revision revision) {

@@ -82,7 +82,10 @@ public record CurrentRow(long revision, int historyBytes, byte[] version) {
     return bound(VersionedKeyCodec.encode(key, 0));
   }
 
-  /** Returns the user key of a row, or null for the row of the {@link TableState}. */
+  /**
+   * Returns the user key of a row, or null for the {@link TableState} and for the {@link
+   * CoordinationTable}.
+   */
   public static @Nullable Key userKey(byte[] row) {
     return row[0] == PREFIX ? VersionedKeyCodec.key(Arrays.copyOfRange(row, 1, row.length)) : null;
   }

@@ -34,8 +34,11 @@ public final class StoreFormat {
   /** The version that adds the field for the account of an idempotency record. */
   public static final int ACCOUNTS = 9;
 
+  /** The version that adds the rows of locks and queues. */
+  public static final int COORDINATION = 10;
+
   /** The version of a new store, and the newest version that this program reads. */
-  public static final int NEWEST = ACCOUNTS;
+  public static final int NEWEST = COORDINATION;
 
   private final StoreMeta meta;
   private volatile int version;
@@ -64,6 +67,9 @@ public final class StoreFormat {
    */
   public void raiseFor(Commit commit) {
     raiseForAccounts(commit);
+    if (version < COORDINATION && !commit.coordinationRows().isEmpty()) {
+      raiseTo(COORDINATION);
+    }
     if (commit.attribution() != null) {
       raiseForHistory();
     }

@@ -175,7 +175,7 @@ public final class GeneratedKeys {
       }
     }
     WriteSet changes = new WriteSet(prepared.deletedRanges(), writes, Set.of());
-    return new PreparedWrites(changes, List.copyOf(records), null);
+    return new PreparedWrites(changes, List.copyOf(records), null, prepared.coordinationRows());
   }
 
   /** The keys, in the order of their puts; empty until {@link #complete}. */

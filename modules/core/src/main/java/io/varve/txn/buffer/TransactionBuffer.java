@@ -8,10 +8,12 @@ import io.varve.model.RevisionKey;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
 import io.varve.mvcc.schema.Expiry;
+import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -50,6 +52,8 @@ public final class TransactionBuffer {
   /** Puts whose keys the commit generates, including puts that a range delete has undone since. */
   private final List<Append> appends = new ArrayList<>();
 
+  private final Set<CoordinationStep> steps = new LinkedHashSet<>();
+
   /** A range that covers all ranges of which only a part was read, or null. */
   private @Nullable KeyRange partlyRead;
 
@@ -84,8 +88,13 @@ public final class TransactionBuffer {
    * @param key the key; null if a range was deleted or a put was appended
    * @param write the write that was replaced, or null; without a key, the appended put
    */
-  private record Replaced(@Nullable Key key, @Nullable Write write) {
+  private record Replaced(
+      @Nullable Key key, @Nullable Write write, @Nullable CoordinationStep step) {
     static final Replaced RANGE = new Replaced(null, null);
+
+    Replaced(@Nullable Key key, @Nullable Write write) {
+      this(key, write, null);
+    }
   }
 
   /**
@@ -217,6 +226,28 @@ public final class TransactionBuffer {
     return appends.isEmpty() ? List.of() : appends().stream().map(Write::key).toList();
   }
 
+  /** Adds a step, unless the transaction has it already. Like a read, a fence is never undone. */
+  public void add(CoordinationStep step) {
+    limits.checkBytes(bytes + step.bytes());
+    countOperation();
+    if (steps.add(step)) {
+      bytes += step.bytes();
+      if (step.writes()) {
+        note(new Replaced(null, null, step));
+      }
+    }
+  }
+
+  /** The steps on locks and queues, in order. */
+  public Set<CoordinationStep> steps() {
+    return steps;
+  }
+
+  /** Whether a step changes a queue. */
+  public boolean changesJobs() {
+    return !steps.isEmpty() && steps.stream().anyMatch(CoordinationStep::writes);
+  }
+
   private void set(Key key, @Nullable Write write) {
     if (write == null) {
       writes.remove(key);
@@ -339,6 +370,9 @@ public final class TransactionBuffer {
       if (before.key() != null) {
         bytes += bytes(before.write()) - bytes(writes.get(before.key()));
         set(before.key(), before.write());
+      } else if (before.step() != null) {
+        steps.remove(before.step());
+        bytes -= before.step().bytes();
       } else if (before.write() != null) {
         bytes -= appends.removeLast().write().bytes();
       } else {
@@ -380,7 +414,10 @@ public final class TransactionBuffer {
 
   /** Estimated heap bytes of all reads and writes. */
   public long heapBytes() {
-    return bytes + readBytes + undoBytes + (long) OVERHEAD_BYTES * (writes.size() + appends.size());
+    return bytes
+        + readBytes
+        + undoBytes
+        + (long) OVERHEAD_BYTES * (writes.size() + appends.size() + steps.size());
   }
 
   public boolean hasWrites() {

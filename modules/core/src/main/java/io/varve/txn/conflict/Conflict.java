@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A conflict that stopped a transaction from committing.
  *
- * @param key the key on which both conflict, or null if the transaction was too old to check
+ * @param key the key on which both conflict, or null if the transaction was too old to check; for
+ *     {@code LEASE_LOST} the name of the lock or the queue
  * @param snapshotRevision the revision that this transaction read
  * @param conflictRevision the revision of the other transaction; for {@code TOO_OLD} the oldest
  *     snapshot that can still be checked; for {@code EXPIRED} the revision that wrote the key
@@ -52,6 +53,9 @@ public record Conflict(
     }
     if (kind == ConflictKind.EXPIRED) {
       return "Key " + key + " expired after this transaction began. Run it again.";
+    }
+    if (kind == ConflictKind.LEASE_LOST) {
+      return "The lease on " + key + " ended before this transaction could commit.";
     }
     String subject =
         kind == ConflictKind.RANGE ? "Key " + key + " in a scanned range" : "Key " + key;

@@ -13,5 +13,7 @@ public enum ConflictKind {
    */
   TOO_OLD,
   /** A key that this transaction had read expired before the commit. */
-  EXPIRED
+  EXPIRED,
+  /** The claim of an acknowledged job, or the lease of a fence, ended before the commit. */
+  LEASE_LOST
 }

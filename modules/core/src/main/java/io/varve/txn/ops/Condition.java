@@ -6,7 +6,8 @@ import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.Value;
-import io.varve.txn.ReadView;
+import io.varve.txn.WriteView;
+import io.varve.txn.coordination.CoordinationStep;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ public sealed interface Condition {
   KeyRange range();
 
   /** Whether this condition holds in {@code view}. */
-  boolean holds(ReadView view);
+  boolean holds(WriteView view);
 
   /** A condition on one key. */
   sealed interface OfKey extends Condition {
@@ -31,7 +32,7 @@ public sealed interface Condition {
     }
 
     @Override
-    default boolean holds(ReadView view) {
+    default boolean holds(WriteView view) {
       return holds(view.get(key()));
     }
   }
@@ -81,7 +82,7 @@ public sealed interface Condition {
   /** Compares the number of keys in a range. Counts only as many keys as the comparison needs. */
   record OfCount(KeyRange range, Comparison comparison, long count) implements Condition {
     @Override
-    public boolean holds(ReadView view) {
+    public boolean holds(WriteView view) {
       long found = 0;
       KeyRange rest = range;
       while (rest != null && found <= count) {
@@ -96,8 +97,21 @@ public sealed interface Condition {
   /** Checks that no key of a range was put or deleted after a revision. */
   record Unchanged(KeyRange range, Revision revision) implements Condition {
     @Override
-    public boolean holds(ReadView view) {
+    public boolean holds(WriteView view) {
       return !view.hasChanged(range, revision);
+    }
+  }
+
+  /** Checks that a lock is held with a token, now and until the commit. */
+  record Fenced(CoordinationStep.Fence fence) implements Condition {
+    @Override
+    public KeyRange range() {
+      return KeyRange.single(fence.name().key());
+    }
+
+    @Override
+    public boolean holds(WriteView view) {
+      return view.tryStep(fence);
     }
   }
 }

@@ -13,6 +13,8 @@ import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.coordination.CoordinationErrors;
+import io.varve.txn.coordination.CoordinationStep;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,6 +158,8 @@ public record ConditionalTxn(
           Operation.Add _,
           Operation.Touch _,
           Operation.Pop _,
+          Operation.Enqueue _,
+          Operation.Coordinate _,
           Operation.Revert _ ->
           throw new IllegalArgumentException(operation.getClass().getSimpleName() + " must read");
     }
@@ -204,11 +208,23 @@ public record ConditionalTxn(
         case Operation.Count count -> count(count.range());
         case Operation.DeleteRange delete -> deleteRange(delete);
         case Operation.Pop pop -> pop(pop);
+        case Operation.Enqueue enqueue -> new OperationResult.Enqueued(view.enqueue(enqueue.job()));
+        case Operation.Coordinate coordinate -> coordinate(coordinate.step());
         case Operation.Revert revert ->
             new OperationResult.Reverted(view.revert(revert.request(), limits.meter()));
         case Operation.Touch touch ->
             new OperationResult.Touched(view.touch(touch.key(), touch.expiresAtMs()));
       };
+    }
+
+    private OperationResult coordinate(CoordinationStep step) {
+      boolean found = view.tryStep(step);
+      if (!found && step instanceof CoordinationStep.Acknowledge stale) {
+        throw CoordinationErrors.jobLost(stale.name(), stale.receipt().job());
+      } else if (!found && step instanceof CoordinationStep.Fence stale) {
+        throw CoordinationErrors.lockLost(stale.name(), stale.token());
+      }
+      return new OperationResult.Coordinated(found);
     }
 
     private OperationResult count(KeyRange range) {

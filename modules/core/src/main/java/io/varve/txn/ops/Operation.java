@@ -4,6 +4,8 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.txn.RevertRequest;
+import io.varve.txn.coordination.CoordinationStep;
+import io.varve.txn.coordination.NewJob;
 
 /** An operation of a conditional transaction. CONTRIBUTING.md tells how to add an operation. */
 public sealed interface Operation {
@@ -18,7 +20,8 @@ public sealed interface Operation {
     return switch (this) {
       case Put _, Append _, Delete _ -> true;
       case DeleteRange delete -> !delete.countAll();
-      case Get _, Scan _, Count _, Add _, Touch _, Pop _, Revert _ -> false;
+      case Get _, Scan _, Count _, Add _, Touch _, Pop _, Revert _, Enqueue _, Coordinate _ ->
+          false;
     };
   }
 
@@ -27,7 +30,7 @@ public sealed interface Operation {
     return switch (this) {
       case Scan _, Count _, DeleteRange _, Revert _ -> true;
       case Pop pop -> pop.limit() >= MANY_KEYS;
-      case Get _, Put _, Append _, Delete _, Add _, Touch _ -> false;
+      case Get _, Put _, Append _, Delete _, Add _, Touch _, Enqueue _, Coordinate _ -> false;
     };
   }
 
@@ -90,4 +93,13 @@ public sealed interface Operation {
    * Sets a range back to an earlier state. A revert must be the only operation of its transaction.
    */
   record Revert(RevertRequest request) implements Operation {}
+
+  /** Adds a job to a queue. */
+  record Enqueue(NewJob job) implements Operation {}
+
+  /**
+   * Takes a step on a job or a lock. An acknowledgment that is not possible throws {@code
+   * JOB_LOST}, and such a fence throws {@code LOCK_LOST}.
+   */
+  record Coordinate(CoordinationStep step) implements Operation {}
 }

@@ -4,6 +4,7 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.history.RevertSummary;
 import io.varve.txn.WriteView;
+import io.varve.txn.coordination.JobId;
 import io.varve.txn.event.TransactionOutcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,4 +46,10 @@ public sealed interface OperationResult {
 
   /** The result of a revert, or of its dry run. */
   record Reverted(RevertSummary summary) implements OperationResult {}
+
+  /** The result of adding a job. */
+  record Enqueued(JobId id) implements OperationResult {}
+
+  /** The result of a step on a job or a lock; {@code found} is false if there is no such job. */
+  record Coordinated(boolean found) implements OperationResult {}
 }

@@ -7,13 +7,14 @@ import io.varve.client.QueueJob;
 import io.varve.client.VarveClient;
 import io.varve.spring.VarveTemplate;
 import io.varve.spring.VarveTransactionManager;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
-import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 
 /**
  * Runs a {@link ListenerMethod} for a delivered job, and then acknowledges, fails or releases the
@@ -101,7 +102,9 @@ final class JobHandler {
    * an outage, in which case the job has been released.
    */
   private boolean runInTransaction(QueueJob job) throws Throwable {
-    var definition = new DefaultTransactionDefinition();
+    var definition = new DefaultTransactionAttribute();
+    // After a conflict, transactions with the same label take turns.
+    definition.setLabels(List.of("listener " + settings.queue()));
     definition.setName("@VarveListener " + settings.queue());
     definition.setTimeout(Math.toIntExact(ClientTransactionOptions.LONGEST_TIMEOUT.toSeconds()));
     TransactionStatus status = transactions.getTransaction(definition);

@@ -3,6 +3,7 @@ package io.varve.spring.listener;
 import io.varve.client.RedeliveryPolicy;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.boot.convert.DurationStyle;
@@ -25,9 +26,15 @@ record ListenerSettings(
     }
   }
 
-  /** Reads an annotation; {@code resolver} replaces placeholders and expressions. */
-  static List<ListenerSettings> of(VarveListener listener, UnaryOperator<String> resolver) {
-    if (listener.queues().length == 0) {
+  /**
+   * Reads an annotation; {@code values} returns the values that a placeholder or an expression
+   * stands for.
+   */
+  static List<ListenerSettings> of(VarveListener listener, Function<String, List<String>> values) {
+    UnaryOperator<String> resolver = text -> only(text, values.apply(text));
+    List<String> queues =
+        Stream.of(listener.queues()).map(values).flatMap(List::stream).distinct().toList();
+    if (queues.isEmpty()) {
       throw new IllegalArgumentException("The annotation names no queue.");
     }
     var policy =
@@ -35,17 +42,25 @@ record ListenerSettings(
             number("attempts", resolver.apply(listener.attempts())),
             DurationStyle.detectAndParse(resolver.apply(listener.firstDelay())),
             DurationStyle.detectAndParse(resolver.apply(listener.longestDelay())));
-    return Stream.of(listener.queues())
+    return queues.stream()
         .map(
             queue ->
                 new ListenerSettings(
-                    resolver.apply(queue),
+                    queue,
                     number("concurrency", resolver.apply(listener.concurrency())),
                     policy,
                     DurationStyle.detectAndParse(resolver.apply(listener.lease())),
                     flag("transactional", resolver.apply(listener.transactional())),
                     flag("autoStartup", resolver.apply(listener.autoStartup()))))
         .toList();
+  }
+
+  private static String only(String text, List<String> values) {
+    if (values.size() != 1) {
+      throw new IllegalArgumentException(
+          text + " must stand for one value, not for " + values + '.');
+    }
+    return values.get(0);
   }
 
   private static int number(String attribute, String text) {

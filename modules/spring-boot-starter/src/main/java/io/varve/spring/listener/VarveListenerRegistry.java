@@ -5,20 +5,26 @@ import io.micrometer.observation.ObservationRegistry;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveQueue;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
 
 /**
  * Finds the methods annotated with {@link VarveListener}, and starts and stops their threads
@@ -87,11 +93,10 @@ public final class VarveListenerRegistry
   }
 
   private void register(String beanName, Method method, VarveListener annotation) {
-    var resolver = new EmbeddedValueResolver(beans);
+
     try {
       var target = new ListenerMethod(beans.getBean(beanName), method);
-      for (ListenerSettings settings :
-          ListenerSettings.of(annotation, text -> resolved(resolver.resolveStringValue(text)))) {
+      for (ListenerSettings settings : ListenerSettings.of(annotation, this::valuesOf)) {
         if (client != null) {
           add(
               new Listener(
@@ -115,6 +120,30 @@ public final class VarveListenerRegistry
    * Returns the text, or throws if it still contains a placeholder. Without a placeholder
    * configurer, Spring leaves an unknown placeholder unresolved.
    */
+  /** Replaces placeholders and expressions. An array or a collection stands for its elements. */
+  private List<String> valuesOf(String attribute) {
+    String text = resolved(beans.resolveEmbeddedValue(attribute));
+    BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
+    return elementsOf(
+            expressions == null
+                ? text
+                : expressions.evaluate(text, new BeanExpressionContext(beans, null)))
+        .toList();
+  }
+
+  private static Stream<String> elementsOf(@Nullable Object value) {
+    if (value instanceof Object[] array) {
+      return elementsOf(Arrays.asList(array));
+    } else if (value instanceof Collection<?> all) {
+      return all.stream().flatMap(VarveListenerRegistry::elementsOf);
+    } else if (value == null
+        || !(value instanceof Duration || ClassUtils.isSimpleValueType(value.getClass()))) {
+      throw new IllegalArgumentException(
+          "An expression must give text or a list of texts, not " + value + '.');
+    }
+    return Stream.of(resolved(value.toString()));
+  }
+
   private static String resolved(@Nullable String text) {
     if (text == null || text.contains("${")) {
       throw new IllegalArgumentException("Cannot resolve " + text + ". Set that property.");

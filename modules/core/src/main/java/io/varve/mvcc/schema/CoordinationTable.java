@@ -1,0 +1,177 @@
+package io.varve.mvcc.schema;
+
+import io.varve.log.Commit;
+import io.varve.log.Write;
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of locks and queues, which have no versions and belong to no user key (ADR 49). Reads
+ * see all ordered commits, whether visible or not. Thread-safe.
+ *
+ * <p>Flushed rows lie in {@link ColumnFamily#CURRENT}, and are ingested with the flushed revision:
+ *
+ * <pre>
+ * q | key of the row | value, see {@link VersionValueCodec} |
+ * </pre>
+ */
+public final class CoordinationTable {
+
+  private static final byte PREFIX = 'q';
+
+  private final StorageService storage;
+  private final BooleanSupplier isSupported;
+  private final ConcurrentNavigableMap<Key, Unflushed> unflushed = new ConcurrentSkipListMap<>();
+  private volatile long lastRevision;
+
+  /** Rises after an ingestion, and before its rows leave {@link #unflushed}. */
+  private volatile long flushed;
+
+  private record Unflushed(long revision, @Nullable Value value) {}
+
+  /** {@code isSupported} tells whether all members of the cluster read these rows. */
+  public CoordinationTable(StorageService storage, BooleanSupplier isSupported) {
+    this.storage = storage;
+    this.isSupported = isSupported;
+  }
+
+  /** Whether all members of the cluster are known to read commits with these rows. */
+  public boolean isSupported() {
+    return isSupported.getAsBoolean();
+  }
+
+  /** Applies the rows of a commit. The caller holds the commit lock. */
+  public void apply(Commit commit) {
+    for (Write row : commit.coordinationRows()) {
+      lastRevision = commit.revision();
+      unflushed.put(row.key(), new Unflushed(commit.revision(), row.value()));
+    }
+  }
+
+  /** Returns the revision that must be visible before a caller may learn what was just read. */
+  public Revision lastRevision() {
+    return new Revision(lastRevision);
+  }
+
+  /** Returns the value of a row, or null. */
+  public @Nullable Value get(Key key) {
+    Unflushed recent = unflushed.get(key);
+    if (recent != null) {
+      return recent.value;
+    }
+    byte[] stored = storage.get(ColumnFamily.CURRENT, storedKey(key));
+    return stored == null ? null : VersionValueCodec.decode(stored);
+  }
+
+  /**
+   * Returns the first {@code limit} rows of a range, which must have an end. The result may show a
+   * part of a commit that is ordered meanwhile.
+   */
+  public NavigableMap<Key, Value> scan(KeyRange range, int limit) {
+    while (true) {
+      long before = flushed;
+      NavigableMap<Key, Value> rows =
+          merge(range.first(), Objects.requireNonNull(range.end()), limit);
+      if (flushed == before) {
+        return rows;
+      }
+    }
+  }
+
+  private NavigableMap<Key, Value> merge(Key start, Key end, int limit) {
+    NavigableMap<Key, Value> found = new TreeMap<>();
+    try (StorageIterator rows =
+        storage.iterate(ColumnFamily.CURRENT, storedKey(start), storedKey(end))) {
+      for (rows.seekToFirst(); found.size() < limit && rows.valid(); rows.next()) {
+        byte[] stored = rows.key();
+        Key key = Key.wrap(Arrays.copyOfRange(stored, 1, stored.length));
+        Unflushed recent = unflushed.get(key);
+        Value value = recent == null ? VersionValueCodec.decode(rows.value()) : recent.value;
+        if (value != null) {
+          found.put(key, value);
+        }
+      }
+    }
+    for (Map.Entry<Key, Unflushed> recent : unflushed.subMap(start, end).entrySet()) {
+      if (found.size() == limit && recent.getKey().compareTo(found.lastKey()) > 0) {
+        break;
+      }
+      Value value = recent.getValue().value;
+      if (value != null) {
+        found.put(recent.getKey(), value);
+      }
+      if (found.size() > limit) {
+        found.pollLastEntry();
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Adds the rows of a flush to its ingestion. Returns the bytes of the stored rows that it
+   * deletes.
+   */
+  public static long addFlushed(
+      StorageService storage, ImmutableMemTables immutable, SortedRowWriter current) {
+    Map<Key, Write> newest = new TreeMap<>();
+    immutable.forEachRecord(
+        logged -> logged.coordinationRows().forEach(row -> newest.put(row.key(), row)));
+    long deletedBytes = 0;
+    for (Write row : newest.values()) {
+      byte[] key = storedKey(row.key());
+      if (row.value() != null) {
+        current.put(key, VersionValueCodec.encode(row.value()));
+        continue;
+      }
+      byte[] stored = storage.get(ColumnFamily.CURRENT, key);
+      if (stored != null) { // a job that was finished before its flush needs no tombstone
+        current.delete(key);
+        deletedBytes += key.length + stored.length;
+      }
+    }
+    return deletedBytes;
+  }
+
+  /** Drops the rows up to {@code revision} from the heap, after their ingestion. */
+  public void noteFlushed(long revision) {
+    flushed = revision;
+    unflushed.values().removeIf(row -> row.revision <= revision);
+  }
+
+  /** Whether the flushed state of a store has ever had a lock or a job. */
+  public static boolean wasUsed(StorageService storage) {
+    return storage.first(ColumnFamily.CURRENT, lowerBound(), upperBound()) != null;
+  }
+
+  /** Returns a row key below all stored rows. */
+  public static byte[] lowerBound() {
+    return new byte[] {PREFIX};
+  }
+
+  /** Returns a row key above all stored rows. */
+  public static byte[] upperBound() {
+    return new byte[] {PREFIX + 1};
+  }
+
+  private static byte[] storedKey(Key key) {
+    return ByteBuffer.allocate(1 + key.length()).put(PREFIX).put(key.array()).array();
+  }
+}

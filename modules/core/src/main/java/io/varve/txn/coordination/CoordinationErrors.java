@@ -1,0 +1,37 @@
+package io.varve.txn.coordination;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+
+/** The errors of locks and queues. */
+public final class CoordinationErrors {
+
+  private CoordinationErrors() {}
+
+  public static StoreException jobLost(ResourceName queue, JobId id) {
+    return StoreErrors.of(
+        ErrorCode.JOB_LOST,
+        "This claim of job %s of %s has ended, so nothing was written. The job was finished or canceled, or is delivered again."
+            .formatted(id, queue));
+  }
+
+  public static StoreException lockLost(ResourceName lock, long token) {
+    return StoreErrors.of(
+        ErrorCode.LOCK_LOST,
+        "Lock %s is not held with token %s. Acquire it again.".formatted(lock, token));
+  }
+
+  static StoreException heldByOldClient(ResourceName lock) {
+    return StoreErrors.of(
+        ErrorCode.PRECONDITION_FAILED,
+        "A client of version 0.4.0 holds or awaits the lock %s. Stop that client, and wait until the keys below %s/_leases/ have expired."
+            .formatted(lock, lock));
+  }
+
+  static StoreException notSupported() {
+    return StoreErrors.unavailable(
+        "Locks and queues start once every member has reported version 0.5.0. Finish the upgrade;"
+            + " varve member ls shows the versions.");
+  }
+}

@@ -1,0 +1,182 @@
+package io.varve.txn.coordination;
+
+import io.varve.model.Invariant;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreId;
+import io.varve.model.capacity.CallerQuota;
+import io.varve.mvcc.schema.CoordinationTable;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases of all locks and claims, by the keys of their rows. Used under the coordination lock.
+ */
+final class Leases {
+  /*
+  As for the leases of the etcd API, only the leader knows a deadline, by its monotonic clock, and a
+  renewal commits nothing. A new leader starts each lease anew. It was elected after the last
+  renewal was sent, so no lease ends early.
+
+  That would double a lease of a day, and a daily task would miss its next run. So the renewals of a
+  long lease are stored, and a new leader goes by their time.
+  */
+
+  /** The longest lease whose renewals are not stored, and the allowance for differing clocks. */
+  private static final Duration SHORT = Duration.ofMinutes(1);
+
+  private final String storeId;
+  private final CallerQuota quota;
+  private final LongSupplier nanoTime;
+  private final long originNanos;
+  private final Map<Key, Held> byRow = new HashMap<>();
+  private final Map<String, Set<Key>> byRequest = new HashMap<>();
+  private final NavigableSet<Held> byDeadline =
+      new TreeSet<>(Comparator.comparingLong(Held::deadlineNanos).thenComparing(Held::row));
+
+  /** A lease with its deadline. The caller is unknown if an earlier leader granted the lease. */
+  record Held(Key row, Lease lease, String callerId, long deadlineNanos) {}
+
+  Leases(StoreId storeId, CallerQuota quota, LongSupplier nanoTime) {
+    this.storeId = storeId.text();
+    this.quota = quota;
+    this.nanoTime = nanoTime;
+    this.originNanos = nanoTime.getAsLong();
+  }
+
+  /** Takes over the stored leases. Those from before a restore have expired. */
+  void load(CoordinationTable table, long nowMs) {
+    for (Key kind : List.of(RowKeys.CLAIMS, RowKeys.LOCKS)) {
+      table
+          .scan(KeyRange.prefix(kind), Integer.MAX_VALUE)
+          .forEach(
+              (row, value) -> {
+                Lease lease = Lease.decode(value);
+                start(
+                    row,
+                    lease,
+                    "",
+                    lease.storeId().equals(storeId) ? leftAtTakeover(lease, nowMs) : Duration.ZERO);
+              });
+    }
+  }
+
+  private static Duration leftAtTakeover(Lease lease, long nowMs) {
+    long wholeMs = lease.duration().toMillis();
+    long byClockMs = Math.max(0, lease.storedMs() + wholeMs - nowMs) + SHORT.toMillis();
+    return Duration.ofMillis(Math.min(wholeMs, byClockMs));
+  }
+
+  /** Returns the lease of a row, or null if there is none or it has expired. */
+  @Nullable Held find(Key row) {
+    Held held = byRow.get(row);
+    return held != null && left(held).isPositive() ? held : null;
+  }
+
+  /** Returns the unexpired lease of a row if the lease has this token, and otherwise null. */
+  @Nullable Held find(Key row, long token) {
+    Held held = find(row);
+    return held != null && held.lease.token() == token ? held : null;
+  }
+
+  /** Returns the unexpired claims that a request has got in a queue. */
+  List<Held> claimsOf(ResourceName queue, String requestId) {
+    return byRequest.getOrDefault(requestId, Set.of()).stream()
+        .filter(row -> row.startsWith(RowKeys.CLAIMS) && RowKeys.queueOf(row).equals(queue))
+        .flatMap(row -> Stream.ofNullable(find(row)))
+        .toList();
+  }
+
+  List<Key> expired(int limit) {
+    return byDeadline.stream()
+        .takeWhile(held -> !left(held).isPositive())
+        .limit(limit)
+        .map(Held::row)
+        .toList();
+  }
+
+  Duration left(Held held) {
+    return Duration.ofNanos(held.deadlineNanos - nowNanos());
+  }
+
+  /** Grants a lease, and returns its token. An unexpired lease of the row keeps its token. */
+  long grant(Draft draft, Key row, LeaseRequest request) {
+    Held repeated = find(row);
+    Invariant.check(
+        repeated == null || repeated.lease.requestId().equals(request.id()),
+        "a lease must have one holder");
+    Lease lease =
+        repeated == null
+            ? new Lease(
+                draft.token(),
+                storeId,
+                request.id(),
+                request.owner(),
+                draft.timeMs(),
+                draft.timeMs(),
+                request.lease())
+            : repeated.lease.renewed(draft.timeMs(), request.lease());
+    store(draft, row, lease, request.callerId());
+    return lease.token();
+  }
+
+  /**
+   * Starts a lease anew, with a new duration unless that is null. Returns false if it has ended.
+   */
+  boolean renew(Draft draft, Key row, long token, @Nullable Duration duration) {
+    Held held = find(row, token);
+    if (held == null) {
+      return false;
+    }
+    Duration next = Objects.requireNonNullElse(duration, held.lease.duration());
+    if (next.equals(held.lease.duration()) && next.compareTo(SHORT) <= 0) {
+      start(row, held.lease, held.callerId, next);
+    } else {
+      store(draft, row, held.lease.renewed(draft.timeMs(), next), held.callerId);
+    }
+    return true;
+  }
+
+  void end(Draft draft, Key row) {
+    draft.delete(row);
+    draft.whenOrdered(() -> forget(row));
+  }
+
+  private void store(Draft draft, Key row, Lease lease, String callerId) {
+    draft.put(row, lease.encode());
+    draft.whenOrdered(() -> start(row, lease, callerId, lease.duration()));
+  }
+
+  private void start(Key row, Lease lease, String callerId, Duration left) {
+    forget(row);
+    Held held = new Held(row, lease, callerId, nowNanos() + left.toNanos());
+    byRow.put(row, held);
+    byDeadline.add(held);
+    byRequest.computeIfAbsent(lease.requestId(), _ -> new TreeSet<>()).add(row);
+    quota.add(callerId);
+  }
+
+  private void forget(Key row) {
+    Held held = byRow.remove(row);
+    if (held != null) {
+      byDeadline.remove(held);
+      byRequest.computeIfPresent(
+          held.lease.requestId(), (_, rows) -> rows.remove(row) && rows.isEmpty() ? null : rows);
+      quota.remove(held.callerId);
+    }
+  }
+
+  private long nowNanos() {
+    return nanoTime.getAsLong() - originNanos;
+  }
+}

@@ -1,0 +1,5 @@
+/** Locks and queues: their rows, their leases, and the requests that wait for them (ADR 49). */
+@NullMarked
+package io.varve.txn.coordination;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,203 @@
+package io.varve.web.coordination;
+
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreErrors;
+import io.varve.security.access.Action;
+import io.varve.txn.coordination.LeaseRequest;
+import io.varve.txn.coordination.ResourceName;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.BudgetedJsonWriter;
+import io.varve.web.json.NdjsonOutput;
+import io.varve.web.limits.Bulkhead;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.tomcat.ClientDisconnectValve;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The work that the controllers of locks and queues share. Thread-safe. */
+@Component
+final class CoordinationCalls implements ApplicationListener<ContextClosedEvent> {
+
+  private static final int DEFAULT_ITEMS = 100;
+  private static final int MAX_ITEMS = 1_000;
+
+  /** The estimated heap bytes of a listed item, without its value. */
+  static final int ITEM_BYTES = 1_000;
+
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+  private final RevisionHeaders headers;
+  private final ObjectWriter writer;
+  private volatile boolean isDraining;
+
+  /** The parameters of {@link #list}. */
+  @ApiParams.Range
+  @Parameter(
+      name = "name",
+      description = "Only this name, in place of a range.",
+      schema = @Schema(type = "string"),
+      example = "billing/report")
+  @Parameter(
+      name = "after",
+      description = "Only names after this name. To continue a list, pass its `next`.",
+      schema = @Schema(type = "string"),
+      example = "billing/mail")
+  @Parameter(
+      name = "limit",
+      description = "The maximum number of items.",
+      schema =
+          @Schema(
+              type = "integer",
+              format = "int32",
+              minimum = "1",
+              maximum = "1000",
+              defaultValue = "100"),
+      example = "50")
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface ListParameters {}
+
+  @Schema(name = "RenewalResponse", description = "The result of a renewal.")
+  record Renewed(
+      @Schema(
+              description = "Always true, because a lease that has ended is an error.",
+              example = "true")
+          boolean renewed) {}
+
+  @Schema(name = "ReleaseResponse", description = "The result of a release.")
+  record Released(
+      @Schema(description = "Whether a lock or a job was held.", example = "true")
+          boolean released) {}
+
+  /** A page of a list; {@code last} is null unless more items follow. */
+  record Page<T>(List<T> items, @Nullable T last) {}
+
+  CoordinationCalls(
+      Bulkheads bulkheads, WorkPools pools, RevisionHeaders headers, JsonMapper json) {
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+    this.headers = headers;
+    this.writer = NdjsonOutput.writer(json);
+  }
+
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    isDraining = true;
+  }
+
+  /**
+   * Parses a name, and throws {@code FORBIDDEN} unless the caller may read and write a key of that
+   * name.
+   */
+  static ResourceName writable(ApiRequest request, String field, @Nullable String text) {
+    ResourceName name = ResourceName.parse(field, text);
+    request.caller().require(Action.WRITE, name.key());
+    request.caller().require(Action.READ, name.key());
+    return name;
+  }
+
+  LeaseRequest leaseRequest(
+      ApiRequest request,
+      ResourceName name,
+      @Nullable String id,
+      String owner,
+      @Nullable String lease,
+      @Nullable String maxWait) {
+    return new LeaseRequest(
+        name,
+        id == null ? UUID.randomUUID().toString() : LeaseFields.requestId(id),
+        id != null,
+        request.caller().principal().id(),
+        owner,
+        LeaseFields.lease(lease),
+        LeaseFields.maxWait(maxWait),
+        () -> requireStillWanted(request));
+  }
+
+  private void requireStillWanted(ApiRequest request) {
+    request.caller().requireKeptRights();
+    if (isDraining) {
+      throw StoreErrors.shuttingDown();
+    }
+    if (ClientDisconnectValve.isClosedByClient(request)) {
+      throw StoreErrors.of(
+          ErrorCode.REQUEST_TIMEOUT, "The client has closed its connection during the wait.");
+    }
+  }
+
+  static int limit(ApiRequest request) {
+    return request.query().count("limit", DEFAULT_ITEMS, MAX_ITEMS);
+  }
+
+  /** Lists the locks or queues that the request selects and that its caller may read. */
+  <T> Page<T> list(ApiRequest request, BiFunction<KeyRange, Integer, List<T>> read) {
+    KeyRange names = selectedNames(request.query());
+    request.caller().requireSome(Action.READ, names);
+    String after = request.query().text("after");
+    KeyRange rest =
+        after == null
+            ? names
+            : names.intersection(
+                KeyRange.ALL.after(ResourceName.parse("after", after).key(), false));
+    int limit = limit(request);
+    List<T> found = new ArrayList<>();
+    for (KeyRange range : request.caller().principal().of(Action.READ).within(rest)) {
+      if (found.size() <= limit) {
+        found.addAll(scan(() -> read.apply(range, limit + 1 - found.size())));
+      }
+    }
+    request.budget().add((long) ITEM_BYTES * found.size());
+    return found.size() > limit
+        ? new Page<>(found.subList(0, limit), found.get(limit - 1))
+        : new Page<>(found, null);
+  }
+
+  private static KeyRange selectedNames(QueryParameters query) {
+    if (query.has("name") && query.hasRange()) {
+      throw StoreErrors.malformed("name", "Give name or a range, not both.");
+    }
+    return query.has("name")
+        ? KeyRange.single(ResourceName.parse("name", query.text("name")).key())
+        : query.range();
+  }
+
+  /** Runs work that reads many rows. */
+  <T> T scan(Supplier<T> work) {
+    return bulkheads.scan(() -> pools.work(work::get));
+  }
+
+  void send(ApiRequest request, HttpServletResponse response, Record body) throws IOException {
+    ByteBudget.Share share = request.budget();
+    Bulkhead.Call<BudgetedJsonWriter, RuntimeException> write =
+        () -> BudgetedJsonWriter.of(share, out -> writer.writeValue(out, body));
+    BudgetedJsonWriter json =
+        share.bytes() > WorkPools.LARGE_BYTES ? pools.next(write) : write.run();
+    headers.setAll(response);
+    response.setContentType(MediaType.APPLICATION_JSON_VALUE);
+    json.sendAsBody(response);
+  }
+}

@@ -1,0 +1,123 @@
+package io.varve.web.coordination;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.txn.coordination.CoordinationStep;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.web.auth.Requires;
+import io.varve.web.data.StepJson;
+import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.Idempotent;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Adds and removes single jobs, each in a transaction of one operation. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Locks and queues")
+final class JobsController {
+
+  private final TransactionOptions options;
+  private final WriteExecutor writes;
+
+  JobsController(TransactionOptions options, WriteExecutor writes) {
+    this.options = options;
+    this.writes = writes;
+  }
+
+  @Operation(
+      summary = "Add a job",
+      description =
+          "Adds a job to a queue, which need not exist yet. To add jobs together with other writes,"
+              + " use `enqueue` in a transaction.")
+  @Idempotent
+  @ApiErrors({ErrorCode.VALUE_TOO_LARGE})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The job was added.",
+      content = @Content(schema = @Schema(implementation = StepJson.Enqueued.class)))
+  @PostMapping(
+      path = "/v1/queues/add",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void addJob(ApiRequest request, HttpServletResponse response, @RequestBody StepJson.Enqueue body)
+      throws IOException {
+    writes.run(request, response, JobCommand.of(request, options, body.toOperation("body")));
+  }
+
+  @Operation(
+      summary = "Acknowledge a job",
+      description =
+          "Removes a job that is done. To commit its results at once, use `acknowledge` in a"
+              + " transaction.")
+  @Idempotent
+  @ApiErrors({ErrorCode.JOB_LOST})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The job was removed.",
+      content = @Content(schema = @Schema(implementation = StepJson.Done.class)))
+  @PostMapping(
+      path = "/v1/queues/acknowledge",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void acknowledgeJob(
+      ApiRequest request, HttpServletResponse response, @RequestBody StepJson.Acknowledge body)
+      throws IOException {
+    writes.run(request, response, JobCommand.of(request, options, body.toOperation("body")));
+  }
+
+  @Operation(
+      summary = "Cancel a job",
+      description =
+          "Removes a job or a dead letter. A worker that has claimed the job can no longer"
+              + " acknowledge it.")
+  @Idempotent
+  @ApiResponse(
+      responseCode = "200",
+      description = "The job was removed, if it existed.",
+      content = @Content(schema = @Schema(implementation = StepJson.Done.class)))
+  @PostMapping(
+      path = "/v1/queues/cancel",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void cancelJob(
+      ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.JobName body)
+      throws IOException {
+    writes.run(
+        request, response, JobCommand.of(request, options, body, CoordinationStep.Cancel::new));
+  }
+
+  @Operation(
+      summary = "Requeue a dead letter",
+      description = "Makes a dead letter ready, with its id and without its attempts.")
+  @Idempotent
+  @ApiResponse(
+      responseCode = "200",
+      description = "The dead letter was requeued, if it existed.",
+      content = @Content(schema = @Schema(implementation = StepJson.Done.class)))
+  @PostMapping(
+      path = "/v1/queues/requeue",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void requeueJob(
+      ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.JobName body)
+      throws IOException {
+    writes.run(
+        request, response, JobCommand.of(request, options, body, CoordinationStep.Requeue::new));
+  }
+}

@@ -1,0 +1,152 @@
+package io.varve.web.coordination;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.store.MvccTransactionManager;
+import io.varve.txn.coordination.Granted;
+import io.varve.txn.coordination.Locks;
+import io.varve.txn.coordination.ResourceName;
+import io.varve.web.auth.Requires;
+import io.varve.web.data.TxnRequest;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Objects;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Acquires, renews, releases and lists locks. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Locks and queues", description = "Fair locks with fencing tokens, and queues of jobs.")
+final class LocksController {
+
+  private static final int MAX_OWNER_CHARS = 1024;
+
+  private final MvccTransactionManager transactions;
+  private final CoordinationCalls calls;
+
+  LocksController(MvccTransactionManager transactions, CoordinationCalls calls) {
+    this.transactions = transactions;
+    this.calls = calls;
+  }
+
+  @Operation(
+      summary = "Acquire a lock",
+      description =
+          "Waits up to `maxWait`, behind the earlier waiters. The token is higher than all earlier"
+              + " tokens of the lock. The response is 412 while a client of version 0.4.0 uses the"
+              + " lock.")
+  @ApiErrors({ErrorCode.PRECONDITION_FAILED, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The lock was acquired, or the wait has ended.",
+      content = @Content(schema = @Schema(implementation = LockJson.Acquired.class)))
+  @PostMapping(
+      path = "/v1/locks/acquire",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void acquireLock(
+      ApiRequest request, HttpServletResponse response, @RequestBody LockJson.Acquire body)
+      throws IOException {
+    ResourceName lock = CoordinationCalls.writable(request, "lock", body.lock());
+    String owner = Objects.requireNonNullElse(body.owner(), request.caller().principal().name());
+    if (owner.length() > MAX_OWNER_CHARS) {
+      throw StoreErrors.malformed(
+          "owner", "This must be at most " + MAX_OWNER_CHARS + " characters.");
+    }
+    Granted<Long> granted =
+        locks()
+            .acquire(
+                calls.leaseRequest(
+                    request, lock, body.requestId(), owner, body.lease(), body.maxWait()));
+    calls.send(
+        request,
+        response,
+        granted == null
+            ? new LockJson.Acquired(false, null, 0)
+            : new LockJson.Acquired(true, granted.result(), granted.waited().toMillis()));
+  }
+
+  @Operation(summary = "Renew a lock", description = "Starts the lease of the holder anew.")
+  @ApiErrors({ErrorCode.LOCK_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The lock was renewed.",
+      content = @Content(schema = @Schema(implementation = CoordinationCalls.Renewed.class)))
+  @PostMapping(
+      path = "/v1/locks/renew",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void renewLock(ApiRequest request, HttpServletResponse response, @RequestBody LockJson.Renew body)
+      throws IOException {
+    ResourceName lock = CoordinationCalls.writable(request, "lock", body.lock());
+    locks()
+        .renew(
+            lock,
+            TxnRequest.required("token", body.token()),
+            LeaseFields.renewedLease(body.lease()));
+    calls.send(request, response, new CoordinationCalls.Renewed(true));
+  }
+
+  @Operation(
+      summary = "Release a lock",
+      description =
+          "Passes the lock to the next waiter. The lock of a later holder is not affected.")
+  @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The caller does not hold the lock any more.",
+      content = @Content(schema = @Schema(implementation = CoordinationCalls.Released.class)))
+  @PostMapping(
+      path = "/v1/locks/release",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void releaseLock(
+      ApiRequest request, HttpServletResponse response, @RequestBody LockJson.Release body)
+      throws IOException {
+    ResourceName lock = CoordinationCalls.writable(request, "lock", body.lock());
+    TxnRequest.requireOne("body", "token and requestId", body.token(), body.requestId());
+    boolean wasHeld =
+        body.requestId() == null
+            ? locks().release(lock, TxnRequest.required("token", body.token()))
+            : locks().withdraw(lock, LeaseFields.requestId(body.requestId()));
+    calls.send(request, response, new CoordinationCalls.Released(wasHeld));
+  }
+
+  @Operation(
+      summary = "List the locks",
+      description = "Lists the locks that are held, and that the caller may read.")
+  @CoordinationCalls.ListParameters
+  @ApiResponse(
+      responseCode = "200",
+      description = "A page of locks.",
+      content = @Content(schema = @Schema(implementation = LockJson.Listing.class)))
+  @GetMapping(path = "/v1/locks", produces = MediaType.APPLICATION_JSON_VALUE)
+  void listLocks(ApiRequest request, HttpServletResponse response) throws IOException {
+    CoordinationCalls.Page<Locks.Status> page = calls.list(request, locks()::list);
+    calls.send(
+        request,
+        response,
+        new LockJson.Listing(
+            page.items().stream().map(LockJson.Status::of).toList(),
+            page.last() == null ? null : page.last().name().text()));
+  }
+
+  private Locks locks() {
+    return transactions.coordinator().locks();
+  }
+}

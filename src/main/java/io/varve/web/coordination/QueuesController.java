@@ -1,0 +1,285 @@
+package io.varve.web.coordination;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.security.access.Action;
+import io.varve.store.MvccTransactionManager;
+import io.varve.txn.coordination.Granted;
+import io.varve.txn.coordination.Job;
+import io.varve.txn.coordination.JobId;
+import io.varve.txn.coordination.JobState;
+import io.varve.txn.coordination.Queues;
+import io.varve.txn.coordination.Receipt;
+import io.varve.txn.coordination.ResourceName;
+import io.varve.web.auth.Requires;
+import io.varve.web.data.TxnRequest;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Claims jobs, ends claims without a result, and lists queues and jobs. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Locks and queues")
+final class QueuesController {
+
+  private static final int MAX_CLAIMED_JOBS = 100;
+
+  private final MvccTransactionManager transactions;
+  private final CoordinationCalls calls;
+  private final WebLimits limits;
+
+  QueuesController(MvccTransactionManager transactions, CoordinationCalls calls, WebLimits limits) {
+    this.transactions = transactions;
+    this.calls = calls;
+    this.limits = limits;
+  }
+
+  @Operation(
+      summary = "Claim jobs",
+      description =
+          "Returns the first ready jobs, and hides them from other workers for the time of the"
+              + " lease. If no job is ready, the request waits up to `maxWait`. A job whose lease"
+              + " expires is delivered again.")
+  @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The claimed jobs.",
+      content = @Content(schema = @Schema(implementation = QueueJson.Claimed.class)))
+  @PostMapping(
+      path = "/v1/queues/claim",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void claimJobs(
+      ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Claim body)
+      throws IOException {
+    ResourceName queue = CoordinationCalls.writable(request, "queue", body.queue());
+    Queues queues = queues();
+    long bodyBytes = request.budget().bytes();
+    Granted<List<Queues.Claim>> granted =
+        queues.claim(
+            calls.leaseRequest(request, queue, body.requestId(), "", body.lease(), body.maxWait()),
+            LeaseFields.count("limit", body.limit(), 1, MAX_CLAIMED_JOBS),
+            limits.pageBytes(),
+            bytes -> request.budget().resize(bodyBytes + bytes));
+    if (granted == null) {
+      calls.send(request, response, new QueueJson.Claimed(List.of(), 0));
+      return;
+    }
+    List<QueueJson.Item> jobs =
+        granted.result().stream()
+            .flatMap(claim -> QueueJson.Item.of(queues, claim.job(), claim.receipt().toString()))
+            .toList();
+    calls.send(request, response, new QueueJson.Claimed(jobs, granted.waited().toMillis()));
+  }
+
+  @Operation(summary = "Renew a claim", description = "Starts the lease of a claim anew.")
+  @ApiErrors({ErrorCode.JOB_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The claim was renewed.",
+      content = @Content(schema = @Schema(implementation = CoordinationCalls.Renewed.class)))
+  @PostMapping(
+      path = "/v1/queues/renew",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void renewClaim(
+      ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Renew body)
+      throws IOException {
+    ResourceName queue = CoordinationCalls.writable(request, "queue", body.queue());
+    queues()
+        .renew(
+            queue,
+            Receipt.parse("receipt", body.receipt()),
+            LeaseFields.renewedLease(body.lease()));
+    calls.send(request, response, new CoordinationCalls.Renewed(true));
+  }
+
+  @Operation(
+      summary = "Report a failed attempt",
+      description =
+          "Ends a claim. The job returns after a delay, or becomes a dead letter after its last"
+              + " attempt.")
+  @ApiErrors({ErrorCode.JOB_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The failure was counted.",
+      content = @Content(schema = @Schema(implementation = QueueJson.Failed.class)))
+  @PostMapping(
+      path = "/v1/queues/fail",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void failJob(ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Fail body)
+      throws IOException {
+    ResourceName queue = CoordinationCalls.writable(request, "queue", body.queue());
+    JobState state =
+        queues()
+            .fail(
+                queue,
+                Receipt.parse("receipt", body.receipt()),
+                Objects.requireNonNullElse(body.error(), ""),
+                body.toPolicy());
+    calls.send(request, response, new QueueJson.Failed(state));
+  }
+
+  @Operation(summary = "Release a job", description = "Ends a claim without counting a failure.")
+  @ApiErrors({ErrorCode.JOB_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The claim has ended.",
+      content = @Content(schema = @Schema(implementation = CoordinationCalls.Released.class)))
+  @PostMapping(
+      path = "/v1/queues/release",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void releaseJob(
+      ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Release body)
+      throws IOException {
+    ResourceName queue = CoordinationCalls.writable(request, "queue", body.queue());
+    TxnRequest.requireOne("body", "receipt and requestId", body.receipt(), body.requestId());
+    boolean wasHeld = true;
+    if (body.requestId() == null) {
+      queues()
+          .release(
+              queue,
+              Receipt.parse("receipt", body.receipt()),
+              LeaseFields.duration("delay", body.delay(), Duration.ZERO));
+    } else if (body.delay() == null) {
+      wasHeld = queues().withdraw(queue, LeaseFields.requestId(body.requestId()));
+    } else {
+      throw StoreErrors.malformed("delay", "A delay needs the receipt of the claim.");
+    }
+    calls.send(request, response, new CoordinationCalls.Released(wasHeld));
+  }
+
+  @Operation(
+      summary = "Requeue all dead letters",
+      description = "Makes all dead letters of a queue ready, in several commits.")
+  @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The dead letters were requeued.",
+      content = @Content(schema = @Schema(implementation = QueueJson.Requeued.class)))
+  @PostMapping(
+      path = "/v1/queues/requeue-all",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void requeueAllJobs(
+      ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.QueueName body)
+      throws IOException {
+    ResourceName queue = CoordinationCalls.writable(request, "queue", body.queue());
+    calls.send(request, response, new QueueJson.Requeued(queues().requeueAll(queue)));
+  }
+
+  @Operation(
+      summary = "List the queues",
+      description =
+          "Lists the queues that have a job or a dead letter, and that the caller may read.")
+  @CoordinationCalls.ListParameters
+  @ApiResponse(
+      responseCode = "200",
+      description = "A page of queues.",
+      content = @Content(schema = @Schema(implementation = QueueJson.Listing.class)))
+  @GetMapping(path = "/v1/queues", produces = MediaType.APPLICATION_JSON_VALUE)
+  void listQueues(ApiRequest request, HttpServletResponse response) throws IOException {
+    CoordinationCalls.Page<Queues.Status> page = calls.list(request, queues()::list);
+    calls.send(
+        request,
+        response,
+        new QueueJson.Listing(
+            page.items().stream().map(QueueJson.Status::of).toList(),
+            page.last() == null ? null : page.last().name().text()));
+  }
+
+  @Operation(
+      summary = "List the jobs of a queue",
+      description =
+          "Lists jobs or dead letters without claiming them. A job that changes its state meanwhile"
+              + " may be missing.")
+  @Parameter(
+      name = "queue",
+      description = "The name of the queue.",
+      schema = @Schema(type = "string"),
+      example = "queues/mail",
+      required = true)
+  @Parameter(
+      name = "dead",
+      description = "Lists the dead letters in place of the other jobs.",
+      schema = @Schema(type = "boolean"),
+      example = "false")
+  @Parameter(
+      name = "after",
+      description = "Only jobs after this id. To continue a list, pass its `next`.",
+      schema = @Schema(type = "string"),
+      example = "0000000000000905-000000")
+  @Parameter(
+      name = "limit",
+      description = "The maximum number of items.",
+      schema =
+          @Schema(
+              type = "integer",
+              format = "int32",
+              minimum = "1",
+              maximum = "1000",
+              defaultValue = "100"),
+      example = "50")
+  @ApiResponse(
+      responseCode = "200",
+      description = "A page of jobs.",
+      content = @Content(schema = @Schema(implementation = QueueJson.Jobs.class)))
+  @GetMapping(path = "/v1/queues/jobs", produces = MediaType.APPLICATION_JSON_VALUE)
+  void listJobs(ApiRequest request, HttpServletResponse response) throws IOException {
+    ResourceName queue = ResourceName.parse("queue", request.query().text("queue"));
+    request.caller().require(Action.READ, queue.key());
+    String last = request.query().text("after");
+    JobId after = last == null ? null : JobId.parse(last);
+    if (last != null && after == null) {
+      throw StoreErrors.malformed("after", "This must be the id of a job.");
+    }
+    EnumSet<JobState> dead = EnumSet.of(JobState.DEAD);
+    Set<JobState> states = request.query().flag("dead") ? dead : EnumSet.complementOf(dead);
+    int limit = CoordinationCalls.limit(request);
+    Queues queues = queues();
+    List<Job> found = calls.scan(() -> queues.jobs(queue, states, after, limit + 1));
+    List<Job> page = Queues.upTo(limits.pageBytes(), found.stream().limit(limit).toList());
+    request
+        .budget()
+        .add(page.stream().mapToLong(job -> CoordinationCalls.ITEM_BYTES + job.valueBytes()).sum());
+    List<QueueJson.Item> jobs =
+        calls.scan(
+            () -> page.stream().flatMap(job -> QueueJson.Item.of(queues, job, null)).toList());
+    calls.send(
+        request,
+        response,
+        new QueueJson.Jobs(
+            jobs, page.size() < found.size() ? page.getLast().id().toString() : null));
+  }
+
+  private Queues queues() {
+    return transactions.coordinator().queues();
+  }
+}
