@@ -60,6 +60,10 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
+      <exclusions>
+        <!-- Only JSP and Bean Validation use the Expression Language. -->
+        <exclusion><groupId>org.apache.tomcat.embed</groupId><artifactId>tomcat-embed-el</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <!-- For the JSON-RPC of a chain. -->
     <dependency>
@@ -126,6 +130,7 @@
       <groupId>org.hibernate.validator</groupId>
       <artifactId>hibernate-validator</artifactId>
       <scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <!-- For the pages of the console. -->
     <dependency>

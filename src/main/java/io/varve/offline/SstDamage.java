@@ -1,12 +1,14 @@
 package io.varve.offline;
 
 import io.varve.model.Key;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionRowKeys;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
 
@@ -58,13 +60,18 @@ final class SstDamage {
   private static String describeCurrent(StorageFile.Rows lost) {
     Key first = CurrentRow.userKey(lost.first());
     Key last = CurrentRow.userKey(lost.last());
+    boolean hasJobs =
+        Arrays.compareUnsigned(lost.first(), CoordinationTable.upperBound()) < 0 && last == null;
     if (first == null) {
-      return "No key. The damage is in the record of the flushed revision.";
+      return hasJobs
+          ? "Locks and the jobs of queues, but no key."
+          : "No key. The damage is in the record of the flushed revision.";
     }
     return (last == null
             ? "The keys from \"%s\" on.".formatted(first)
             : "The keys from \"%s\" to \"%s\".".formatted(first, last))
-        + " This file has current versions.";
+        + " This file has current versions."
+        + (hasJobs ? " Locks and the jobs of queues may be affected too." : "");
   }
 
   /** Returns the leading letters of a metadata row, which name its table. */

@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.Secret;
 import io.varve.ServerProcess;
+import io.varve.client.QueueConsumer;
+import io.varve.client.VarveClient;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -188,6 +191,30 @@ final class EraseIT {
     assertThat(run(0, "revert --commit " + mistake).err()).contains("add --whole");
     assertThat(run(0, "revert --whole --commit " + mistake).out())
         .contains("revertedTo: " + limited);
+  }
+
+  @Test
+  void erasure_coversFinishedJobs_andWithAllTheWaitingJobs() throws Exception {
+    launch(0);
+    node(0).awaitStarted();
+    Secret waiting = Secret.random();
+    try (VarveClient client =
+            VarveClient.connect(URI.create("http://127.0.0.1:" + ports.getFirst()));
+        QueueConsumer consumer = client.queue("team/mail").consumer()) {
+      assertThat(run(0, "queue add team/mail " + secret.text() + " " + waiting.text()).code())
+          .isZero();
+      assertThat(run(0, "queue add other harmless").code()).isZero();
+      api(0).flush();
+      assertThat(consumer.take().acknowledge()).isTrue();
+
+      assertThat(run(0, "erase --prefix team/ --yes").code()).isZero();
+      assertThat(secret.filesIn(home(0))).isEmpty();
+      assertThat(waiting.filesIn(home(0))).isNotEmpty();
+
+      assertThat(run(0, "erase --prefix team/ --all --yes").code()).isZero();
+      assertThat(waiting.filesIn(home(0))).isEmpty();
+      assertThat(client.queues("")).containsOnlyKeys("other");
+    }
   }
 
   @Test

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.client.HeldLock;
+import io.varve.client.JobInfo;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveValue;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -80,6 +82,32 @@ final class LockCommandsIT {
           .isEqualTo("owner: node 7\ntoken: " + held.token() + "\n");
     }
     assertThat(ran).doesNotExist();
+  }
+
+  @Test
+  void migrate_movesEachUnclaimedJobOnce_andAnExportSaysThatItLacksThem() {
+    List.of("1", "2", "3", "4").forEach(id -> client.put("old/_jobs/" + id, "job " + id));
+    client.put("old/_claims/2", "a worker");
+    client.put("old/_claims/3", VarveValue.text("delayed").expiringAfter(Duration.ofHours(1)));
+    client.put("old/_deliveries/3/attempts", "{}");
+    client.put("old/_dead/5", "job 5");
+    client.put("old/_errors/5", "{\"error\":\"no address\"}");
+
+    Ended first = shell.run("queue", "migrate", "old");
+    assertThat(first.code()).isEqualTo(3);
+    assertThat(first.out()).isEqualTo("jobs: 3\ndeadLetters: 1\nclaimed: 1\n");
+    client.delete("old/_claims/2");
+    assertThat(shell.run("queue", "migrate", "old").code()).isZero();
+
+    assertThat(client.queue("old").jobs(10))
+        .map(job -> job.value().text() + " " + job.state())
+        .containsExactly("job 1 READY", "job 3 DELAYED", "job 4 READY", "job 2 READY");
+    assertThat(client.queue("old").deadLetters(10))
+        .map(JobInfo::error)
+        .containsExactly("no address");
+    assertThat(client.count(Scan.prefix("old/"))).isZero();
+    assertThat(shell.run("export", "--prefix", "old").err())
+        .contains("does not contain the jobs of these queues: old");
   }
 
   @Test

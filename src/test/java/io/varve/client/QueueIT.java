@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.varve.metrics.QueueMeters;
+import io.varve.store.MvccTransactionManager;
 import io.varve.web.VarveServer;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** Queues, against a server. */
@@ -324,5 +329,28 @@ final class QueueIT {
     VarveValue expiring = VarveValue.text("x").expiringAfter(LONG_LEASE);
     assertThatThrownBy(() -> varve.queue("queue-it/expiring").add(expiring))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void meters_nameTheFullestQueues_andCountAllJobs(@Autowired MvccTransactionManager transactions) {
+    IntStream.range(0, 60).forEach(i -> fill(varve.queue("meters/" + i), i == 7 ? 900 : 1));
+    var registry = new SimpleMeterRegistry();
+    var meters =
+        new QueueMeters(transactions, InstantSource.offset(InstantSource.system(), LONG_LEASE));
+    meters.bindTo(registry);
+
+    meters.refresh();
+
+    assertThat(registry.get("varve.queue.age").gauges()).hasSize(51);
+    assertThat(registry.get("varve.queue.age").tag("queue", "meters/7").gauge().value())
+        .isGreaterThan(3_000);
+    assertThat(
+            registry.get("varve.queue.jobs").gauges().stream()
+                .mapToLong(gauge -> (long) gauge.value())
+                .sum())
+        .isEqualTo(
+            varve.queues("").values().stream()
+                .mapToLong(queue -> queue.depth() + queue.deadLetters())
+                .sum());
   }
 }

@@ -12,6 +12,7 @@ final class FuzzBodies {
 
   static final List<String> TXN =
       List.of(
+          "{\"compare\":[{\"fence\":{\"lock\":\"f/l\",\"token\":3}}],\"success\":[{\"acknowledge\":{\"queue\":\"f/q\",\"receipt\":\"0000000000000001-000000.2\"}}],\"failure\":[{\"enqueue\":{\"queue\":\"f/q\",\"value\":\"v\",\"delay\":\"PT1S\"}}]}",
           "{\"compare\":[{\"key\":\"f/a\",\"exists\":true},{\"key\":\"f/b\",\"revision\":{\"ge\":0}},"
               + "{\"key\":\"f/c\",\"value\":{\"ne\":\"x\"}}],\"success\":[{\"get\":{\"key\":\"f/a\"}},"
               + "{\"put\":{\"key\":\"f/b\",\"value\":\"2\",\"contentType\":\"text/plain\"}},"

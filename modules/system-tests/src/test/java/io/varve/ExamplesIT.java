@@ -62,11 +62,12 @@ final class ExamplesIT {
   void jobQueue_eachJobIsDoneOnce() throws Exception {
     try (ServerProcess server = ServerProcess.start(temp, "server", HEAP)) {
       String output = run(server, "job-queue.sh");
-      assertThat(output).contains("JOB_LOST"); assertThat(output.lines().filter(line -> line.startsWith("\"key\":"))).hasSize(3).allMatch(line -> line.endsWith("\"worker 2\""));
+      assertThat(output).contains("JOB_LOST");
+      assertThat(output.lines().filter(line -> line.startsWith("\"key\":")))
+          .hasSize(3)
+          .allMatch(line -> line.endsWith("\"worker 2\""));
     }
   }
-
-
 
   @Test
   void leadersCountsSessionsAndLogs() throws Exception {
@@ -124,8 +125,6 @@ final class ExamplesIT {
         "JDK_JAVA_OPTIONS",
         "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
   }
-
-
 
   @Test
   void mirroredPrefix_arrivesWholeAndIsReadOnly() throws Exception {

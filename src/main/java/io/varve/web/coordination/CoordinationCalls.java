@@ -129,7 +129,7 @@ final class CoordinationCalls implements ApplicationListener<ContextClosedEvent>
       @Nullable String maxWait) {
     return new LeaseRequest(
         name,
-        id == null ? UUID.randomUUID().toString() : LeaseFields.requestId(id),
+        id == null ? UUID.randomUUID().toString() : LeaseFields.requestId(request, id),
         id != null,
         request.caller().principal().id(),
         owner,

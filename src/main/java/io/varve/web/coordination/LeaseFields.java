@@ -3,6 +3,7 @@ package io.varve.web.coordination;
 import io.varve.model.StoreErrors;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.limits.WebLimits;
+import io.varve.web.request.ApiRequest;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
@@ -53,12 +54,13 @@ final class LeaseFields {
     return text == null ? otherwise : FieldValidation.duration(field, text, "PT5S");
   }
 
-  static String requestId(String text) {
+  /** Returns an id that no other principal can name. */
+  static String requestId(ApiRequest request, String text) {
     if (!REQUEST_ID.matcher(text).matches()) {
       throw StoreErrors.malformed(
           "requestId", "This must be 1 to 64 visible ASCII characters, such as a UUID.");
     }
-    return text;
+    return text + ' ' + request.caller().principal().id();
   }
 
   static int count(String field, @Nullable Integer given, int otherwise, int max) {

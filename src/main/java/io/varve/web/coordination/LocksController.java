@@ -47,7 +47,12 @@ final class LocksController {
           "Waits up to `maxWait`, behind the earlier waiters. The token is higher than all earlier"
               + " tokens of the lock. The response is 412 while a client of version 0.4.0 uses the"
               + " lock.")
-  @ApiErrors({ErrorCode.PRECONDITION_FAILED, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiErrors({
+    ErrorCode.PRECONDITION_FAILED,
+    ErrorCode.CALL_FINISHED,
+    ErrorCode.DISK_FULL,
+    ErrorCode.WRITE_STALL
+  })
   @ApiResponse(
       responseCode = "200",
       description = "The lock was acquired, or the wait has ended.",
@@ -123,7 +128,7 @@ final class LocksController {
     boolean wasHeld =
         body.requestId() == null
             ? locks().release(lock, TxnRequest.required("token", body.token()))
-            : locks().withdraw(lock, LeaseFields.requestId(body.requestId()));
+            : locks().withdraw(lock, LeaseFields.requestId(request, body.requestId()));
     calls.send(request, response, new CoordinationCalls.Released(wasHeld));
   }
 

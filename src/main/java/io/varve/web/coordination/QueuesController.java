@@ -60,7 +60,7 @@ final class QueuesController {
           "Returns the first ready jobs, and hides them from other workers for the time of the"
               + " lease. If no job is ready, the request waits up to `maxWait`. A job whose lease"
               + " expires is delivered again.")
-  @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiErrors({ErrorCode.CALL_FINISHED, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
   @ApiResponse(
       responseCode = "200",
       description = "The claimed jobs.",
@@ -168,7 +168,7 @@ final class QueuesController {
               Receipt.parse("receipt", body.receipt()),
               LeaseFields.duration("delay", body.delay(), Duration.ZERO));
     } else if (body.delay() == null) {
-      wasHeld = queues().withdraw(queue, LeaseFields.requestId(body.requestId()));
+      wasHeld = queues().withdraw(queue, LeaseFields.requestId(request, body.requestId()));
     } else {
       throw StoreErrors.malformed("delay", "A delay needs the receipt of the claim.");
     }

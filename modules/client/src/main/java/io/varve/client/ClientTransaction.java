@@ -57,6 +57,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   /** The buffered writes, which have not been sent to the server yet. */
   private final List<VarveOperation> waiting = new ArrayList<>();
 
+  private final List<Runnable> afterCommit = new ArrayList<>();
   private long waitingBytes;
   private boolean isRolledBack;
 
@@ -182,6 +183,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     server.change(
         Call.of(
             "POST", begun().path() + "/savepoints/" + savepoint + "/rollback", Call.Kind.UNKEYED));
+    afterCommit.clear();
     clearWaiting(); // creating a savepoint empties the buffer, so these writes came later
   }
 
@@ -236,6 +238,13 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     if (!waiting.isEmpty()) {
       OperationResults unused = run(List.of());
     }
+  }
+
+  /**
+   * Runs {@code action} after a successful commit, unless a rollback to a savepoint comes first.
+   */
+  void afterCommit(Runnable action) {
+    afterCommit.add(action);
   }
 
   /** Sends all buffered writes, and returns the path of the transaction. */
@@ -296,6 +305,9 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
       outcome = call == null ? abandon(fatal == null ? finished() : fatal.problem()) : send(call);
       if (turns != null) {
         turns.noteOutcome(outcome);
+      }
+      if (outcome instanceof CommitOutcome.Committed) {
+        afterCommit.forEach(Runnable::run);
       }
     }
     return outcome;

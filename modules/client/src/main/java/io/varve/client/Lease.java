@@ -44,6 +44,7 @@ final class Lease {
   private List<Future<?>> timers = List.of();
 
   private volatile @Nullable VarveException lastFailure;
+  private volatile boolean isEnding;
 
   private Lease(
       CoordinationCalls calls,
@@ -102,6 +103,14 @@ final class Lease {
       lost.complete(false);
     }
     return wasHeld;
+  }
+
+  /**
+   * Keeps renewing, but a renewal that is refused from now on is no loss, because the holder is
+   * about to end the lease.
+   */
+  void expectEnd() {
+    isEnding = true;
   }
 
   void onLost(Runnable listener) {
@@ -164,6 +173,8 @@ final class Lease {
     try {
       if (timeoutNanos > 0 && renewal.test(Duration.ofNanos(timeoutNanos))) {
         renewed(sentNanos);
+      } else if (isEnding) {
+        boolean unused = end();
       } else {
         lose();
       }

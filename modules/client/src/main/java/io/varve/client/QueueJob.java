@@ -138,8 +138,7 @@ public final class QueueJob implements AutoCloseable {
    */
   public boolean acknowledge(VarveOperation... operations) {
     calls.transport().beforeWrite();
-    // Stop renewing first, because a renewal after the commit would report the lease as lost.
-    boolean unused = lease.end();
+    lease.expectEnd();
     List<VarveOperation> all = new ArrayList<>(List.of(operations));
     all.add(0, new VarveOperation.Acknowledge(queue, receipt));
     try {
@@ -153,6 +152,8 @@ public final class QueueJob implements AutoCloseable {
       }
       hasMetOutage = isFaultOfVarve(e);
       throw e;
+    } finally {
+      boolean unused = lease.end();
     }
   }
 
@@ -173,6 +174,13 @@ public final class QueueJob implements AutoCloseable {
           Problem.of(0, Problem.JOB_LOST, detail, false), FailureKind.REFUSED, null);
     }
     OperationResults unused = transaction.run(new VarveOperation.Acknowledge(queue, receipt));
+    if (transaction instanceof ClientTransaction own) {
+      own.afterCommit(
+          () -> {
+            isSettled.set(true);
+            boolean unusedState = lease.end();
+          });
+    }
   }
 
   /**

@@ -27,6 +27,7 @@ import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.buffer.OwnWritesScan;
 import io.varve.txn.buffer.TransactionBuffer;
 import io.varve.txn.conflict.Conflict;
+import io.varve.txn.coordination.CoordinationErrors;
 import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.coordination.JobId;
 import io.varve.txn.coordination.NewJob;
@@ -326,6 +327,12 @@ public final class Transaction implements WriteView, AutoCloseable {
       requireActive();
     }
     boolean isPossible = committer.coordinator().isPossible(step);
+    if (isPossible
+        && step instanceof CoordinationStep.Fence fence
+        && fence.token() > readRevision().value()
+        && options.isolation() != Isolation.SERIALIZABLE) {
+      throw CoordinationErrors.beganBeforeLock(fence.name());
+    }
     if (isPossible) {
       buffer.add(step);
     }

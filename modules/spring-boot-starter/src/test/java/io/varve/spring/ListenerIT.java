@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -107,7 +108,7 @@ final class ListenerIT {
       values.add(text);
     }
 
-    @VarveListener({"${queue}/list", "${queue}/other"})
+    @VarveListener({"${queue}/list", "#{'${queue}/more,${queue}/other'.split(',')}"})
     void list(List<Mail> mails) {
       values.add(mails);
     }
@@ -214,6 +215,26 @@ final class ListenerIT {
             })
         .run(_ -> awaitOutcomes("released", "released", "released", "acknowledged"));
     assertThat(client.get(name + "/count").orElseThrow().text()).isEqualTo("of the listener");
+  }
+
+  @Test
+  void threads_takeTurnsAfterAConflict() {
+    int jobs = 40;
+    IntStream.range(0, jobs).forEach(_ -> add("ada"));
+    worker(
+            (varve, _, _) -> {
+              varve.execute(
+                  transaction ->
+                      transaction.update(name + "/count", Long.class, 0L, count -> count + 1));
+              Thread.sleep(20); // the work itself
+            })
+        .withPropertyValues("threads=4")
+        .run(_ -> await().until(() -> queue.size() == 0));
+
+    assertThat(client.get(name + "/count", Integer.class)).contains(jobs);
+    assertThat(outcomes)
+        .as("runs; without turns, there are three for each job")
+        .hasSizeLessThan(2 * jobs);
   }
 
   @Test

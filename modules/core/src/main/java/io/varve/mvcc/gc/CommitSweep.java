@@ -5,6 +5,7 @@ import io.varve.model.capacity.HeapShare;
 import io.varve.mvcc.index.KeyCountTable;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
+import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
@@ -61,8 +62,8 @@ final class CommitSweep {
   /**
    * Continues the pass, or begins a new pass if a pass is due. Returns false if the time ran out.
    */
-  boolean resume(long flushed, PruneRun run) {
-    Pass current = pass == null ? beginIfDue(flushed) : pass;
+  boolean resume(long flushed, long cutoff, PruneRun run) {
+    Pass current = pass == null ? beginIfDue(flushed, cutoff) : pass;
     pass = current;
     while (current != null && current.step()) {
       if (!run.yieldAndCheckTime()) {
@@ -73,16 +74,19 @@ final class CommitSweep {
     return true;
   }
 
-  private @Nullable Pass beginIfDue(long flushed) {
+  private @Nullable Pass beginIfDue(long flushed, long cutoff) {
     byte[] row = storage.get(ColumnFamily.META, KEY);
     ByteBuffer last =
         StoreMeta.fields(
             "commits-swept", row == null ? StoreMeta.longs(0, 0) : row, 2 * Long.BYTES);
     long swept = last.getLong();
+    // The commits of locks and queues remove no version, and so raise no safe point.
+    long aged =
+        Math.max(snapshots.highestSafePoint(), CoordinationTable.wasUsed(storage) ? cutoff : 0);
     long below =
         LongStream.of(snapshots.held().in(KeyRange.ALL))
             .filter(held -> held >= swept && held > 0)
-            .reduce(Math.min(flushed, snapshots.highestSafePoint()), Math::min);
+            .reduce(Math.min(flushed, aged), Math::min);
     boolean isDue = below > swept && below - swept >= storage.stats().estimatedVersions();
     return isDue ? new Pass(last.getLong(), below) : null;
   }

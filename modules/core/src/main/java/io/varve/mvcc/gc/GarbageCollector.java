@@ -1,6 +1,7 @@
 package io.varve.mvcc.gc;
 
 import io.varve.memtable.MemTables;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.PruneOrder;
@@ -138,7 +139,13 @@ public final class GarbageCollector {
     complete &= !request.clearsLog() || logTrimmer.isTrimmedUpTo(work.orders().getFirst().cutoff());
     complete &=
         step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
-    complete &= commitSweep.resume(step.flushed().getAsLong(), run);
+    long cutoff =
+        work.rules()
+            .valuesIn(KeyRange.ALL)
+            .mapToLong(rule -> rule.cutoff().highest())
+            .max()
+            .orElse(0);
+    complete &= commitSweep.resume(step.flushed().getAsLong(), cutoff, run);
     conversion.resume(run.restart(request.budget()));
     step.garbage().store();
     rebuild.resume(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);

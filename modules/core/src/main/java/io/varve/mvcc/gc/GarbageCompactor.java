@@ -12,8 +12,6 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +32,7 @@ public final class GarbageCompactor {
   /**
    * The minimum garbage for a compaction. Smaller amounts are left to the engine's own compactions.
    */
-  private static final long MIN_BYTES = 4 << 20;
+  static final long MIN_BYTES = 4 << 20;
 
   /** A compaction may rewrite this many bytes for each byte that it frees. */
   private static final int MAX_WRITE_AMPLIFICATION = 4;
@@ -57,13 +55,11 @@ public final class GarbageCompactor {
 
   private volatile long headroomBytes = Long.MAX_VALUE;
 
-  /**
-   * The rows of the current table that deletes and smaller values have replaced since the start.
-   */
-  private final AtomicReference<Range> shrunk = new AtomicReference<>(Range.NONE);
+  /** The rows of the current table that deletes and smaller values have replaced. */
+  private final CurrentGarbage shrunk;
 
-  /** The deleted rows of locks and queues since the start, which lie apart from the user keys. */
-  private final AtomicReference<Range> finishedJobs = new AtomicReference<>(Range.NONE);
+  /** The deleted rows of locks and queues, which lie apart from the user keys. */
+  private final CurrentGarbage finishedJobs;
 
   /** The value of {@link #removedMetaBytes} when the last compaction of {@code meta} began. */
   private volatile long compactedMetaBytes;
@@ -88,7 +84,7 @@ public final class GarbageCompactor {
           && Arrays.compareUnsigned(rows.first(), last) <= 0;
     }
 
-    private byte[] encode() {
+    byte[] encode() {
       return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + first.length + last.length)
           .putLong(bytes)
           .putInt(first.length)
@@ -97,7 +93,7 @@ public final class GarbageCompactor {
           .array();
     }
 
-    private static Range decode(byte[] row) {
+    static Range decode(byte[] row) {
       ByteBuffer fields = ByteBuffer.wrap(row);
       long bytes = fields.getLong();
       int lastAt = fields.getInt() + fields.position();
@@ -113,6 +109,8 @@ public final class GarbageCompactor {
     this.removedMetaBytes = removedMetaBytes;
     byte[] stored = storage.get(ColumnFamily.META, KEY);
     this.pruned = stored == null ? Range.NONE : Range.decode(stored);
+    this.shrunk = new CurrentGarbage(storage, "garbage-current");
+    this.finishedJobs = new CurrentGarbage(storage, "garbage-jobs");
   }
 
   /** Sets by how many bytes the store may grow before it gives up history. */
@@ -146,15 +144,13 @@ public final class GarbageCompactor {
 
   /** Counts the bytes by which a flush has shrunk the current table between two keys. */
   public void addShrunk(long bytes, Key first, Key last) {
-    shrunk.accumulateAndGet(
-        new Range(bytes, CurrentRow.key(first), CurrentRow.key(last)), Range::plus);
+    shrunk.add(new Range(bytes, CurrentRow.key(first), CurrentRow.key(last)));
   }
 
   /** Counts the bytes of the rows of locks and queues that a flush has deleted. */
   public void addFinishedJobs(long bytes) {
-    finishedJobs.accumulateAndGet(
-        new Range(bytes, CoordinationTable.lowerBound(), CoordinationTable.upperBound()),
-        Range::plus);
+    finishedJobs.add(
+        new Range(bytes, CoordinationTable.lowerBound(), CoordinationTable.upperBound()));
   }
 
   /** Stores the count, so that a restart does not forget it. */
@@ -178,8 +174,8 @@ public final class GarbageCompactor {
         || isMetaDue(0, freeBytes);
   }
 
-  private boolean isCurrentDue(AtomicReference<Range> part, long freeBytes) {
-    Range range = Objects.requireNonNull(part.get());
+  private boolean isCurrentDue(CurrentGarbage part, long freeBytes) {
+    Range range = part.range();
     return range.bytes >= MIN_BYTES
         && isWorthwhile(range.bytes, sstBytes(ColumnFamily.CURRENT, range), freeBytes);
   }
@@ -222,10 +218,11 @@ public final class GarbageCompactor {
    * done.
    */
   public void compact(long freeBytes) {
-    for (AtomicReference<Range> part : List.of(shrunk, finishedJobs)) {
+    for (CurrentGarbage part : List.of(shrunk, finishedJobs)) {
       if (isCurrentDue(part, freeBytes)) {
-        Range range = part.getAndSet(Range.NONE);
+        Range range = part.range();
         storage.compact(ColumnFamily.CURRENT, range.first, range.last);
+        part.subtract(range);
       }
     }
     long versionBytes = areVersionsDue(freeBytes) ? compactVersions(false) : 0;
@@ -237,9 +234,11 @@ public final class GarbageCompactor {
 
   /** Rewrites all SST files. Blocks. */
   public void compactAll() {
-    shrunk.set(Range.NONE);
-    finishedJobs.set(Range.NONE);
+    Range keys = shrunk.range();
+    Range jobs = finishedJobs.range();
     storage.compact(ColumnFamily.CURRENT);
+    shrunk.subtract(keys);
+    finishedJobs.subtract(jobs);
     var _ = compactVersions(true);
     compactMeta();
   }

@@ -14,6 +14,7 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; one thread at a time may flush or sweep.
  *
  * <pre>
- * key-count/ last revision, 8 bytes | revision before the first | list: revisions since that one, keys, has jobs |
+ * key-count/ last revision, 8 bytes | revision before the first | list: revisions since that one, keys |
+ *                                   | optional list: the revisions of the first list that have jobs |
  * </pre>
  *
  * <p>The value has fields of {@link FieldWriter}. A commit of one key is left out of the list,
@@ -47,8 +49,12 @@ public record KeyCountTable(StorageService storage) {
           ByteBuffer.wrap(value),
           in -> {
             long after = in.number();
-            return new Row(
-                after, upTo, in.list(() -> new Count(after + in.number(), in.number(), in.flag())));
+            List<Count> counts = in.list(() -> new Count(after + in.number(), in.number(), false));
+            Set<Long> withJobs =
+                in.hasMore() ? Set.copyOf(in.list(() -> after + in.number())) : Set.of();
+            counts.replaceAll(
+                count -> new Count(count.revision, count.keys, withJobs.contains(count.revision)));
+            return new Row(after, upTo, counts);
           });
     }
 
@@ -62,9 +68,10 @@ public record KeyCountTable(StorageService storage) {
 
     void addTo(StorageBatch rows) {
       FieldWriter out = new FieldWriter().number(after);
+      out.list(counts, count -> out.number(count.revision - after).number(count.keys));
       out.list(
-          counts,
-          count -> out.number(count.revision - after).number(count.keys).flag(count.hasJobs));
+          counts.stream().filter(Count::hasJobs).toList(),
+          count -> out.number(count.revision - after));
       rows.put(ColumnFamily.META, key(upTo), out.toBytes());
     }
   }

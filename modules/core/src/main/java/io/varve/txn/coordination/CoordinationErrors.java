@@ -22,6 +22,22 @@ public final class CoordinationErrors {
         "Lock %s is not held with token %s. Acquire it again.".formatted(lock, token));
   }
 
+  /**
+   * A transaction whose reads are not checked may have missed the writes of the previous holder.
+   */
+  public static StoreException beganBeforeLock(ResourceName lock) {
+    return StoreErrors.malformed(
+        "fence",
+        "The transaction began before the lock %s was acquired. Acquire the lock first, or use SERIALIZABLE."
+            .formatted(lock));
+  }
+
+  static StoreException requestIdUsed() {
+    return StoreErrors.of(
+        ErrorCode.CALL_FINISHED,
+        "The request with this requestId was released. Use a new id for each wait.");
+  }
+
   static StoreException heldByOldClient(ResourceName lock) {
     return StoreErrors.of(
         ErrorCode.PRECONDITION_FAILED,

@@ -64,9 +64,15 @@ final class Draft {
     return rows.isEmpty();
   }
 
-  /** Returns the bytes of the rows that this draft puts. */
+  /**
+   * Returns the bytes of the rows that this draft puts, without the counts, which even a removal
+   * puts.
+   */
   long addedBytes() {
-    return rows.values().stream().filter(row -> row.value() != null).mapToLong(Write::bytes).sum();
+    return rows.values().stream()
+        .filter(row -> row.value() != null && !row.key().startsWith(RowKeys.QUEUES))
+        .mapToLong(Write::bytes)
+        .sum();
   }
 
   List<Write> rows() {

@@ -108,11 +108,12 @@ public final class Locks {
 
   private boolean freeIf(Draft draft, Key row, Predicate<Lease> isOwn) {
     Leases.Held held = leases.find(row);
-    boolean isHolder = held != null && isOwn.test(held.lease());
-    if (isHolder) {
-      free(draft, row);
+    if (held == null || !isOwn.test(held.lease())) {
+      return false;
     }
-    return isHolder;
+    lines.withdraw(row, held.lease().requestId()); // a late duplicate must not take the lock again
+    free(draft, row);
+    return true;
   }
 
   void free(Draft draft, Key row) {

@@ -80,7 +80,7 @@ final class WaitLines {
     Waiter waiter = new Waiter(line, request);
     Waiter earlier = waitersOf(line).get(request.id());
     if (withdrawn.contains(waiter.place)) {
-      return waiter;
+      throw CoordinationErrors.requestIdUsed();
     } else if (earlier != null) {
       dismiss(earlier);
     } else if (!quota.hasRoomFor(request.callerId())) {

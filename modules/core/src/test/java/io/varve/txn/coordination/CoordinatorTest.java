@@ -1,6 +1,7 @@
 package io.varve.txn.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +14,14 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
+import io.varve.mvcc.gc.GarbageCompactor;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.schema.OlderStores;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.TableState;
+import io.varve.storage.ColumnFamily;
 import io.varve.storage.FailingStorageService;
+import io.varve.storage.StorageIterator;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.CommitResult;
 import io.varve.txn.StoreTransactionManager;
@@ -22,6 +30,7 @@ import io.varve.txn.Transaction;
 import io.varve.txn.TransactionFixture;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.WriteView;
+import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.txn.simulation.SimulatedStore;
 import java.nio.file.Path;
@@ -286,7 +295,7 @@ final class CoordinatorTest {
 
     assertThat(queues.withdraw(NAME, "lost")).isTrue();
 
-    assertThat(claim(request, 2)).isEmpty();
+    assertThatThrownBy(() -> claim(request, 2)).hasMessageContaining("was released");
     assertThat(jobs()).map(Job::attempts).containsOnly(Job.Attempts.NONE);
   }
 
@@ -379,5 +388,82 @@ final class CoordinatorTest {
     pass(Duration.ofSeconds(2));
     assertThat(acquire("c", LEASE)).isPositive();
     assertThat(locks.release(NAME, first)).isFalse();
+  }
+
+  @Test
+  void lateDuplicateOfAnAcquire_doesNotTakeTheLockAgain() {
+    assertThat(locks.release(NAME, acquire("a", DAY))).isTrue();
+    assertThatThrownBy(() -> acquire("a", DAY)).hasMessageContaining("was released");
+  }
+
+  @Test
+  void fence_refusesAnUncheckedSnapshotFromBeforeTheLock() {
+    add(1, DAY);
+    try (Transaction early = manager.begin(TransactionOptions.DEFAULTS.with(Isolation.SNAPSHOT))) {
+      var fence = new CoordinationStep.Fence(NAME, acquire("a", LEASE));
+      assertThatThrownBy(() -> early.tryStep(fence)).hasMessageContaining("began before");
+    }
+  }
+
+  @Test
+  void finishedJobs_freeTheirSpaceAfterACrash_andTheirCommitTimesWithAge() {
+    byte[] value = new byte[100_000];
+    var random = new Random(1);
+    for (int i = 0; i < 60; i++) {
+      random.nextBytes(value);
+      var _ =
+          commit(
+              view -> view.enqueue(new NewJob(NAME, Value.wrap(value.clone(), null), DAY, null)));
+      pass(Duration.ofSeconds(1));
+      if (i % 20 == 19) {
+        store.flush();
+      }
+    }
+    long rowsBefore = metaRows();
+    queues.purge(KeyRange.ALL);
+    store.flush();
+    crash();
+
+    pass(DAY.multipliedBy(2));
+    store.prune(PruneRequest.scheduled(DAY));
+    new GarbageCompactor(storage, () -> 0).compact(Long.MAX_VALUE);
+
+    assertThat(storage.stats().liveSstBytes()).isLessThan(value.length);
+    store.prune(PruneRequest.scheduled(DAY));
+    assertThat(metaRows()).isLessThan(rowsBefore - 40);
+  }
+
+  private long metaRows() {
+    long count = 0;
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      for (rows.seekToFirst(); rows.valid(); rows.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  @Test
+  void storeOfVersion040_flushesJobsBeforeItsConversion() {
+    OlderStores.setFormat(storage, StoreFormat.ERASURES);
+    crash();
+    Key key = Key.of("old");
+    var _ =
+        commit(
+            view -> {
+              view.put(key, Value.of("v"));
+              return true;
+            });
+    store.flush();
+    assertThat(TableState.read(storage).hasOneTable()).isTrue();
+
+    List<JobId> added = add(2, Duration.ZERO);
+    store.flush();
+    crash();
+    store.prune(PruneRequest.scheduled(DAY));
+
+    assertThat(jobs()).map(Job::id).isEqualTo(added);
+    assertThat(TableState.read(storage).keys()).isOne();
+    assertThat(store.formatVersion()).isEqualTo(StoreFormat.COORDINATION);
   }
 }
