@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -213,8 +214,12 @@ final class LockIT {
         ClientTransaction work = varve.begin(ClientTransactionOptions.DEFAULT.timeout(PATIENCE))) {
       held.fence(work);
       work.put("lock-it/renewed-work", "done");
-      Instant first = lock.status().expiresAt();
-      await().atMost(PATIENCE).until(() -> lock.status().expiresAt().isAfter(first.plusSeconds(1)));
+      Instant first = Objects.requireNonNull(lock.status().expiresAt());
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  Objects.requireNonNull(lock.status().expiresAt()).isAfter(first.plusSeconds(1)));
 
       assertThat(work.commit()).isInstanceOf(CommitOutcome.Committed.class);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.varve.metrics.QueueMeters;
@@ -302,6 +303,35 @@ final class QueueIT {
     }
     assertThat(varve.get("queue-it/sum", Integer.class)).contains(59 * 60 / 2 + 40);
     assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void quickConsumer_claimsAhead_andGivesBackWhatItDoesNotTake() throws InterruptedException {
+    VarveQueue queue = varve.queue("queue-it/ahead");
+    fill(queue, 60);
+    ClientRuntime real = ClientRuntime.real();
+    var frozen =
+        new ClientRuntime(
+            real.sleeper(), () -> 0, real.random(), real.uniqueIds(), real.background());
+    try (VarveClient quick = VarveClient.builder(uri).build(frozen);
+        QueueConsumer consumer = quick.queue(queue.name()).consumer(LONG_LEASE);
+        QueueConsumer other = queue.consumer(LONG_LEASE)) {
+      for (int i = 1; i < Prefetch.MIN_STREAK; i++) {
+        assertThat(consumer.take().acknowledge()).isTrue();
+      }
+      long before = varve.put("queue-it/mark", "").revision();
+
+      QueueJob slow = consumer.take();
+
+      await().until(() -> queue.status().running() == 1);
+      assertThat(varve.put("queue-it/mark", "").revision() - before)
+          .as("a claim, its releases and the mark")
+          .isGreaterThan(Prefetch.JOBS_PER_CLAIM);
+      assertThat(other.take())
+          .returns(1L, QueueJob::deliveries)
+          .returns("" + Prefetch.MIN_STREAK, job -> job.value().text());
+      assertThat(slow.acknowledge()).isTrue();
+    }
   }
 
   private static long sum(QueueJob job) {

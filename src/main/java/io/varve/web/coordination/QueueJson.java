@@ -11,6 +11,7 @@ import io.varve.txn.coordination.Redelivery;
 import io.varve.web.json.Bytes;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +144,13 @@ final class QueueJson {
       @Schema(
               description = "With `receipt`, the time until the job is ready again.",
               example = "PT5S")
-          @Nullable String delay) {}
+          @Nullable String delay,
+      @Schema(
+              description =
+                  "With `receipt`, true if the work has not begun, so that the claim does not count"
+                      + " as a delivery.",
+              example = "false")
+          @Nullable Boolean undelivered) {}
 
   @Schema(name = "JobName", description = "A job of a queue.")
   record JobName(
@@ -195,7 +202,7 @@ final class QueueJson {
     /** Returns the job with its value, or nothing if the job has been removed meanwhile. */
     static Stream<Item> of(Queues queues, Job job, @Nullable String receipt) {
       Job.Attempts attempts = job.attempts();
-      return Stream.ofNullable(queues.valueOf(job))
+      return Optional.ofNullable(queues.valueOf(job)).stream()
           .map(
               value ->
                   new Item(

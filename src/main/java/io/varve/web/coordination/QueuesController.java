@@ -166,7 +166,8 @@ final class QueuesController {
           .release(
               queue,
               Receipt.parse("receipt", body.receipt()),
-              LeaseFields.duration("delay", body.delay(), Duration.ZERO));
+              LeaseFields.duration("delay", body.delay(), Duration.ZERO),
+              Boolean.TRUE.equals(body.undelivered()));
     } else if (body.delay() == null) {
       wasHeld = queues().withdraw(queue, LeaseFields.requestId(request, body.requestId()));
     } else {

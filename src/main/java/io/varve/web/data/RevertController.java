@@ -232,7 +232,7 @@ final class RevertController {
           summary.changed(),
           summary.removed(),
           summary.leftAlone(),
-          hasJobs && summary.keys() > 0 ? true : null,
+          (hasJobs && summary.keys() > 0) ? true : null,
           summary.bytes(),
           summary.isTooLarge() ? true : null,
           isDryRun ? summary.firstKeys().stream().map(Bytes::of).toList() : null);

@@ -41,6 +41,11 @@ final class LeaseThreads {
 
   /** Runs a task that sends a request, after a delay. */
   Future<?> sendAfter(long delayNanos, Runnable task) {
-    return runAfter(delayNanos, () -> senders.execute(task));
+    return runAfter(delayNanos, () -> send(task));
+  }
+
+  /** Runs a task that sends a request. */
+  void send(Runnable task) {
+    senders.execute(task);
   }
 }

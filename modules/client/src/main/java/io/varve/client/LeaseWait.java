@@ -32,7 +32,7 @@ final class LeaseWait {
   /** What is awaited. */
   enum Kind {
     LOCK("lock", "acquire", "/token"),
-    JOB("queue", "claim", "/jobs/0");
+    JOB("queue", "claim", "/jobs");
 
     private final String noun;
     private final String verb;
@@ -49,7 +49,7 @@ final class LeaseWait {
     }
   }
 
-  /** A token or a job, whose lease began no earlier than {@code startNanos}. */
+  /** A token, a job or a list of jobs, whose lease began no earlier than {@code startNanos}. */
   record Grant(JsonNode json, long startNanos) {}
 
   LeaseWait(CoordinationCalls calls, Kind kind, String name, Duration lease) {
@@ -130,6 +130,7 @@ final class LeaseWait {
             json ->
                 json.at(kind.grantPointer)
                     .asOptional()
+                    .filter(granted -> granted.isNumber() || !granted.isEmpty())
                     .map(
                         granted ->
                             new Grant(

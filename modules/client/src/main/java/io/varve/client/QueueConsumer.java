@@ -1,6 +1,7 @@
 package io.varve.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Takes jobs from a {@link VarveQueue}, starting with the oldest available job. Each waiting thread
- * has one request that waits in the server.
+ * has one request that waits in the server. While jobs take only milliseconds, the consumer claims
+ * up to ten at once, and gives back those that it has not taken within 250 ms.
  *
  * <p>This class is thread-safe.
  */
@@ -19,6 +21,7 @@ public final class QueueConsumer implements AutoCloseable {
   private final Duration lease;
   private final RedeliveryPolicy policy;
   private final Set<LeaseWait> waits = ConcurrentHashMap.newKeySet();
+  private final Prefetch prefetch;
   private volatile boolean isClosed;
 
   QueueConsumer(
@@ -27,6 +30,7 @@ public final class QueueConsumer implements AutoCloseable {
     this.queue = queue;
     this.lease = lease;
     this.policy = policy;
+    this.prefetch = new Prefetch(calls, queue.name(), lease);
   }
 
   /**
@@ -47,16 +51,28 @@ public final class QueueConsumer implements AutoCloseable {
    * An empty result does not prove that the queue is empty.
    */
   public Optional<QueueJob> poll(Duration timeout) throws InterruptedException {
+    requireOpen();
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    LeaseWait.Grant ahead = prefetch.poll();
+    return (ahead == null ? claim(timeout) : Optional.of(ahead))
+        .map(job -> new QueueJob(calls, queue.name(), policy, lease, job));
+  }
+
+  private Optional<LeaseWait.Grant> claim(Duration timeout) throws InterruptedException {
     var wait = new LeaseWait(calls, LeaseWait.Kind.JOB, queue.name(), lease);
     waits.add(wait);
     try {
       requireOpen();
       Optional<LeaseWait.Grant> grant =
-          wait.await(RequestJson.object(), Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
+          wait.await(
+              RequestJson.object().put("limit", prefetch.limit()),
+              Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
       if (!waits.remove(wait)) {
         throw closed(); // close() gives the job back
       }
-      return grant.map(job -> new QueueJob(calls, queue.name(), policy, lease, job));
+      return grant.map(prefetch::split);
     } catch (VarveException e) {
       requireOpen();
       throw e;
@@ -83,10 +99,11 @@ public final class QueueConsumer implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    for (LeaseWait wait : waits) {
+    for (LeaseWait wait : List.copyOf(waits)) {
       if (waits.remove(wait)) {
         BackgroundThreads.start("varve-withdraw", wait::withdraw);
       }
     }
+    prefetch.giveBackAll();
   }
 }

@@ -128,12 +128,17 @@ public final class Queues {
   /**
    * Ends a claim without a failure. The job is ready after {@code delay}. Throws {@code JOB_LOST}.
    */
-  public void release(ResourceName queue, Receipt receipt, Duration delay) {
+  public void release(ResourceName queue, Receipt receipt, Duration delay, boolean isUndelivered) {
     var _ =
         endClaim(
             queue,
             receipt,
-            (draft, job) -> jobs.redeliver(draft, job, delay.toMillis(), job.attempts()));
+            (draft, job) ->
+                jobs.redeliver(
+                    draft,
+                    job,
+                    delay.toMillis(),
+                    job.attempts().plusDeliveries(isUndelivered ? -1 : 0)));
   }
 
   private JobState endClaim(ResourceName queue, Receipt receipt, BiFunction<Draft, Job, Job> end) {

@@ -56,7 +56,7 @@ final class CommitSweepTest {
     AtomicLong nanos = new AtomicLong();
     var run = new PruneRun(Duration.ofNanos(100), steps::incrementAndGet, nanos::incrementAndGet);
 
-    assertThat(new CommitSweep(storage, snapshots, lost).resume(NEWEST, run)).isTrue();
+    assertThat(new CommitSweep(storage, snapshots, lost).resume(NEWEST, 0, run)).isTrue();
     return steps.get();
   }
 }

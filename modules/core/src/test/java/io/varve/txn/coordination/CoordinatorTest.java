@@ -218,7 +218,7 @@ final class CoordinatorTest {
   private void end(Receipt receipt, Random random, Map<JobId, JobState> model) {
     switch (random.nextInt(8)) {
       case 0 -> {
-        queues.release(NAME, receipt, Duration.ZERO);
+        queues.release(NAME, receipt, Duration.ZERO, false);
         model.put(receipt.job(), JobState.READY);
       }
       case 1 ->

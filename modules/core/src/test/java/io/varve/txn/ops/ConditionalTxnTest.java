@@ -21,6 +21,9 @@ import io.varve.txn.RevertRequest;
 import io.varve.txn.TransactionFixture;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.WriteView;
+import io.varve.txn.coordination.CoordinationStep;
+import io.varve.txn.coordination.JobId;
+import io.varve.txn.coordination.NewJob;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,6 +116,16 @@ final class ConditionalTxnTest {
     @Override
     public void deleteRange(KeyRange range) {
       entries.keySet().removeIf(range::contains);
+    }
+
+    @Override
+    public JobId enqueue(NewJob job) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean tryStep(CoordinationStep step) {
+      throw new UnsupportedOperationException();
     }
   }
 

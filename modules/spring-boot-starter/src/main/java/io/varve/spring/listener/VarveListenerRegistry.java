@@ -116,10 +116,6 @@ public final class VarveListenerRegistry
     }
   }
 
-  /**
-   * Returns the text, or throws if it still contains a placeholder. Without a placeholder
-   * configurer, Spring leaves an unknown placeholder unresolved.
-   */
   /** Replaces placeholders and expressions. An array or a collection stands for its elements. */
   private List<String> valuesOf(String attribute) {
     String text = resolved(beans.resolveEmbeddedValue(attribute));
@@ -144,6 +140,10 @@ public final class VarveListenerRegistry
     return Stream.of(resolved(value.toString()));
   }
 
+  /**
+   * Returns the text, or throws if it still contains a placeholder. Without a placeholder
+   * configurer, Spring leaves an unknown placeholder unresolved.
+   */
   private static String resolved(@Nullable String text) {
     if (text == null || text.contains("${")) {
       throw new IllegalArgumentException("Cannot resolve " + text + ". Set that property.");
