@@ -49,7 +49,7 @@ final class OpenApiIT {
 
   /** Errors of headers that only docs/reference/client-protocol.md describes. */
   private static final Set<ErrorCode> OF_CLIENT_LIBRARIES =
-      EnumSet.of(ErrorCode.WRONG_STEP, ErrorCode.CLIENT_EXPIRED, ErrorCode.CALL_FINISHED);
+      EnumSet.of(ErrorCode.WRONG_STEP, ErrorCode.CLIENT_EXPIRED);
 
   @LocalServerPort int port;
 

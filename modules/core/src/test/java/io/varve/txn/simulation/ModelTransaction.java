@@ -247,7 +247,7 @@ final class ModelTransaction {
           case WRITE_WRITE -> writes.containsKey(key) || deletedKeys().contains(key);
           case READ_WRITE -> keysRead.contains(key);
           case RANGE -> rangesRead.stream().anyMatch(range -> range.contains(key));
-          case TOO_OLD, EXPIRED -> false;
+          case TOO_OLD, EXPIRED, LEASE_LOST -> false;
         };
     return written && touched;
   }
