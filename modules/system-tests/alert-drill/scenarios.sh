@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The scenarios of the drill. They run at the same time, each on its own servers. The file "run" has their functions and variables.
-scenarios=(engine disk quota cluster small slow mirror history_bound holds backup checkpoint damage prune tokens jwt clock healthy)
+scenarios=(engine disk quota cluster small slow mirror history_bound holds queue backup checkpoint damage prune tokens jwt clock healthy)
 
 # No alert may fire here.
 healthy() {
@@ -117,6 +117,18 @@ holds() {
   ids=$(post 'admin/holds#[1-90]' '{"ttl":"P1D"}' | jq -r .id | paste -sd,)
   remedy 'They are released'
   curl -s -X DELETE "$url/v1/admin/holds/{$ids}"
+}
+
+queue() {
+  use queue 8030
+  start
+  settle
+  local receipt
+  cause 'A job waits in a queue that has no worker' QueueBacklog.warning
+  post queues/add '{"queue":"mail","value":"hello"}' > /dev/null
+  remedy 'A worker finishes the job'
+  receipt=$(post queues/claim '{"queue":"mail"}' | jq '.jobs[0].receipt')
+  post queues/acknowledge '{"queue":"mail","receipt":'"$receipt"'}' > /dev/null
 }
 
 backup() {

@@ -2,6 +2,7 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.varve.metrics.QueueMeters;
 import io.varve.store.MvccTransactionManager;
+import io.varve.web.Api;
 import io.varve.web.VarveServer;
 import java.io.IOException;
 import java.net.URI;
@@ -23,12 +25,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import tools.jackson.databind.JsonNode;
 
 /** Queues, against a server. */
 @VarveServer
@@ -242,12 +248,13 @@ final class QueueIT {
     try (QueueConsumer consumer = queue.consumer(LONG_LEASE);
         QueueJob stale = consumer.take();
         ClientTransaction late = varve.begin();
+        ClientTransaction later = varve.begin();
         ClientTransaction work = varve.begin(longest)) {
       stale.acknowledge(late);
       stale.release();
       try (QueueJob job = consumer.take()) {
         assertThat(late.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
-        assertThatThrownBy(() -> stale.acknowledge(work)).hasMessageContaining(Problem.JOB_LOST);
+        assertThatThrownBy(() -> stale.acknowledge(later)).hasMessageContaining(Problem.JOB_LOST);
         assertThat(work.expiresAt()).isAfter(Instant.now().plusSeconds(60));
 
         job.acknowledge(work);
@@ -382,5 +389,75 @@ final class QueueIT {
             varve.queues("").values().stream()
                 .mapToLong(queue -> queue.depth() + queue.deadLetters())
                 .sum());
+  }
+
+  @Test
+  void transaction_thatIgnoresALostLease_commitsNothing() throws InterruptedException {
+    VarveQueue queue = varve.queue("ignored/jobs");
+    fill(queue, 1);
+    HeldLock lock = varve.lock("ignored/lock").acquire();
+    lock.close();
+    try (QueueConsumer consumer = queue.consumer()) {
+      QueueJob job = consumer.take();
+      job.close();
+      List<Consumer<TransactionView>> staleSteps =
+          List.of(
+              job::acknowledge,
+              lock::fence,
+              view -> {
+                var _ = view.run(new VarveOperation.Acknowledge("ignored/jobs", job.id() + ".1"));
+              },
+              view -> {
+                var _ = view.run(new VarveOperation.Fence("ignored/lock", lock.token()));
+              });
+      for (Consumer<TransactionView> step : staleSteps) {
+        assertThatThrownBy(
+                () ->
+                    varve.transact(
+                        view -> {
+                          view.put("ignored/result", "x");
+                          return catchThrowable(() -> step.accept(view));
+                        }))
+            .isInstanceOfSatisfying(
+                VarveException.class,
+                e -> assertThat(e.code()).isIn(Problem.JOB_LOST, Problem.LOCK_LOST));
+      }
+    }
+    assertThat(varve.get("ignored/result")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"fence\":{\"lock\":\"stale\",\"token\":1}}",
+        "{\"acknowledge\":{\"queue\":\"stale\",\"receipt\":\"0000000000000001-000000.2\"}}"
+      })
+  void server_refusesTheCommit_afterAStaleStep(String step) {
+    var api = new Api(uri.getPort());
+    String path =
+        "/v1/transactions/" + api.post("/v1/transactions", "{}").json().get("id").asString();
+    api.put(path + "/kv/stale-result", "x");
+    assertThat(api.post(path + "/operations", "{\"operations\":[" + step + "]}").status())
+        .isEqualTo(409);
+
+    assertThat(api.post(path + "/commit", "{}").body()).contains("_LOST");
+    assertThat(varve.get("stale-result")).isEmpty();
+  }
+
+  @Test
+  void fail_withOnlyALongFirstDelay_waitsThatLong() {
+    fill(varve.queue("first-delay"), 1);
+    var api = new Api(uri.getPort());
+    JsonNode job = api.post("/v1/queues/claim", "{\"queue\":\"first-delay\"}").json().at("/jobs/0");
+
+    api.post(
+        "/v1/queues/fail",
+        "{\"queue\":\"first-delay\",\"receipt\":%s,\"firstDelay\":\"P1D\"}"
+            .formatted(job.get("receipt")));
+
+    assertThat(
+            Instant.parse(
+                api.get("/v1/queues/jobs?queue=first-delay").json().at("/jobs/0/time").asString()))
+        .isAfterOrEqualTo(Instant.parse(job.get("time").asString()).plus(Duration.ofDays(1)));
   }
 }

@@ -39,7 +39,8 @@ import org.springframework.util.FileSystemUtils;
 @Timeout(120)
 final class StoreFormatIT {
   private static final String OLD_STORE =
-      "The store has format version 2; this program knows version 9. Open it once with Varve 0.2.0";
+      "The store has format version 2; this program knows version 10. Open it once with Varve"
+          + " 0.2.0";
 
   /** Has a store with one key and a checkpoint of it. Tests work on copies. */
   @TempDir private static Path original;
@@ -60,7 +61,7 @@ final class StoreFormatIT {
   @CsvSource({
     "1, Open it once with Varve 0.2.0",
     "2, Open it once with Varve 0.2.0",
-    "10, Run the version of Varve that wrote it"
+    "11, Run the version of Varve that wrote it"
   })
   void store_ofAnotherFormat(int format, String remedy, CapturedOutput output) throws Exception {
     ForeignStores.write(data.resolve("db"), format);
@@ -68,7 +69,7 @@ final class StoreFormatIT {
 
     assertRefused(
         output,
-        "The store has format version " + format + "; this program knows version 9. " + remedy);
+        "The store has format version " + format + "; this program knows version 10. " + remedy);
   }
 
   @Test
@@ -97,16 +98,16 @@ final class StoreFormatIT {
   void store_withARestoreThatIsDone(CapturedOutput output) throws Exception {
     String id = checkpoint();
     Files.writeString(data.resolve("db/RESTORED"), id + "\n");
-    ForeignStores.write(data.resolve("db"), 10);
+    ForeignStores.write(data.resolve("db"), 11);
 
-    assertRefused(output, "The store has format version 10", "--varve.restore=" + id);
+    assertRefused(output, "The store has format version 11", "--varve.restore=" + id);
   }
 
   /** This is the way back after an upgrade. */
   @Test
   void store_isReplacedByARestore() throws IOException {
     String id = checkpoint();
-    ForeignStores.write(data.resolve("db"), 10);
+    ForeignStores.write(data.resolve("db"), 11);
 
     try (var context = start("--varve.restore=" + id)) {
       assertThat(api(context).get("/v1/kv/k").body()).isEqualTo("first");
@@ -166,7 +167,7 @@ final class StoreFormatIT {
     try (var context = start()) {
       StoreManager sessions = context.getBean(StoreManager.class);
       var session = sessions.current();
-      for (int format : List.of(1, 2, 10)) {
+      for (int format : List.of(1, 2, 11)) {
         String id = context.getBean(CheckpointService.class).create(CheckpointOrigin.MANUAL).id();
         ForeignCheckpoints.convert(data.resolve("checkpoints").resolve(id), format);
         api(context).put("/v1/kv/k", "after " + id);

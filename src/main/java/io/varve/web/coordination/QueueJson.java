@@ -9,7 +9,9 @@ import io.varve.txn.coordination.QueueCounts;
 import io.varve.txn.coordination.Queues;
 import io.varve.txn.coordination.Redelivery;
 import io.varve.web.json.Bytes;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -108,15 +110,19 @@ final class QueueJson {
               example = "PT1S",
               defaultValue = "PT1S")
           @Nullable String firstDelay,
-      @Schema(description = "The longest delay.", example = "PT5M", defaultValue = "PT5M")
+      @Schema(
+              description = "The longest delay. By default PT5M, or firstDelay if that is longer.",
+              example = "PT5M")
           @Nullable String maxDelay) {
 
     Redelivery toPolicy() {
       Redelivery usual = Redelivery.DEFAULT;
+      Duration first = LeaseFields.duration("firstDelay", firstDelay, usual.firstDelay());
       return new Redelivery(
           LeaseFields.count("maxAttempts", maxAttempts, usual.maxAttempts(), Integer.MAX_VALUE),
-          LeaseFields.duration("firstDelay", firstDelay, usual.firstDelay()),
-          LeaseFields.duration("maxDelay", maxDelay, usual.maxDelay()));
+          first,
+          LeaseFields.duration(
+              "maxDelay", maxDelay, Collections.max(List.of(first, usual.maxDelay()))));
     }
   }
 

@@ -60,6 +60,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private final List<Runnable> afterCommit = new ArrayList<>();
   private long waitingBytes;
   private boolean isRolledBack;
+  private @Nullable VarveException lostLease;
 
   /** The commit request, if it was sent but has received no response; otherwise null. */
   private @Nullable Call commitInDoubt;
@@ -224,7 +225,15 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
     List<VarveOperation> all = new ArrayList<>(waiting);
     all.addAll(operations);
-    List<OperationResult> results = server.run(all).list();
+    List<OperationResult> results;
+    try {
+      results = server.run(all).list();
+    } catch (VarveException e) {
+      if (e.code().equals(Problem.JOB_LOST) || e.code().equals(Problem.LOCK_LOST)) {
+        lostLease = e; // the server keeps no transaction whose first request has failed
+      }
+      throw e;
+    }
     int earlier = waiting.size();
     clearWaiting();
     return new OperationResults(results.subList(earlier, results.size()));
@@ -245,6 +254,18 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    */
   void afterCommit(Runnable action) {
     afterCommit.add(action);
+  }
+
+  /**
+   * Returns the exception for a lost lock or job. The transaction cannot commit afterwards, even if
+   * its caller ignores the exception.
+   */
+  static VarveException leaseLost(TransactionView transaction, String code, String detail) {
+    var lost = new VarveException(Problem.of(0, code, detail, false), FailureKind.REFUSED, null);
+    if (transaction instanceof ClientTransaction own) {
+      own.lostLease = lost;
+    }
+    return lost;
   }
 
   /** Sends all buffered writes, and returns the path of the transaction. */
@@ -315,6 +336,10 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   /** Returns the request that commits, or null if the transaction cannot commit. */
   private @Nullable Call commitCall() {
+    if (lostLease != null) {
+      close();
+      throw lostLease;
+    }
     if (isRolledBack || server.fatalFailure() != null) {
       return null;
     }

@@ -92,8 +92,7 @@ public final class HeldLock implements AutoCloseable {
   public void fence(TransactionView transaction) {
     if (!isHeld()) {
       String detail = "Lock " + name + " is not held with token " + token + ". Acquire it again.";
-      throw new VarveException(
-          Problem.of(0, Problem.LOCK_LOST, detail, false), FailureKind.REFUSED, null);
+      throw ClientTransaction.leaseLost(transaction, Problem.LOCK_LOST, detail);
     }
     OperationResults unused = transaction.run(new VarveOperation.Fence(name, token));
   }

@@ -170,8 +170,7 @@ public final class QueueJob implements AutoCloseable {
       String detail =
           "The delivery of job %s of %s has ended. Roll the transaction back."
               .formatted(id(), queue);
-      throw new VarveException(
-          Problem.of(0, Problem.JOB_LOST, detail, false), FailureKind.REFUSED, null);
+      throw ClientTransaction.leaseLost(transaction, Problem.JOB_LOST, detail);
     }
     OperationResults unused = transaction.run(new VarveOperation.Acknowledge(queue, receipt));
     if (transaction instanceof ClientTransaction own) {

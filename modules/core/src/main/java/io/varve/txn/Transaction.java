@@ -92,6 +92,8 @@ public final class Transaction implements WriteView, AutoCloseable {
    */
   private @Nullable OwnedWrites ownedWrites;
 
+  private @Nullable StoreException writeRefusal;
+
   private record OwnedWrites(String owner, WriteSet writes) {}
 
   Transaction(
@@ -331,12 +333,18 @@ public final class Transaction implements WriteView, AutoCloseable {
         && step instanceof CoordinationStep.Fence fence
         && fence.token() > readRevision().value()
         && options.isolation() != Isolation.SERIALIZABLE) {
-      throw CoordinationErrors.beganBeforeLock(fence.name());
+      throw forbidWrites(CoordinationErrors.beganBeforeLock(fence.name()));
     }
     if (isPossible) {
       buffer.add(step);
     }
     return isPossible;
+  }
+
+  @Override
+  public StoreException forbidWrites(StoreException reason) {
+    writeRefusal = reason;
+    return reason;
   }
 
   @Override
@@ -447,6 +455,9 @@ public final class Transaction implements WriteView, AutoCloseable {
     WriteSet writes = effectiveWrites();
     long read = snapshot.revision().value();
     if (!writes.isEmpty() || buffer.changesJobs()) {
+      if (writeRefusal != null) {
+        throw writeRefusal;
+      }
       if (options.isolation() == Isolation.SNAPSHOT && buffer.firstExpiry() != null) {
         dependOnWrittenKeysOnly();
       }

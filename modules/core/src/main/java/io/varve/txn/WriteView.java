@@ -5,6 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
+import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.model.history.RevertSummary;
 import io.varve.txn.coordination.CoordinationStep;
@@ -65,6 +66,12 @@ public interface WriteView extends ReadView {
    * not depend on the snapshot or the isolation. Throws as {@link #put} does.
    */
   boolean tryStep(CoordinationStep step);
+
+  /**
+   * Keeps the writes of this transaction from committing, and returns {@code reason}, which the
+   * commit then throws. A caller that ignores a lost lease therefore still writes nothing.
+   */
+  StoreException forbidWrites(StoreException reason);
 
   /**
    * Writes the keys of a range as they were in an earlier state, with their content types and

@@ -17,7 +17,7 @@ public final class ForeignCheckpoints {
     Path manifest = checkpoint.resolve(ManifestFile.NAME);
     Files.writeString(
         manifest,
-        Files.readString(manifest).replaceFirst("(\"formatVersion\" *: *)8", "$1" + format));
+        Files.readString(manifest).replaceFirst("(\"formatVersion\" *: *)[0-9]+", "$1" + format));
     SortedMap<String, String> sums = new TreeMap<>();
     ChecksumFile.files(checkpoint)
         .forEach((name, file) -> sums.put(name, FileOperations.sha256(file)));

@@ -365,7 +365,7 @@ final class ChangeIndexTest extends CrashFixture {
     assertThat(
             storage().get(ColumnFamily.META, StoreMeta.numbered(StoreMeta.ascii("key-count/"), 1)))
         .asHexString()
-        .isEqualTo("00010102");
+        .isEqualTo("00010102" + "00");
 
     storage().write(new StorageBatch().delete(ColumnFamily.META, chunk));
     assertThatThrownBy(() -> TableComparison.run(storage())).hasMessageContaining("change index");

@@ -370,7 +370,8 @@ final class ConflictDetectorTest {
                 + " snapshot 1.",
             "The transaction read revision 1; conflicts are remembered from revision 2 on. Run it"
                 + " again.",
-            "Key a expired after this transaction began. Run it again.");
+            "Key a expired after this transaction began. Run it again.",
+            "The lease on a ended before this transaction could commit.");
   }
 
   private static List<Conflict> conflicts(Transaction transaction) {

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
+import io.varve.aging.Account;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveQueue;
-import io.varve.testing.FreePorts;
+import io.varve.installation.Installation;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Two workers in processes of their own, while they, the server and a dependency fail. */
+/**
+ * Two workers in processes of their own, on the shared installation, while they, the nodes and a
+ * dependency fail.
+ */
 @Tag("system")
 @Timeout(1200)
 final class KilledWorkersIT {
@@ -38,16 +41,17 @@ final class KilledWorkersIT {
   private static final Duration OUTAGE = Duration.ofSeconds(10);
   private static final Duration PATIENCE = ServerProcess.PATIENCE.multipliedBy(4);
 
-  private final int port = FreePorts.find(1).getFirst();
-  private final URI uri = URI.create("http://127.0.0.1:" + port);
-  private final VarveClient varve = VarveClient.connect(uri);
-  private final VarveQueue queue = varve.queue(WorkerApplication.QUEUE);
-  private final List<ServerProcess> servers = new ArrayList<>();
+  private final Installation installation;
+  private final VarveClient varve;
+  private final VarveQueue queue;
   private final List<Process> workers = new ArrayList<>();
   private final Path temp;
 
-  KilledWorkersIT(@TempDir Path temp) {
+  KilledWorkersIT(@TempDir Path temp) throws IOException {
     this.temp = temp;
+    this.installation = Installation.start(Files.createDirectory(temp.resolve("installation")));
+    this.varve = installation.client(Account.PAY);
+    this.queue = varve.queue(WorkerApplication.QUEUE);
   }
 
   @AfterEach
@@ -56,27 +60,25 @@ final class KilledWorkersIT {
     for (Process worker : workers) {
       worker.destroyForcibly().waitFor();
     }
-    servers.forEach(ServerProcess::close);
+    installation.close();
   }
 
   @Test
   void writesOfEachJob_areThereOnce_andNoJobIsADeadLetter() throws Exception {
     startWorker();
-    await().atMost(PATIENCE).until(() -> logged("Cannot take jobs") > 0);
-    startServer();
     startWorker();
     fill();
     long startNanos = System.nanoTime();
 
     killWorker(0, 1_000);
-    killServer(2_500);
+    killLeader(2_500);
     awaitShipped(4_000);
     Files.createFile(temp.resolve("outage"));
     Thread.sleep(OUTAGE); // the fault itself
     Files.delete(temp.resolve("outage"));
     killWorker(1, 5_500);
-    killServer(7_000);
-    killWorker(2, 8_000);
+    killLeader(6_500);
+    killAllNodesAndWorker(2, 8_000);
     await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> queue.size() == 0);
 
     LOG.info(
@@ -86,15 +88,15 @@ final class KilledWorkersIT {
         logged("has failed in attempt"),
         logged("without using up an attempt"));
     assertThat(queue.deadLetters(10)).isEmpty();
-    assertThat(varve.scan(Scan.prefix("shipped/")).map(VarveEntry::text))
+    assertThat(varve.scan(Scan.prefix("pay/shipped/")).map(VarveEntry::text))
         .hasSize(JOBS)
         .containsOnly("1");
-    assertThat(varve.get("total", Integer.class)).contains(JOBS / 10);
+    assertThat(varve.get("pay/total", Integer.class)).contains(JOBS / 10);
     assertThat(logged("has failed in attempt"))
         .isPositive()
         .as("only the dependency uses up attempts")
         .isEqualTo(loggedFailuresOfTheDependency());
-    await().atMost(PATIENCE).until(() -> varve.queues("").isEmpty());
+    await().atMost(PATIENCE).until(() -> varve.queues(WorkerApplication.QUEUE).isEmpty());
     workers.getLast().destroy();
     assertThat(workers.getLast().waitFor(PATIENCE)).isTrue();
   }
@@ -110,12 +112,6 @@ final class KilledWorkersIT {
     }
   }
 
-  private void startServer() throws IOException {
-    servers.add(
-        ServerProcess.start(
-            temp, "server-" + servers.size(), List.of("-Xmx256m"), "--server.port=" + port));
-  }
-
   private void startWorker() throws IOException {
     workers.add(
         new ProcessBuilder(
@@ -126,7 +122,11 @@ final class KilledWorkersIT {
                 "-cp",
                 System.getProperty("java.class.path"),
                 WorkerApplication.class.getName(),
-                "--varve.client.url=" + uri,
+                "--varve.client.url=" + installation.url(),
+                "--varve.client.token=" + Account.PAY.token(),
+                "--varve.client.ssl-bundle=proxy",
+                "--spring.ssl.bundle.pem.proxy.truststore.certificate=file:"
+                    + installation.authority("proxy"),
                 "--outage=" + temp.resolve("outage"))
             .redirectErrorStream(true)
             .redirectOutput(log(workers.size()).toFile())
@@ -144,10 +144,28 @@ final class KilledWorkersIT {
     startWorker();
   }
 
-  private void killServer(int afterJobs) throws Exception {
+  private void killLeader(int afterJobs) throws Exception {
     awaitShipped(afterJobs);
-    servers.getLast().kill();
-    startServer();
+    String leader = installation.leader();
+    installation.node(leader).kill();
+    installation.launch(leader);
+  }
+
+  /** The next worker starts while no node runs. */
+  private void killAllNodesAndWorker(int worker, int afterJobs) throws Exception {
+    awaitShipped(afterJobs);
+    for (String id : Installation.NODES) {
+      installation.node(id).kill();
+    }
+    workers.get(worker).destroyForcibly().waitFor();
+    startWorker();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> Files.readString(log(workers.size() - 1)).contains("Cannot take jobs"));
+    for (String id : Installation.NODES) {
+      installation.launch(id);
+    }
+    installation.awaitReady();
   }
 
   private void awaitShipped(int jobs) {
@@ -157,7 +175,7 @@ final class KilledWorkersIT {
             () -> workers.stream().filter(Process::isAlive).count() < 2)
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(500))
-        .until(() -> varve.count(Scan.prefix("shipped/")) >= jobs);
+        .until(() -> varve.count(Scan.prefix("pay/shipped/")) >= jobs);
   }
 
   /** Counts the lines in the logs of all workers that have this text. */

@@ -9,16 +9,18 @@ import java.time.Duration;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /** The worker of {@link KilledWorkersIT}: a listener with the default settings, in 8 threads. */
 @ImportAutoConfiguration({
+  SslAutoConfiguration.class,
   VarveClientAutoConfiguration.class,
   VarveTransactionAutoConfiguration.class,
   VarveListenerAutoConfiguration.class
 })
 final class WorkerApplication {
-  static final String QUEUE = "queues/orders";
+  static final String QUEUE = "pay/orders-to-ship";
 
   /** This order takes longer than a lease, and than the default timeout of a transaction. */
   static final int SLOW_ORDER = 9_500;
@@ -46,11 +48,13 @@ final class WorkerApplication {
   void ship(Order order) throws IOException, InterruptedException {
     varve.execute(
         transaction ->
-            transaction.update("shipped/" + order.number(), Long.class, 0L, times -> times + 1));
+            transaction.update(
+                "pay/shipped/" + order.number(), Long.class, 0L, times -> times + 1));
     if (order.number() == SLOW_ORDER) {
       Thread.sleep(SLOW);
     } else if (order.number() % 10 == 1) {
-      varve.execute(transaction -> transaction.update("total", Long.class, 0L, total -> total + 1));
+      varve.execute(
+          transaction -> transaction.update("pay/total", Long.class, 0L, total -> total + 1));
     }
     if (Files.exists(outage)) {
       throw new IOException("The warehouse is down.");

@@ -132,6 +132,19 @@ final class DraftRunner {
   }
 
   /**
+   * Renews a lease, and returns false if it has ended. Most renewals do not take the lock, so a
+   * commit that waits for room in the log costs nobody a lease.
+   */
+  boolean renew(Key row, long token, @Nullable Duration duration) {
+    store.commits().requireWritable();
+    if (leases.tryRestart(row, token, duration)) {
+      awaitVisible();
+      return true;
+    }
+    return commit(draft -> leases.renew(draft, row, token, duration));
+  }
+
+  /**
    * Returns the part of a commit that {@code plan} drafts. The plan returns false to refuse the
    * commit.
    */

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of all locks and claims, by the keys of their rows. Used under the coordination lock.
+ * The leases of all locks and claims, by the keys of their rows. Thread-safe, but only {@link
+ * #tryRestart} may be called without the coordination lock.
  */
 final class Leases {
   /*
@@ -55,7 +56,7 @@ final class Leases {
   }
 
   /** Takes over the stored leases. Those from before a restore have expired. */
-  void load(CoordinationTable table, long nowMs) {
+  synchronized void load(CoordinationTable table, long nowMs) {
     for (Key kind : List.of(RowKeys.CLAIMS, RowKeys.LOCKS)) {
       table
           .scan(KeyRange.prefix(kind), Integer.MAX_VALUE)
@@ -78,7 +79,7 @@ final class Leases {
   }
 
   /** Returns the lease of a row, or null if there is none or it has expired. */
-  @Nullable Held find(Key row) {
+  synchronized @Nullable Held find(Key row) {
     Held held = byRow.get(row);
     return held != null && left(held).isPositive() ? held : null;
   }
@@ -90,14 +91,14 @@ final class Leases {
   }
 
   /** Returns the unexpired claims that a request has got in a queue. */
-  List<Held> claimsOf(ResourceName queue, String requestId) {
+  synchronized List<Held> claimsOf(ResourceName queue, String requestId) {
     return byRequest.getOrDefault(requestId, Set.of()).stream()
         .filter(row -> row.startsWith(RowKeys.CLAIMS) && RowKeys.queueOf(row).equals(queue))
         .flatMap(row -> Stream.ofNullable(find(row)))
         .toList();
   }
 
-  List<Key> expired(int limit) {
+  synchronized List<Key> expired(int limit) {
     return byDeadline.stream()
         .takeWhile(held -> !left(held).isPositive())
         .limit(limit)
@@ -134,16 +135,29 @@ final class Leases {
    * Starts a lease anew, with a new duration unless that is null. Returns false if it has ended.
    */
   boolean renew(Draft draft, Key row, long token, @Nullable Duration duration) {
-    Held held = find(row, token);
-    if (held == null) {
-      return false;
+    if (tryRestart(row, token, duration)) {
+      return true;
     }
-    Duration next = Objects.requireNonNullElse(duration, held.lease.duration());
-    if (next.equals(held.lease.duration()) && next.compareTo(SHORT) <= 0) {
-      start(row, held.lease, held.callerId, next);
-    } else {
+    Held held = find(row, token);
+    if (held != null) {
+      Duration next = Objects.requireNonNullElse(duration, held.lease.duration());
       store(draft, row, held.lease.renewed(draft.timeMs(), next), held.callerId);
     }
+    return held != null;
+  }
+
+  /**
+   * Renews a lease if that needs no commit. An expired lease stays expired, so no draft is
+   * contradicted.
+   */
+  synchronized boolean tryRestart(Key row, long token, @Nullable Duration duration) {
+    Held held = find(row, token);
+    if (held == null
+        || held.lease.duration().compareTo(SHORT) > 0
+        || (duration != null && !duration.equals(held.lease.duration()))) {
+      return false;
+    }
+    start(row, held.lease, held.callerId, held.lease.duration());
     return true;
   }
 
@@ -157,7 +171,7 @@ final class Leases {
     draft.whenOrdered(() -> start(row, lease, callerId, lease.duration()));
   }
 
-  private void start(Key row, Lease lease, String callerId, Duration left) {
+  private synchronized void start(Key row, Lease lease, String callerId, Duration left) {
     forget(row);
     Held held = new Held(row, lease, callerId, nowNanos() + left.toNanos());
     byRow.put(row, held);
@@ -166,7 +180,7 @@ final class Leases {
     quota.add(callerId);
   }
 
-  private void forget(Key row) {
+  private synchronized void forget(Key row) {
     Held held = byRow.remove(row);
     if (held != null) {
       byDeadline.remove(held);

@@ -83,7 +83,7 @@ public final class Locks {
    * LOCK_LOST}.
    */
   public void renew(ResourceName lock, long token, @Nullable Duration lease) {
-    if (!drafts.commit(draft -> leases.renew(draft, RowKeys.lock(lock), token, lease))) {
+    if (!drafts.renew(RowKeys.lock(lock), token, lease)) {
       throw CoordinationErrors.lockLost(lock, token);
     }
   }

@@ -107,7 +107,7 @@ public final class Queues {
    */
   public void renew(ResourceName queue, Receipt receipt, @Nullable Duration lease) {
     Key row = RowKeys.claim(queue, receipt.job());
-    if (!drafts.commit(draft -> drafts.leases().renew(draft, row, receipt.token(), lease))) {
+    if (!drafts.renew(row, receipt.token(), lease)) {
       throw CoordinationErrors.jobLost(queue, receipt.job());
     }
   }

@@ -220,9 +220,9 @@ public record ConditionalTxn(
     private OperationResult coordinate(CoordinationStep step) {
       boolean found = view.tryStep(step);
       if (!found && step instanceof CoordinationStep.Acknowledge stale) {
-        throw CoordinationErrors.jobLost(stale.name(), stale.receipt().job());
+        throw view.forbidWrites(CoordinationErrors.jobLost(stale.name(), stale.receipt().job()));
       } else if (!found && step instanceof CoordinationStep.Fence stale) {
-        throw CoordinationErrors.lockLost(stale.name(), stale.token());
+        throw view.forbidWrites(CoordinationErrors.lockLost(stale.name(), stale.token()));
       }
       return new OperationResult.Coordinated(found);
     }

@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -465,5 +466,29 @@ final class CoordinatorTest {
     assertThat(jobs()).map(Job::id).isEqualTo(added);
     assertThat(TableState.read(storage).keys()).isOne();
     assertThat(store.formatVersion()).isEqualTo(StoreFormat.COORDINATION);
+  }
+
+  @Test
+  void renewal_doesNotWaitForAStalledClaim() {
+    var _ = add(2, Duration.ZERO);
+    Receipt receipt = claim(1).getFirst();
+    long token = acquire("holder", LEASE);
+    pass(LEASE.minusSeconds(1));
+    Runnable renewals =
+        () -> {
+          locks.renew(NAME, token, null);
+          queues.renew(NAME, receipt, LEASE);
+        };
+
+    var _ =
+        queues.claim(
+            request("stalled", LEASE, Duration.ZERO),
+            1,
+            1,
+            _ -> CompletableFuture.runAsync(renewals).join());
+
+    pass(LEASE.minusSeconds(1));
+    assertThat(isHeld(token)).isTrue();
+    assertThat(acknowledge(receipt)).isTrue();
   }
 }

@@ -52,6 +52,11 @@ final class ConditionalTxnTest {
     private final List<KeyRange> counted = new ArrayList<>();
 
     @Override
+    public StoreException forbidWrites(StoreException reason) {
+      return reason;
+    }
+
+    @Override
     public RevertSummary revert(RevertRequest request, LongConsumer meter) {
       throw new UnsupportedOperationException("A map has no past.");
     }
