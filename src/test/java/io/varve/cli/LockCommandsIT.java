@@ -117,7 +117,7 @@ final class LockCommandsIT {
     FutureTask<Ended> locked = start("lock", "c", "--", "sh", "-c", script, pids.toString());
     awaitThat(() -> numbers(pids).size() == 1);
 
-    client.deleteRange(Scan.prefix("c/"));
+    revoke("c");
 
     Ended ended = locked.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     assertThat(ended.code()).isEqualTo(3);
@@ -134,7 +134,7 @@ final class LockCommandsIT {
     awaitThat(() -> numbers(pids).size() == 2 && hasEnded(numbers(pids).getFirst()));
     assertThat(client.lock("f").tryAcquire(Duration.ofSeconds(1))).isEmpty();
 
-    client.deleteRange(Scan.prefix("f/"));
+    revoke("f");
 
     assertThat(locked.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS).code())
         .isEqualTo(3);
@@ -154,7 +154,7 @@ final class LockCommandsIT {
     FutureTask<Ended> leader = start("elect", "d", "--", "sh", "-c", script, seen.toString());
     awaitThat(() -> numbers(seen).size() == 1);
 
-    client.deleteRange(Scan.prefix("d/"));
+    revoke("d");
 
     assertThat(leader.get(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS).code()).isZero();
     assertThat(numbers(seen)).hasSize(2).isSorted().doesNotHaveDuplicates();
@@ -234,5 +234,13 @@ final class LockCommandsIT {
     return Files.exists(file)
         ? Files.readAllLines(file).stream().map(Long::valueOf).toList()
         : List.of();
+  }
+
+  private void revoke(String lock) {
+    String token = Long.toString(client.lock(lock).holder().orElseThrow().token());
+    assertThat(shell.run("lock", lock, "--revoke", token).code()).isZero();
+    assertThat(shell.run("lock", lock, "--revoke", token).code())
+        .as("the second time")
+        .isEqualTo(1);
   }
 }

@@ -179,8 +179,9 @@ final class UndoCommandsIT {
       Ended reverted = shell.run("revert", "--prefix", "held/", "--revision", "" + good);
       Ended imported = shell.run("import", export);
 
-      assertThat(reverted.out()).contains("changed: 1\nremoved: 0\n", "leftAlone: 4");
-      assertThat(imported.err()).contains("belongs to a lock or a claim: 2");
+      assertThat(reverted.out()).contains("changed: 1\nremoved: 0\n");
+      assertThat(reverted.err()).contains("held/queue");
+      assertThat(imported.out()).contains("entries: 0");
       assertThat(client.lock("held/lock").holder())
           .map(VarveLock.Holder::token)
           .hasValue(lock.token());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.web.Api;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.time.Duration;
@@ -32,12 +31,11 @@ final class LockIT {
 
   private final VarveClient varve;
   private final VarveClient other;
-  private final Api api;
 
   LockIT(@LocalServerPort int port) {
     URI uri = URI.create("http://127.0.0.1:" + port);
     varve = VarveClient.connect(uri);
-    api = new Api(port);
+
     other = VarveClient.connect(uri);
   }
 
@@ -57,14 +55,8 @@ final class LockIT {
   }
 
   /** Releases a lock behind the back of its holder. */
-  private void breakLock(VarveLock lock) {
-    assertThat(
-            api.post(
-                    "/v1/locks/release",
-                    "{\"lock\":\"%s\",\"token\":%s}"
-                        .formatted(lock.name(), lock.holder().orElseThrow().token()))
-                .body())
-        .contains("true");
+  private static void breakLock(VarveLock lock) {
+    assertThat(lock.revoke(lock.holder().orElseThrow().token())).isTrue();
   }
 
   private boolean passes(HeldLock held) {

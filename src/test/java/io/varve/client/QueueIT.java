@@ -446,9 +446,9 @@ final class QueueIT {
 
   @Test
   void fail_withOnlyALongFirstDelay_waitsThatLong() {
-    fill(varve.queue("first-delay"), 1);
+
     var api = new Api(uri.getPort());
-    JsonNode job = api.post("/v1/queues/claim", "{\"queue\":\"first-delay\"}").json().at("/jobs/0");
+    JsonNode job = api.claimNewJob("first-delay");
 
     api.post(
         "/v1/queues/fail",

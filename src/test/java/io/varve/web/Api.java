@@ -116,6 +116,22 @@ public final class Api {
     return send("POST", path, json, "Content-Type", "application/json");
   }
 
+  /** Adds a job to an empty queue, and claims the job for an hour. */
+  public JsonNode claimNewJob(String queue) {
+    var _ = post("/v1/queues/add", "{\"queue\":\"%s\",\"value\":\"job\"}".formatted(queue));
+    return post("/v1/queues/claim", "{\"queue\":\"%s\",\"lease\":\"PT1H\"}".formatted(queue))
+        .json()
+        .requiredAt("/jobs/0");
+  }
+
+  /** Acquires a free lock for an hour, and returns the token. */
+  public String acquire(String lock) {
+    return post("/v1/locks/acquire", "{\"lock\":\"%s\",\"lease\":\"PT1H\"}".formatted(lock))
+        .json()
+        .required("token")
+        .asString();
+  }
+
   /** Flushes the store. If the server is flushing by itself, that is awaited first. */
   public void flush() {
     Response response =

@@ -87,6 +87,21 @@ final class DataApiBeansIT {
       execute POST /v1/revert {"prefix":"k","revision":{revision}}
       bulkWriter POST /v1/bulk {"key":"k","value":"1"}
       idempotentRequests POST /v1/clients {"ttl":"PT1M"}
+      coordinator GET /v1/locks
+      coordinator GET /v1/queues
+      coordinator GET /v1/queues/jobs?queue=q
+      coordinator POST /v1/locks/acquire {"lock":"{name}"}
+      coordinator POST /v1/locks/renew {"lock":"{name}","token":{token}}
+      coordinator POST /v1/locks/release {"lock":"{name}","token":{token}}
+      coordinator POST /v1/queues/claim {"queue":"{name}"}
+      coordinator POST /v1/queues/renew {"queue":"{name}","receipt":{receipt}}
+      coordinator POST /v1/queues/release {"queue":"{name}","receipt":{receipt}}
+      coordinator POST /v1/queues/fail {"queue":"{name}","receipt":{receipt},"error":"e"}
+      coordinator POST /v1/queues/requeue-all {"queue":"{name}"}
+      execute POST /v1/queues/add {"queue":"{name}","value":"1"}
+      execute POST /v1/queues/acknowledge {"queue":"{name}","receipt":{receipt}}
+      execute POST /v1/queues/cancel {"queue":"{name}","id":{job}}
+      execute POST /v1/queues/requeue {"queue":"{name}","id":{job}}
       interactive POST /v1/transactions {}
       interactive GET /v1/transactions/{id}
       interactive GET /v1/transactions/{id}/entries
@@ -281,8 +296,22 @@ final class DataApiBeansIT {
         .header(
             "Content-Type", target.equals("/v1/bulk") ? "application/x-ndjson" : "application/json")
         .method(
-            call.httpMethod(), BodyPublishers.ofString(call.body().replace("{revision}", revision)))
+            call.httpMethod(),
+            BodyPublishers.ofString(
+                withLeases(call.body(), "n" + revision).replace("{revision}", revision)))
         .build();
+  }
+
+  private String withLeases(String body, String name) {
+    if (!body.contains("{name}")) {
+      return body;
+    }
+    Api api = new Api(port);
+    JsonNode job = api.claimNewJob(name);
+    return body.replace("{name}", name)
+        .replace("{job}", job.get("id").toString())
+        .replace("{receipt}", job.get("receipt").toString())
+        .replace("{token}", api.acquire(name));
   }
 
   /** Returns the status without reading the body, which never ends for a watch. */

@@ -206,9 +206,10 @@ final class TxnIT {
         "{'success':[null]} | success[0] | This must be an object.",
         "{'compare':[null]} | compare[0] | This must be an object.",
         "{'success':[{}]} | success[0] | Give exactly one of get, put, delete, scan,"
-            + " add, count, pop, deleteRange and touch.",
+            + " add, count, pop, deleteRange, touch, enqueue, acknowledge and fence.",
         "{'success':[{'get':{'key':'a'},'delete':{'key':'a'}}]} | success[0] | Give exactly one of"
-            + " get, put, delete, scan, add, count, pop, deleteRange and touch.",
+            + " get, put, delete, scan, add, count, pop, deleteRange, touch, enqueue, acknowledge"
+            + " and fence.",
         "{'failure':[{'get':{}}]} | failure[0].get.key | This field is missing.",
         "{'success':[{'get':{'key':''}}]} | success[0].get.key | A key must have at least one"
             + " byte.",

@@ -154,6 +154,16 @@ final class EveryCallFuzzIT {
     } else if (path.contains("/cluster/")) {
       String closed = "localhost:" + ports.get(3);
       return Map.of("id", "n1", "to", "n1", "address", closed, "http", closed);
+    } else if (path.startsWith("/v1/locks/")) {
+      return Map.of("lock", path, "token", api.acquire(path), "maxWait", "PT0.01S");
+    } else if (path.startsWith("/v1/queues/")) {
+      return Map.of(
+          "queue",
+          path,
+          "receipt",
+          api.claimNewJob(path).get("receipt").asString(),
+          "maxWait",
+          "PT0.01S");
     } else if (path.endsWith("/detach")) {
       return Map.of("name", "leaving");
     } else if (path.equals("/v1/admin/backups/restore")) {

@@ -59,6 +59,12 @@ final class LockCommands {
     @Option(names = "--show", description = "Only print the current owner and its token.")
     private boolean onlyShows;
 
+    @Option(
+        names = "--revoke",
+        paramLabel = "TOKEN",
+        description = "Only take the lock away from the holder of this token, which --show prints.")
+    private @Nullable Long revoked;
+
     private VarveLock lock(CommandContext context) {
       if (lease.compareTo(Duration.ofSeconds(1)) < 0) {
         throw new CommandException(ExitCode.USAGE, "--ttl must be at least 1s.");
@@ -70,6 +76,18 @@ final class LockCommands {
     private LockedProgram program(CommandContext context) {
       return new LockedProgram(
           context, lock(context), program == null ? List.of() : program, lease, grace);
+    }
+
+    private int revoke(CommandContext context, long token) {
+      if (program != null || onlyShows) {
+        throw new CommandException(
+            ExitCode.USAGE, "Specify only one of --revoke, --show and COMMAND.");
+      }
+      if (!lock(context).revoke(token)) {
+        throw new CommandException(
+            ExitCode.NOT_FOUND, "%s is not held with token %s. See --show.".formatted(key, token));
+      }
+      return ExitCode.OK.code;
     }
 
     private int show(CommandContext context) {
@@ -99,7 +117,9 @@ final class LockCommands {
               description =
                   "Exit with 3 if the lock is not acquired within this time. 0s tries once.")
           @Nullable Duration timeout) {
-    if (options.onlyShows) {
+    if (options.revoked != null) {
+      return options.revoke(context, options.revoked);
+    } else if (options.onlyShows) {
       return options.show(context);
     }
     try (LockedProgram program = options.program(context)) {
@@ -114,7 +134,9 @@ final class LockCommands {
               + " the process regains the leadership.",
       customSynopsis = "varve elect [OPTIONS] KEY [-- COMMAND...]")
   static int elect(@Mixin CommandContext context, @Mixin LockOptions options) {
-    if (options.onlyShows) {
+    if (options.revoked != null) {
+      return options.revoke(context, options.revoked);
+    } else if (options.onlyShows) {
       return options.show(context);
     }
     try (LockedProgram program = options.program(context)) {

@@ -146,6 +146,22 @@ public final class VarveLock {
   }
 
   /**
+   * Takes the lock away from the holder of a token, such as a dead process with a long lease. The
+   * holder's fenced writes fail at once. But a live holder notices only at its next renewal, so it
+   * may run beside the next holder until then.
+   *
+   * @return false if the lock is not held with this token
+   * @throws VarveException if the server refuses the request, or cannot be reached
+   */
+  public boolean revoke(long token) {
+    byte[] body = RequestJson.bytes(RequestJson.object().put("lock", name).put("token", token));
+    return calls
+        .transport()
+        .send(Call.of("POST", "/v1/locks/release", Call.Kind.SAFE).json(body))
+        .read(json -> ResponseJson.isTrue(json, "released"));
+  }
+
+  /**
    * Starts a leader election that is based on this lock. The returned candidate competes for the
    * lock in the background, and runs {@code task} each time it acquires the lock. To find the
    * current leader, call {@link #holder}.

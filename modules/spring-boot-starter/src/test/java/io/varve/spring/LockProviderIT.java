@@ -3,7 +3,6 @@ package io.varve.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,9 +34,7 @@ final class LockProviderIT {
   }
 
   private Stream<Instant> expiries(String name) {
-    return client
-        .scan(Scan.prefix("scheduled/" + name + "/"))
-        .map(entry -> entry.value().expiresAt().orElseThrow());
+    return Stream.ofNullable(client.lock("scheduled/" + name).status().expiresAt());
   }
 
   @Test
@@ -55,7 +52,7 @@ final class LockProviderIT {
     lock("minimum", HOUR.multipliedBy(9), HOUR).orElseThrow().unlock();
     assertThat(lock("minimum", HOUR, Duration.ZERO)).isEmpty();
     assertThat(expiries("minimum"))
-        .hasSize(2)
+        .hasSize(1)
         .allSatisfy(
             expiry ->
                 assertThat(expiry).isBetween(before.plus(HOUR), before.plus(HOUR.multipliedBy(2))));
@@ -69,7 +66,7 @@ final class LockProviderIT {
     assertThat(late.extend(HOUR, Duration.ZERO)).isEmpty();
     assertThat(next.extend(HOUR.multipliedBy(3), Duration.ZERO)).isPresent();
     assertThat(expiries("late"))
-        .hasSize(2)
+        .hasSize(1)
         .allSatisfy(expiry -> assertThat(expiry).isAfter(Instant.now().plus(HOUR)));
   }
 }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.client.HeldLock;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveLock;
 import io.varve.spring.VarveLockRegistry.FencedLock;
@@ -75,13 +74,13 @@ final class LockRegistryIT {
     FencedLock lock = new VarveLockRegistry(client, "locks/", Duration.ofSeconds(5)).obtain("lost");
     lock.lock();
     HeldLock first = lock.held();
-    client.deleteRange(Scan.prefix("locks/lost/"));
+    assertThat(client.lock("locks/lost").revoke(lock.held().token())).isTrue();
     await().atMost(ServerProcess.PATIENCE).until(() -> !first.isHeld());
     assertThat(lock.tryLock()).isFalse();
 
     assertThat(lock.tryLock()).isTrue();
     assertThat(lock.held().token()).isGreaterThan(first.token());
-    client.deleteRange(Scan.prefix("locks/lost/"));
+    assertThat(client.lock("locks/lost").revoke(lock.held().token())).isTrue();
     assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
   }
 
