@@ -595,7 +595,7 @@ tests:
         exp_samples: []
 
   # All that there is, of a store that is new and then idle for hours: nothing fires, and nothing is about to.
-  - name: VarveMirrorBlocked fires for a mirror that waits for an operator
+  - name: VarveMirrorStale fires for a mirror that waits for an operator
     interval: 1m
     input_series:
       - series: 'varve_mirrors{instance="a",state="blocked"}'
@@ -603,16 +603,16 @@ tests:
       - series: 'varve_mirrors{instance="b",state="connecting"}'
         values: '1x25'
     promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorBlocked",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorStale",alertstate="firing"})
         eval_time: 6m
         exp_samples: []
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorBlocked",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorStale",alertstate="firing"})
         eval_time: 8m
         exp_samples:
-          - labels: '{alertname="VarveMirrorBlocked",severity="warning"}'
+          - labels: '{alertname="VarveMirrorStale",severity="warning"}'
             value: 1
 
-  - name: VarveMirrorLag fires when a mirror stays far behind
+  - name: VarveMirrorStale fires when a mirror stays far behind
     interval: 1m
     input_series:
       - series: 'varve_mirror_lag_seconds{instance="a"}'
@@ -620,13 +620,13 @@ tests:
       - series: 'varve_mirror_lag_seconds{instance="b"}'
         values: '200x30'
     promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorLag",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorStale",alertstate="firing"})
         eval_time: 9m
         exp_samples: []
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorLag",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorStale",alertstate="firing"})
         eval_time: 11m
         exp_samples:
-          - labels: '{alertname="VarveMirrorLag",severity="warning"}'
+          - labels: '{alertname="VarveMirrorStale",severity="warning"}'
             value: 1
 
   - name: VarveNoLeader fires once no node of a cluster has led for half a minute

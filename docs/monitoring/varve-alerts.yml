@@ -326,25 +326,17 @@ groups:
 
   - name: varve-mirrors
     rules:
-      - alert: VarveMirrorBlocked
-        expr: sum by (namespace, instance) (varve_mirrors{state="blocked"}) > 0
+      - alert: VarveMirrorStale
+        expr: >-
+          label_replace(sum by (namespace, instance) (varve_mirrors{state="blocked"}) > 0, "type", "blocked", "", "")
+          or label_replace(max by (namespace, instance) (min_over_time(varve_mirror_lag_seconds[9m]) and varve_mirror_lag_seconds offset 9m) > 300, "type", "lag", "", "")
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: A mirror on {{ $labels.instance }} is blocked.
-          description: The mirror is not updated until an operator fixes the problem. GET /v1/admin/mirrors gives the reason.
-          runbook_url: docs/monitoring/runbooks.md#varvemirrorblocked
-
-      - alert: VarveMirrorLag
-        expr: max by (namespace, instance) (varve_mirror_lag_seconds) > 300
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          summary: A mirror on {{ $labels.instance }} is far behind.
-          description: The mirror is {{ $value | humanizeDuration }} behind its source.
-          runbook_url: docs/monitoring/runbooks.md#varvemirrorlag
+          summary: A mirror on {{ $labels.instance }} has outdated data ({{ $labels.type }}).
+          description: The mirror is blocked, or has been more than five minutes behind its source for ten minutes. GET /v1/admin/mirrors gives the reason.
+          runbook_url: docs/monitoring/runbooks.md#varvemirrorstale
 
   - name: varve-cluster
     rules:

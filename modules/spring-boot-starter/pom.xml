@@ -132,6 +132,17 @@
           </archive>
         </configuration>
       </plugin>
+      <plugin>
+        <!-- The system tests start WorkerApplication with this class path. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/test-classpath.txt</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -202,7 +202,7 @@ mirror() {
   writes 1 shared
   use mirror 8012
   settle
-  cause 'A mirror is configured for a range that has keys' MirrorBlocked.warning
+  cause 'A mirror is configured for a range that has keys' MirrorStale.warning.blocked
   crash && start "${follow[@]}"
   # shellcheck disable=SC2016
   remedy 'A restart with `overwrite`'
@@ -210,7 +210,7 @@ mirror() {
   pause 120
   use source 8011
   cause 'The process is killed' Down.critical
-  cause 'The process of the source is killed' MirrorLag.warning@mirror
+  cause 'The process of the source is killed' MirrorStale.warning.lag@mirror
   crash
   remedy 'It is started'
   start

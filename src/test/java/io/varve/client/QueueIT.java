@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.varve.metrics.QueueMeters;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.Api;
 import io.varve.web.VarveServer;
@@ -459,5 +461,32 @@ final class QueueIT {
             Instant.parse(
                 api.get("/v1/queues/jobs?queue=first-delay").json().at("/jobs/0/time").asString()))
         .isAfterOrEqualTo(Instant.parse(job.get("time").asString()).plus(Duration.ofDays(1)));
+  }
+
+  @Test
+  void meters_nameOnlyTheFullestQueues_andForgetAnEmptyQueue(
+      @Autowired MvccTransactionManager transactions) {
+    IntStream.range(0, 60).forEach(i -> fill(varve.queue("metered/" + i), 1));
+    fill(varve.queue("metered/full"), 500);
+    var registry = new SimpleMeterRegistry();
+    var meters =
+        new QueueMeters(transactions, InstantSource.offset(InstantSource.system(), LONG_LEASE));
+    meters.bindTo(registry);
+
+    meters.refresh();
+    assertThat(registry.get("varve.queue.age").gauges()).hasSize(51);
+    assertThat(
+            registry
+                .get("varve.queue.jobs")
+                .tags("queue", "metered/full", "state", "ready")
+                .gauge()
+                .value())
+        .isEqualTo(500);
+    assertThat(registry.get("varve.queue.age").tag("queue", "(other)").gauge().value())
+        .isGreaterThanOrEqualTo(3600);
+
+    transactions.coordinator().queues().purge(KeyRange.prefix(Key.of("metered/")));
+    meters.refresh();
+    assertThat(registry.find("varve.queue.jobs").tag("queue", "metered/full").gauges()).isEmpty();
   }
 }

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
-/** The worker of {@link KilledWorkersIT}: a listener with the default settings, in 8 threads. */
+/** The worker of {@code KilledWorkersIT}: a listener with the default settings, in 8 threads. */
 @ImportAutoConfiguration({
   SslAutoConfiguration.class,
   VarveClientAutoConfiguration.class,

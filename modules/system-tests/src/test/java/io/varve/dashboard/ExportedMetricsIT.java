@@ -33,11 +33,11 @@ final class ExportedMetricsIT {
   private static final String LIST = "## All metrics\n\n";
   private static final String SECRET = "nobody-may-read-this";
 
-  /** The values of these are few, whatever the server does. */
+  /** The values of these are few, whatever the server does. QueueIT checks that for queues. */
   private static final Set<String> LABELS =
       Set.of(
-          "class", "code", "dir", "holder", "java", "job", "kind", "method", "outcome", "part",
-          "phase", "pool", "reason", "result", "rocksdb", "rule", "state", "table", "type",
+          "queue", "class", "code", "dir", "holder", "java", "job", "kind", "method", "outcome",
+          "part", "phase", "pool", "reason", "result", "rocksdb", "rule", "state", "table", "type",
           "version");
 
   /** Their values are those of a build. */

@@ -102,7 +102,7 @@ final class ProcessPanels {
       lines("Mirrors", COUNT)
           .shows("Mirrors of ranges of other stores, by state.")
           .query("{{state}}", "sum by (state) (varve_mirrors{$here})")
-          .whenBad("A blocked mirror needs an operator: see VarveMirrorBlocked."),
+          .whenBad("A blocked mirror needs an operator: see VarveMirrorStale."),
       lines("Mirror lag", SECONDS)
           .shows("The largest lag of a mirror behind its source.")
           .query("lag", "max(varve_mirror_lag_seconds{$here})")
@@ -110,12 +110,12 @@ final class ProcessPanels {
           .from(300, RED)
           .whenBad(
               "The source cannot be reached, or writes faster than this store: see"
-                  + " VarveMirrorLag."),
+                  + " VarveMirrorStale."),
       lines("Mirrored changes", "ops")
           .shows("Key changes and commits that mirrors apply from their sources.")
           .query("keys", "sum(rate(varve_mirror_changes_total{$here}[$rate]))")
           .query("commits", "sum(rate(varve_mirror_commits_total{$here}[$rate]))")
-          .whenBad("None while the sources are written: see VarveMirrorLag."),
+          .whenBad("None while the sources are written: see VarveMirrorStale."),
     };
   }
 

@@ -135,6 +135,8 @@ final class ConsoleFindIT {
     browser.click("Continue");
     browser.awaitText("other\n1 match in 260,004 keys");
 
+    api.post("/v1/admin/flush", ""); // a flush counts the keys of a large store
+
     open("#overview");
     browser.awaitText("Keys\n260,004\nCounted at revision");
   }

@@ -1,4 +1,4 @@
-package io.varve.spring;
+package io.varve.installation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,13 +11,14 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveQueue;
-import io.varve.installation.Installation;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -37,6 +38,8 @@ import org.slf4j.LoggerFactory;
 @Timeout(1200)
 final class KilledWorkersIT {
   private static final Logger LOG = LoggerFactory.getLogger(KilledWorkersIT.class);
+  private static final String QUEUE = "pay/orders-to-ship";
+  private static final Path STARTER = Path.of("modules", "spring-boot-starter", "target");
   private static final int JOBS = 10_000;
   private static final Duration OUTAGE = Duration.ofSeconds(10);
   private static final Duration PATIENCE = ServerProcess.PATIENCE.multipliedBy(4);
@@ -51,7 +54,7 @@ final class KilledWorkersIT {
     this.temp = temp;
     this.installation = Installation.start(Files.createDirectory(temp.resolve("installation")));
     this.varve = installation.client(Account.PAY);
-    this.queue = varve.queue(WorkerApplication.QUEUE);
+    this.queue = varve.queue(QUEUE);
   }
 
   @AfterEach
@@ -96,7 +99,7 @@ final class KilledWorkersIT {
         .isPositive()
         .as("only the dependency uses up attempts")
         .isEqualTo(loggedFailuresOfTheDependency());
-    await().atMost(PATIENCE).until(() -> varve.queues(WorkerApplication.QUEUE).isEmpty());
+    await().atMost(PATIENCE).until(() -> varve.queues(QUEUE).isEmpty());
     workers.getLast().destroy();
     assertThat(workers.getLast().waitFor(PATIENCE)).isTrue();
   }
@@ -106,8 +109,7 @@ final class KilledWorkersIT {
       varve.run(
           ConditionalTransaction.of(
               IntStream.range(first, first + 1_000)
-                  .mapToObj(
-                      number -> queue.addition(varve.toJson(new WorkerApplication.Order(number))))
+                  .mapToObj(number -> queue.addition(varve.toJson(Map.of("number", number))))
                   .toArray(VarveOperation[]::new)));
     }
   }
@@ -120,8 +122,12 @@ final class KilledWorkersIT {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                System.getProperty("java.class.path"),
-                WorkerApplication.class.getName(),
+                String.join(
+                    File.pathSeparator,
+                    STARTER.resolve("test-classes").toString(),
+                    STARTER.resolve("classes").toString(),
+                    Files.readString(STARTER.resolve("test-classpath.txt"))),
+                "io.varve.spring.WorkerApplication",
                 "--varve.client.url=" + installation.url(),
                 "--varve.client.token=" + Account.PAY.token(),
                 "--varve.client.ssl-bundle=proxy",
