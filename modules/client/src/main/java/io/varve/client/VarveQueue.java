@@ -95,9 +95,13 @@ public final class VarveQueue {
    * @param policy determines how often, and after which delays, jobs that fail in this consumer are
    *     delivered again
    * @throws IllegalArgumentException if the lease is shorter than 1 second, or longer than 365 days
+   * @throws VarveException if the server cannot be reached, or refuses to show this queue. Once it
+   *     is open, a consumer waits through outages
    */
   public QueueConsumer consumer(Duration lease, RedeliveryPolicy policy) {
-    return new QueueConsumer(calls, this, Lease.checked(lease), policy);
+    var consumer = new QueueConsumer(calls, this, Lease.checked(lease), policy);
+    QueueStatus unused = status(); // otherwise a wrong address would look like an empty queue
+    return consumer;
   }
 
   /**

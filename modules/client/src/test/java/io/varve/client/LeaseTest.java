@@ -136,6 +136,7 @@ final class LeaseTest {
   @Test
   void lostClaimOfAJob_isRepeatedWithItsId() throws InterruptedException {
     server
+        .json(200, "{'queues':[]}")
         .lose()
         .json(
             200,
@@ -143,6 +144,12 @@ final class LeaseTest {
     try (QueueConsumer consumer = client.queue("q").consumer(LEASE)) {
       assertThat(consumer.take().value().text()).isEqualTo("paint");
     }
-    assertThat(requestId(1)).isEqualTo(requestId(0));
+    assertThat(requestId(2)).isEqualTo(requestId(1));
+  }
+
+  @Test
+  void consumer_ofAServerThatDoesNotRespond_doesNotOpen() {
+    server.lose();
+    assertThatThrownBy(client.queue("q")::consumer).isInstanceOf(VarveException.class);
   }
 }
